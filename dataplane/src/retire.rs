@@ -5,17 +5,16 @@
 
 use std::io;
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, Sender, channel};
-use std::time::{Duration, Instant};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::time::Duration;
 
 use crate::state::State;
 
 /// Drops replaced states once nothing reads them.
 pub(crate) struct Reclaimer(Sender<Arc<State>>);
 
-/// How often, and for how long, a state is checked for readers.
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
-const TIMEOUT: Duration = Duration::from_secs(60);
+/// How often states are checked for readers.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Reclaimer {
     /// Starts the thread. It ends after this is dropped.
@@ -33,10 +32,32 @@ impl Reclaimer {
 }
 
 fn drop_all(states: &Receiver<Arc<State>>) {
-    for state in states {
-        let began = Instant::now();
-        while Arc::strong_count(&state) > 1 && began.elapsed() < TIMEOUT {
-            std::thread::sleep(POLL_INTERVAL);
+    let mut in_use = Vec::new();
+    loop {
+        match states.recv_timeout(if in_use.is_empty() { Duration::MAX } else { POLL_INTERVAL }) {
+            Ok(state) => in_use.push(state),
+            Err(RecvTimeoutError::Timeout) => {}
+            Err(RecvTimeoutError::Disconnected) => return,
         }
+        in_use.retain(|state| Arc::strong_count(state) > 1);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_request_keeps_no_later_state_in_memory() {
+        let reclaimer = Reclaimer::start().expect("a thread");
+        let (in_use, later) = (Arc::new(State::empty()), Arc::new(State::empty()));
+        let watched = Arc::downgrade(&later);
+        reclaimer.retire(Arc::clone(&in_use));
+        reclaimer.retire(later);
+        assert!((0..100).any(|_| {
+            std::thread::sleep(POLL_INTERVAL);
+            watched.strong_count() == 0
+        }));
+        assert_eq!(Arc::strong_count(&in_use), 2);
     }
 }
