@@ -1,29 +1,29 @@
 //! Compiles a configuration into the state that serves it, while the workers keep serving the previous one.
 //!
-//! Incremental: unchanged parts are reused, compared by identity first and by equality second. A change of
-//! endpoints keeps the routing table, a change of one route keeps the actions of all others, and each
+//! A change costs what it changes: one of endpoints keeps the routing table, one of a route keeps the actions of all others, and each
 //! certificate is parsed once.
 
 mod backends;
 mod rule_names;
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::io;
 use std::sync::Arc;
 
 use postern_config::routing::{Layer4Table, RouteTable};
 use postern_config::{
-    self as config, BackendKey, CertificateKey, Config, Layer4Route, Protocol, Route, RouteName, RouteRule,
+    self as config, BackendKey, CertificateKey, Config, Layer4Route, Protocol, RouteName, RouteRule,
     RuleAction, SessionPersistence,
 };
 
 use self::backends::Backends;
 use self::rule_names::RuleNames;
-use crate::backend::{EndpointTlsSettings, Weighted};
+use crate::backend::Weighted;
 use crate::credentials::Credentials;
 use crate::http::filters::Filters;
 use crate::http::session::Persistence;
 use crate::listen::{Carries, ServerConfigs, TlsPort};
+use crate::metrics::Served;
 use crate::resolver::HostAddresses;
 use crate::session::SessionKeys;
 use crate::state::{
@@ -39,16 +39,13 @@ pub(crate) struct Compiler {
     layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     tls: Arc<HashMap<u16, TlsPort>>,
     tcp: Arc<HashMap<u16, Arc<str>>>,
-    actions: HashMap<RouteName, (Arc<Route>, Vec<Arc<Action>>)>,
     rules: RuleNames,
     backends: Backends,
     credentials: Credentials,
     server_configs: ServerConfigs,
-    endpoint_tls: EndpointTlsSettings,
     session_keys: Arc<SessionKeys>,
     /// Used while a configuration has none.
     own_session_keys: Arc<SessionKeys>,
-    hosts: Arc<HostAddresses>,
 }
 
 impl Compiler {
@@ -57,20 +54,17 @@ impl Compiler {
         let own_session_keys = Arc::new(SessionKeys::random()?);
         Ok(Self {
             config: Arc::default(),
-            table: State::empty().table,
+            table: Arc::default(),
             listener_filters: Arc::default(),
             layer4: State::empty().layer4,
             tls: Arc::default(),
             tcp: Arc::default(),
-            actions: HashMap::new(),
             rules: RuleNames::default(),
             backends: Backends::default(),
             credentials: Credentials::new(),
             server_configs: ServerConfigs::new()?,
-            endpoint_tls: EndpointTlsSettings::new(),
             session_keys: Arc::clone(&own_session_keys),
             own_session_keys,
-            hosts: Arc::default(),
         })
     }
 
@@ -90,47 +84,20 @@ impl Compiler {
         if new_credentials {
             self.server_configs.update(&self.credentials);
         }
-        let new_tls = self.endpoint_tls.update(config, &self.credentials);
-        let renumber = self.backends.is_stale(config);
-        if renumber {
-            self.backends = Backends::default();
-            self.actions.clear();
-            // Its actions refer to the old indices.
-            self.table = State::empty().table;
-        }
-        let same_routes = same(&self.config.routes, &config.routes);
-        let same_listeners = same(&self.config.listeners, &config.listeners);
-        if renumber || !same_routes || !same_listeners {
-            self.table = Arc::new(self.build(config));
-        }
-        if renumber || !same_listeners {
-            self.listener_filters = Arc::new(self.listener_filters(config));
-        }
-        if new_credentials || !same_listeners {
+        let before = std::mem::replace(&mut self.config, Arc::clone(config));
+        self.update_tables(&before, config);
+        if new_credentials || before.listeners != config.listeners {
             self.tls = Arc::new(self.tls(config));
             self.tcp = Arc::new(tcp(config));
         }
-        let same_layer4 = same(&self.config.layer4_routes, &config.layer4_routes);
-        if renumber || !same_layer4 {
-            self.layer4 =
-                Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));
-        }
-        if !same_routes || !same_layer4 {
-            self.rules.retain(|route, index| has_rule(config, route, index));
-        }
-        let new_hosts = self.hosts != hosts;
-        self.hosts = hosts;
-        if renumber || new_tls || new_hosts || !same(&self.config.backends, &config.backends) {
-            self.backends.update(config, &self.endpoint_tls, &self.hosts);
-        }
-        if !same(&self.config.session_keys, &config.session_keys) {
+        self.backends.update(config, (&self.credentials, new_credentials), hosts);
+        if before.session_keys != config.session_keys {
             self.session_keys = match config.session_keys.is_empty() {
                 true => Arc::clone(&self.own_session_keys),
                 false => Arc::new(SessionKeys::new(&config.session_keys)),
             };
         }
         let tracer = Tracer::compile(config, |key| self.backends.index(key));
-        self.config = Arc::clone(config);
         let state = State {
             table: Arc::clone(&self.table),
             listener_filters: Arc::clone(&self.listener_filters),
@@ -138,41 +105,41 @@ impl Compiler {
             tls: Arc::clone(&self.tls),
             tcp: Arc::clone(&self.tcp),
             backends: self.backends.all.iter().cloned().collect(),
-            addresses: Arc::clone(&self.backends.addresses),
+            addresses: self.backends.addresses.clone(),
             session_keys: Arc::clone(&self.session_keys),
             tracer,
         };
         (state, self.credentials.refused())
     }
 
-    /// Returns the ids of all rules in the latest configuration.
-    pub(crate) fn rule_ids(&self) -> HashSet<u32, foldhash::fast::RandomState> {
-        self.rules.ids()
+    /// Returns the rules and backends of the latest configuration.
+    pub(crate) fn served(&self) -> Served {
+        Served { rules: self.rules.ids.clone(), backends: self.backends.names.clone() }
     }
 
-    /// Returns the names of all backends in the latest configuration.
-    pub(crate) fn backend_names(&self) -> HashSet<&str, foldhash::fast::RandomState> {
-        self.backends.names(&self.config)
-    }
-
-    fn build(&mut self, config: &Config) -> RouteTable<Arc<Action>> {
-        let mut before = std::mem::take(&mut self.actions);
-        for (name, route) in &config.routes {
-            let (name, actions) = match before.remove_entry(name) {
-                Some((name, (old, actions))) if Arc::ptr_eq(&old, route) || old == *route => (name, actions),
-                _ => {
-                    let compile = |rule| Arc::new(self.action(name, rule));
-                    (name.clone(), route.rules.iter().map(compile).collect())
-                }
-            };
-            self.actions.insert(name, (Arc::clone(route), actions));
+    /// Brings everything up to date that refers to backends by their index.
+    fn update_tables(&mut self, before: &Config, config: &Config) {
+        let renumber = self.backends.is_stale(config);
+        if renumber {
+            self.backends.forget_indices();
+            self.table = Arc::default();
         }
-        self.table.rebuild(config, |name, route, rule| {
-            let place = route.rules.iter().position(|other| std::ptr::eq(other, rule));
-            let compiled =
-                self.actions.get(name).zip(place).and_then(|((_, actions), place)| actions.get(place));
-            Arc::clone(compiled.expect("every rule was compiled above"))
-        })
+        let new_listeners = renumber || before.listeners != config.listeners;
+        if new_listeners || before.routes != config.routes {
+            let table = Arc::clone(&self.table);
+            self.table = Arc::new(table.rebuild(config, |name, _, rule| Arc::new(self.action(name, rule))));
+        }
+        if new_listeners {
+            self.listener_filters = Arc::new(self.listener_filters(config));
+        }
+        if renumber || before.layer4_routes != config.layer4_routes {
+            self.layer4 =
+                Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));
+        }
+        let of_layer4 = before.layer4_routes.changed_keys(&config.layer4_routes);
+        for route in before.routes.changed_keys(&config.routes).chain(of_layer4) {
+            self.rules.prune(route, |index| has_rule(config, route, index));
+        }
     }
 
     fn action(&mut self, route: &RouteName, rule: &RouteRule) -> Action {
@@ -263,157 +230,5 @@ fn persistence(settings: &Option<SessionPersistence>, backend: &BackendKey) -> O
     Persistence::new(settings.as_ref()?, backend).map(Arc::new)
 }
 
-/// Returns whether two maps of shared resources are equal, comparing by value only where the pointers differ.
-fn same<K: PartialEq, V: PartialEq>(a: &BTreeMap<K, Arc<V>>, b: &BTreeMap<K, Arc<V>>) -> bool {
-    let pairs = || a.iter().zip(b);
-    a.len() == b.len() && pairs().all(|((ka, va), (kb, vb))| ka == kb && (Arc::ptr_eq(va, vb) || va == vb))
-}
-
 #[cfg(test)]
-mod tests {
-    use postern_config::{Attachment, Listener, ObjectKey, RouteKind, RouteMatch, Timeouts, WeightedTarget};
-
-    use super::backends::MAX_STALE_BACKENDS;
-    use super::*;
-
-    fn key(service: usize) -> BackendKey {
-        BackendKey::of_service(ObjectKey::new("test", format!("s{service}")), 80)
-    }
-
-    /// Returns a configuration with a route and an endpoint for each service.
-    fn config(services: impl IntoIterator<Item = usize>) -> Config {
-        let mut config = Config::default();
-        let listener = Listener::new(80, Protocol::Http, None);
-        config.listeners.insert("web".into(), Arc::new(listener));
-        for service in services {
-            let forward = RuleAction::Forward {
-                filters: Vec::new(),
-                backends: vec![config::BackendRef {
-                    target: config::Target::Backend(key(service)),
-                    protocol: Default::default(),
-                    weight: 1,
-                    filters: Vec::new(),
-                    session_persistence: None,
-                }],
-                timeouts: Timeouts::default(),
-                retry: None,
-            };
-            let rule =
-                RouteRule { index: 0, name: None, matches: vec![RouteMatch::default()], action: forward };
-            let attachments = vec![Attachment { listener: "web".into(), hostnames: Vec::new() }];
-            let route = Route { created: 0, attachments, rules: vec![rule] };
-            let name =
-                RouteName { key: ObjectKey::new("test", format!("r{service}")), kind: RouteKind::Http };
-            config.routes.insert(name, Arc::new(route));
-            let endpoints = vec![([10, 0, 0, 1], 8000 + u16::try_from(service % 1000).unwrap_or(0)).into()];
-            let backend = config::Backend { endpoints, ..Default::default() };
-            config.backends.insert(key(service), Arc::new(backend));
-        }
-        config
-    }
-
-    fn compile(compiler: &mut Compiler, config: Config) -> State {
-        compiler.compile(&Arc::new(config), Arc::default()).0
-    }
-
-    /// Returns the actions in order of precedence.
-    fn actions(state: &State) -> Vec<Arc<Action>> {
-        let listener = state.table.port(80).and_then(|port| port.listener("x")).expect("the listener");
-        listener.candidates().map(|candidate| Arc::clone(candidate.rule().action())).collect()
-    }
-
-    /// Returns the name and the first address of the backend that an action forwards to.
-    fn target(state: &State, action: &Action) -> (String, Option<std::net::SocketAddr>) {
-        let Behavior::Forward(forward) = &action.behavior else { panic!("it forwards") };
-        let Target::Backend(index) = forward.backends.choose().expect("a weight").target else {
-            panic!("a backend")
-        };
-        let backend = state.backend(index);
-        (backend.name.to_string(), backend.endpoints().first().map(|endpoint| endpoint.address))
-    }
-
-    #[test]
-    fn endpoint_change_keeps_listeners_routing_table_and_remaining_endpoints() {
-        let mut compiler = Compiler::new().expect("random numbers");
-        let before = compile(&mut compiler, config([1, 2]));
-        let mut next = config([1, 2]);
-        let more = vec![([10, 0, 0, 1], 8001).into(), ([10, 0, 0, 2], 8001).into()];
-        let backend = config::Backend { endpoints: more, ..Default::default() };
-        next.backends.insert(key(1), Arc::new(backend));
-        let after = compile(&mut compiler, next);
-        assert!(Arc::ptr_eq(&before.table, &after.table));
-        assert!(Arc::ptr_eq(&before.tls, &after.tls) && Arc::ptr_eq(&before.tcp, &after.tcp));
-        let backend = |state: &State| {
-            let named = state.backends.iter().find(|backend| *backend.name == *"test/s1:80");
-            Arc::clone(named.expect("the backend"))
-        };
-        let (before_one, after_one) = (backend(&before), backend(&after));
-        assert_eq!((before_one.endpoints().len(), after_one.endpoints().len()), (1, 2));
-        assert!(Arc::ptr_eq(&before_one.endpoints()[0], &after_one.endpoints()[0]));
-        assert!(
-            after.has_endpoint(([10, 0, 0, 2], 8001).into(), None)
-                && !before.has_endpoint(([10, 0, 0, 2], 8001).into(), None)
-        );
-    }
-
-    #[test]
-    fn route_change_keeps_actions_and_ids_of_other_rules() {
-        let mut compiler = Compiler::new().expect("random numbers");
-        let before = actions(&compile(&mut compiler, config([1, 2])));
-        let mut next = config([1, 2]);
-        let name: RouteName = "HTTPRoute/test/r2".parse().expect("a name");
-        let mut changed = Route::clone(&next.routes[&name]);
-        changed.created = 7;
-        next.routes.insert(name, Arc::new(changed));
-        let after = actions(&compile(&mut compiler, next));
-        assert!(before.iter().filter(|old| after.iter().any(|new| Arc::ptr_eq(old, new))).count() == 1);
-        for action in &before {
-            assert!(after.iter().any(|new| new.rule.id == action.rule.id), "{:?}", action.rule);
-        }
-    }
-
-    #[test]
-    fn rules_of_deleted_routes_are_forgotten() {
-        let mut compiler = Compiler::new().expect("random numbers");
-        let target = |service| WeightedTarget { target: config::Target::Backend(key(service)), weight: 1 };
-        let layer4 = |kind, name: &str| {
-            let attachments = vec![Attachment { listener: "web".into(), hostnames: Vec::new() }];
-            let route = Layer4Route { created: 0, attachments, backends: vec![target(1)] };
-            (RouteName { key: ObjectKey::new("test", name), kind }, Arc::new(route))
-        };
-        let mut all = config([1, 2]);
-        all.layer4_routes.extend([layer4(RouteKind::Tcp, "tcp"), layer4(RouteKind::Tls, "tls")]);
-        compile(&mut compiler, all.clone());
-        assert_eq!(compiler.rule_ids().len(), 4);
-        // One kind at a time: the other table stays.
-        all.layer4_routes.pop_first();
-        compile(&mut compiler, all.clone());
-        assert_eq!(compiler.rule_ids().len(), 3);
-        all.routes.pop_first();
-        compile(&mut compiler, all);
-        assert_eq!(compiler.rule_ids().len(), 2);
-    }
-
-    #[test]
-    fn renumbered_backends_keep_rules_on_their_targets() {
-        let mut compiler = Compiler::new().expect("random numbers");
-        for round in 0..6 {
-            let from = round * 700;
-            let state = compile(&mut compiler, config(from..from + 700));
-            for (action, service) in actions(&state).iter().zip({
-                let mut names: Vec<_> = (from..from + 700).collect();
-                names.sort_by_key(ToString::to_string);
-                names
-            }) {
-                let port = 8000 + u16::try_from(service % 1000).expect("small");
-                let expected = (format!("test/s{service}:80"), Some(([10, 0, 0, 1], port).into()));
-                assert_eq!(target(&state, action), expected, "round {round}");
-            }
-            assert!(
-                state.backends.len() <= 2 * 700 + MAX_STALE_BACKENDS + 700,
-                "{} backends",
-                state.backends.len()
-            );
-        }
-    }
-}
+mod tests;

@@ -5,7 +5,7 @@ use std::env;
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
-use postern_config::{Authority, AuthorityKey, Certificate, CertificateKey, Config};
+use postern_config::{Authority, AuthorityKey, Certificate, CertificateKey, Config, SharedMap};
 use rustls::RootCertStore;
 use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
@@ -21,8 +21,11 @@ pub(crate) struct Credentials {
     system: OnceLock<Loaded<RootCertStore>>,
 }
 
-/// What was loaded, with the resource that it comes from.
-type Entries<K, F, T> = BTreeMap<K, (Arc<F>, T)>;
+/// What was loaded, and the resources that it comes from.
+struct Entries<K, F, T> {
+    resources: SharedMap<K, Arc<F>>,
+    loaded: BTreeMap<K, T>,
+}
 
 /// A loaded certificate or authority. Equal to itself only, so that whatever was made from it can tell whether it has to
 /// be made anew.
@@ -55,7 +58,7 @@ impl Credentials {
             // The default for embedding programs that installed no provider.
             Arc::new(rustls::crypto::ring::default_provider())
         });
-        let (certificates, authorities) = (BTreeMap::new(), BTreeMap::new());
+        let (certificates, authorities) = (Entries::new(), Entries::new());
         Self { provider, certificates, authorities, system: OnceLock::new() }
     }
 
@@ -64,26 +67,29 @@ impl Credentials {
         let load_key =
             |certificate: &Certificate| load(certificate, &self.provider).map(|key| Loaded(Arc::new(key)));
         let load_authority = |authority: &Authority| Loaded(Arc::new(authority_roots(authority)));
-        let changed = reload(&mut self.certificates, &config.certificates, load_key);
-        reload(&mut self.authorities, &config.authorities, load_authority) || changed
+        let changed = self.certificates.reload(&config.certificates, load_key);
+        self.authorities.reload(&config.authorities, load_authority) || changed
     }
 
     /// Returns the certificates that do not load, and why.
     pub(crate) fn refused(&self) -> BTreeMap<CertificateKey, String> {
-        let refused =
-            self.certificates.iter().filter_map(|(name, (_, key))| Some((name.clone(), key.clone().err()?)));
+        let refused = self
+            .certificates
+            .loaded
+            .iter()
+            .filter_map(|(name, key)| key.as_ref().err().map(|why| (name.clone(), why.clone())));
         refused.collect()
     }
 
     /// Returns a certificate with its key; `None` if it does not load.
     pub(crate) fn certificate(&self, name: &CertificateKey) -> Option<Loaded<CertifiedKey>> {
-        self.certificates.get(name)?.1.as_ref().ok().cloned()
+        self.certificates.loaded.get(name)?.as_ref().ok().cloned()
     }
 
     /// Returns those of the authorities that can be used.
     pub(crate) fn authorities(&self, names: &[AuthorityKey]) -> Vec<Loaded<RootCertStore>> {
-        let loaded = names.iter().filter_map(|name| self.authorities.get(name));
-        loaded.map(|(_, roots)| roots).filter(|roots| !roots.is_empty()).cloned().collect()
+        let loaded = names.iter().filter_map(|name| self.authorities.loaded.get(name));
+        loaded.filter(|roots| !roots.is_empty()).cloned().collect()
     }
 
     /// Returns the authorities that the system trusts.
@@ -100,20 +106,22 @@ pub(crate) fn join_authorities(authorities: &[Loaded<RootCertStore>]) -> Arc<Roo
     }
 }
 
-/// Makes `entries` hold what `wanted` does. Returns whether anything changed.
-fn reload<K: Clone + Ord, F: PartialEq, T>(
-    entries: &mut Entries<K, F, T>,
-    wanted: &BTreeMap<K, Arc<F>>,
-    load: impl Fn(&F) -> T,
-) -> bool {
-    let mut before = std::mem::take(entries);
-    let mut changed = before.len() != wanted.len();
-    for (name, from) in wanted {
-        let kept = before.remove(name).filter(|(old, _)| Arc::ptr_eq(old, from) || old == from);
-        changed |= kept.is_none();
-        entries.insert(name.clone(), kept.unwrap_or_else(|| (Arc::clone(from), load(from))));
+impl<K: Clone + Ord, F: PartialEq, T> Entries<K, F, T> {
+    fn new() -> Self {
+        Self { resources: SharedMap::default(), loaded: BTreeMap::new() }
     }
-    changed
+
+    /// Loads what is new or different and drops the rest. Returns whether anything changed.
+    fn reload(&mut self, wanted: &SharedMap<K, Arc<F>>, load: impl Fn(&F) -> T) -> bool {
+        let before = std::mem::replace(&mut self.resources, wanted.clone());
+        for change in before.changes(wanted) {
+            match change.new {
+                Some(resource) => self.loaded.insert(change.key.clone(), load(resource)),
+                None => self.loaded.remove(change.key),
+            };
+        }
+        before != *wanted
+    }
 }
 
 /// Checks that a certificate loads and matches its private key.

@@ -1,20 +1,22 @@
 //! The last configuration served, kept in a file so that a restarted container serves before it reaches the
 //! operator.
 //!
+//! Each line is an update with its checksum. The first leads from nothing to a configuration, and later ones are appended.
+//!
 //! The file contains private keys. It belongs on an in-memory volume and is readable by its owner only.
 
 use std::collections::BTreeMap;
-use std::fs::{self, OpenOptions};
+use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use postern_config::wire::ReceivedUpdate;
-use postern_config::{Digest, ResourceKey, Version, VersionedConfig};
+use postern_config::{Digest, Inventory, ResourceKey, Version, VersionedConfig};
 use serde::{Deserialize, Serialize};
 
-/// Starts the first line. The number is the version of the format.
-const MAGIC: &str = "postern-last-good 2 ";
+/// Starts each line. The number is the version of the format.
+const MAGIC: &str = "postern-last-good 3 ";
 
 /// Why a file is not used.
 #[derive(Debug, thiserror::Error)]
@@ -30,35 +32,90 @@ pub enum LoadError {
     Damaged,
 }
 
+/// Saves one configuration after the other to a file.
+pub struct Journal {
+    path: PathBuf,
+    /// `None` at first, and after a write has failed.
+    written: Option<Written>,
+}
+
+struct Written {
+    file: File,
+    inventory: Inventory,
+    /// Bytes that may be appended before the file is written anew: as many as its first line has.
+    room: usize,
+}
+
+/// One line of the file.
 #[derive(Serialize, Deserialize)]
-struct Saved {
+struct Record {
     version: Version,
-    resources: Vec<SavedResource>,
+    /// The digest and the body of resources that changed; `None` for those that are gone.
+    resources: BTreeMap<ResourceKey, Option<(Digest, String)>>,
+    /// All that are refused.
     refused: BTreeMap<ResourceKey, String>,
 }
 
-#[derive(Serialize, Deserialize)]
-struct SavedResource {
-    key: ResourceKey,
-    digest: Digest,
-    body: String,
+impl Journal {
+    /// Returns a journal whose first configuration replaces this file.
+    pub fn new(path: PathBuf) -> Self {
+        Self { path, written: None }
+    }
+
+    /// Saves a configuration. After a crash, the file has either this one or the one before.
+    ///
+    /// Fails if the file system does.
+    pub fn save(
+        &mut self,
+        config: &VersionedConfig,
+        refused: &BTreeMap<ResourceKey, String>,
+    ) -> io::Result<()> {
+        let inventory = config.inventory.clone();
+        // Refused resources have no digest that would tell a change.
+        let written =
+            self.written.take().filter(|it| refused.is_empty() && !drops_secret(&it.inventory, &inventory));
+        if let Some(Written { mut file, inventory: before, room }) = written {
+            let line = line(&before, config, refused)?;
+            if let Some(room) = room.checked_sub(line.len()) {
+                file.write_all(&line)?;
+                self.written = Some(Written { file, inventory, room });
+                return Ok(());
+            }
+        }
+        let line = line(&Inventory::default(), config, refused)?;
+        self.written = Some(Written { file: replace(&self.path, &line)?, inventory, room: line.len() });
+        Ok(())
+    }
 }
 
-/// Writes the file atomically: after a crash, either the old or the new content is there.
-///
-/// Fails if the file system does.
-pub fn save(
-    path: &Path,
+/// Returns whether a secret is replaced or removed, which must not stay in an earlier line.
+fn drops_secret(old: &Inventory, new: &Inventory) -> bool {
+    let is_secret = |key: &ResourceKey| {
+        matches!(key, ResourceKey::Certificate(_) | ResourceKey::SessionKey(_) | ResourceKey::Tracing(_))
+    };
+    old.changes(new).any(|change| change.old.is_some() && is_secret(change.key))
+}
+
+/// Returns the line that leads from the resources `before` to a configuration.
+fn line(
+    before: &Inventory,
     config: &VersionedConfig,
     refused: &BTreeMap<ResourceKey, String>,
-) -> io::Result<()> {
-    let saved = |(key, digest): (&ResourceKey, &Digest)| {
-        let body = config.config.resource(key)?.body();
-        Some(SavedResource { key: key.clone(), digest: *digest, body })
-    };
-    let resources = config.inventory.iter().filter_map(saved).collect();
-    let body =
-        serde_json::to_vec(&Saved { version: config.version.clone(), resources, refused: refused.clone() })?;
+) -> io::Result<Vec<u8>> {
+    let resources = before.changes(&config.inventory).map(|change| {
+        let body = config.config.resource(change.key).map(|resource| resource.body());
+        (change.key.clone(), change.new.copied().zip(body))
+    });
+    let record =
+        Record { version: config.version.clone(), resources: resources.collect(), refused: refused.clone() };
+    let mut line = serde_json::to_vec(&record)?;
+    line.splice(..0, format!("{MAGIC}{} ", String::from(Digest::of(&line))).into_bytes());
+    line.push(b'\n');
+    Ok(line)
+}
+
+/// Replaces a file atomically, and leaves it open.
+fn replace(path: &Path, content: &[u8]) -> io::Result<File> {
     let new = path.with_extension("new");
     // A leftover of an earlier run may have other permissions.
     match fs::remove_file(&new) {
@@ -66,37 +123,50 @@ pub fn save(
         _ => {}
     }
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&new)?;
-    writeln!(file, "{MAGIC}{}", String::from(Digest::of(&body)))?;
-    file.write_all(&body)?;
+    file.write_all(content)?;
     file.sync_all()?;
-    fs::rename(&new, path)
+    fs::rename(&new, path)?;
+    Ok(file)
 }
 
-/// Reads the file, as the update that leads from nothing to its configuration; `None` if it does not exist.
+/// Reads the file, as the update that leads from nothing to its last configuration; `None` if it does not exist.
 ///
-/// Resources of another version are treated like those that the operator sends. Fails unless the whole file is intact: a
-/// partial configuration could route requests to the wrong backend.
+/// Resources of another version are treated like those that the operator sends. A last line without its end is of a process that
+/// was killed meanwhile, and is left out. Fails unless all others are intact: a partial configuration could route requests to the
+/// wrong backend.
 pub fn load(path: &Path) -> Result<Option<ReceivedUpdate>, LoadError> {
     let file = match fs::read(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         read => read?,
     };
-    let end = file.iter().position(|byte| *byte == b'\n').ok_or(LoadError::Format)?;
-    let (first, body) = (&file[..end], &file[end + 1..]);
-    let checksum = first.strip_prefix(MAGIC.as_bytes()).ok_or(LoadError::Format)?;
-    if checksum != String::from(Digest::of(body)).as_bytes() {
-        return Err(LoadError::Damaged);
+    let lines = file.split_inclusive(|byte| *byte == b'\n').filter_map(|line| line.strip_suffix(b"\n"));
+    let mut records = lines.map(parse);
+    let mut all = records.next().ok_or(LoadError::Damaged)??;
+    for record in records {
+        let Record { version, resources, refused } = record?;
+        all.resources.extend(resources);
+        (all.version, all.refused) = (version, refused);
     }
-    // The error of serde is dropped, because it may quote a key.
-    let Saved { version, resources, refused } =
-        serde_json::from_slice(body).map_err(|_| LoadError::Format)?;
-    let mut update = ReceivedUpdate { version: Some(version), ..ReceivedUpdate::default() };
-    for SavedResource { key, digest, body } in resources {
-        update.set(key, digest, body.as_bytes());
+    let mut update = ReceivedUpdate { version: Some(all.version), ..ReceivedUpdate::default() };
+    for (key, resource) in all.resources {
+        if let Some((digest, body)) = resource {
+            update.set(key, digest, body.as_bytes());
+        }
     }
-    for (key, why) in refused {
+    for (key, why) in all.refused {
         update.digests.entry(key.clone()).or_insert(Digest::REFUSED);
         update.refused.entry(key).or_insert(why);
     }
     Ok(Some(update))
+}
+
+fn parse(line: &[u8]) -> Result<Record, LoadError> {
+    let line = str::from_utf8(line).map_err(|_| LoadError::Damaged)?;
+    let (checksum, body) =
+        line.strip_prefix(MAGIC).and_then(|rest| rest.split_once(' ')).ok_or(LoadError::Format)?;
+    if checksum != String::from(Digest::of(body.as_bytes())) {
+        return Err(LoadError::Damaged);
+    }
+    // The error of serde is dropped, because it may quote a key.
+    serde_json::from_str(body).map_err(|_| LoadError::Format)
 }

@@ -182,6 +182,7 @@ impl Plane {
         }
         let Control { binds, ports, compiler, reclaimer, workers, .. } = &mut *control;
         let (state, refused) = compiler.compile(&config, hosts);
+        self.shared.metrics.keep_only(compiler.served());
         let wanted = state.ports();
         // Connections still queued on a port that closes are accepted under the routes they were made for.
         ports.close_unwanted(&wanted, workers, self.shared.settings.drain).await;
@@ -189,7 +190,6 @@ impl Plane {
         // New ports open after the swap, so that their first connection finds its routes.
         let (open, failed) = ports.open_wanted(&wanted, binds, workers);
         workers.sweep();
-        self.shared.metrics.prune(&compiler.rule_ids(), &compiler.backend_names());
         Applied { open, failed, refused }
     }
 

@@ -9,12 +9,13 @@ mod layer4;
 mod tally;
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use http::{Method, Version};
+use postern_config::SharedMap;
 
 use self::tally::Tally;
 use crate::limits::Connections;
@@ -32,6 +33,7 @@ struct Counts {
     endpoint_connections: Arc<Connections>,
     shards: Mutex<Vec<Arc<Mutex<Shard>>>>,
     total: Mutex<Total>,
+    served: Mutex<Served>,
     handshakes_failed: AtomicU64,
     connects_failed: AtomicU64,
     endpoint_handshakes_failed: AtomicU64,
@@ -41,6 +43,15 @@ struct Counts {
     refused: Mutex<BTreeMap<&'static str, u64>>,
     malformed: Mutex<BTreeMap<&'static str, u64>>,
     datagrams_dropped: Mutex<BTreeMap<&'static str, u64>>,
+}
+
+/// What a configuration has that series are labeled with.
+#[derive(Clone, Default)]
+pub(crate) struct Served {
+    /// The ids of rules.
+    pub(crate) rules: SharedMap<u32, ()>,
+    /// The names of backends.
+    pub(crate) backends: SharedMap<Arc<str>, ()>,
 }
 
 /// The counts of one worker.
@@ -120,6 +131,7 @@ impl Metrics {
             endpoint_connections,
             shards: Mutex::default(),
             total: Mutex::default(),
+            served: Mutex::default(),
             handshakes_failed: AtomicU64::new(0),
             connects_failed: AtomicU64::new(0),
             endpoint_handshakes_failed: AtomicU64::new(0),
@@ -207,21 +219,20 @@ impl Metrics {
         self.0.spans_lost.fetch_add(count as u64, Relaxed);
     }
 
-    /// Removes the series of rules and backends that are not in these sets.
-    pub(crate) fn prune(
-        &self,
-        rules: &HashSet<u32, foldhash::fast::RandomState>,
-        backends: &HashSet<&str, foldhash::fast::RandomState>,
-    ) {
-        self.collect().tally.prune(rules, backends);
+    /// Has scrapes remove the series of other rules and backends than these.
+    pub(crate) fn keep_only(&self, served: Served) {
+        *lock(&self.0.served) = served;
     }
 
     /// Adds what the workers have counted to the total.
     fn collect(&self) -> MutexGuard<'_, Total> {
         let mut total = lock(&self.0.total);
         let Total { tally, spare } = &mut *total;
+        let served = || lock(&self.0.served).clone();
+        tally.prune(&served());
         for shard in lock(&self.0.shards).iter() {
             std::mem::swap(&mut lock(shard).tally, spare);
+            spare.prune(&served());
             tally.take_from(spare);
         }
         total

@@ -3,14 +3,13 @@
 //! A token names an endpoint for each backend that the client was sent to. Since it is decrypted rather than compared with
 //! the endpoints that there are, their number does not matter.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::net::{Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use postern_config::{SessionKey, SessionKeyName};
+use postern_config::{SessionKey, SessionKeyName, SharedMap};
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, MAX_TAG_LEN, NONCE_LEN, Nonce, UnboundKey};
 use ring::rand::{SecureRandom, SystemRandom};
 
@@ -48,7 +47,7 @@ const MAX_TOKEN_LEN: usize = (NONCE_LEN + MAX_PINS * PIN_LEN + MAX_TAG_LEN).div_
 
 impl SessionKeys {
     /// Loads the keys of a configuration.
-    pub(crate) fn new(keys: &BTreeMap<SessionKeyName, Arc<SessionKey>>) -> Self {
+    pub(crate) fn new(keys: &SharedMap<SessionKeyName, Arc<SessionKey>>) -> Self {
         let (current, former): (Vec<_>, Vec<_>) = keys.values().partition(|key| key.is_current);
         let keys = current.into_iter().chain(former).filter_map(|key| load(key.secret.expose()));
         Self { keys: keys.collect() }

@@ -1,12 +1,12 @@
 //! The compiled configuration that requests read.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap};
 use std::net::SocketAddr;
 use std::sync::Arc;
 
 use http::HeaderValue;
 use postern_config::routing::{Layer4Table, ListenerTable, RouteTable};
-use postern_config::{AppProtocol, Config, Fault, Port, Retry, Timeouts};
+use postern_config::{AppProtocol, Config, Fault, Port, Retry, SharedMap, Timeouts};
 
 use crate::access_log::CommonFields;
 use crate::backend::{Backend, TlsId, Weighted};
@@ -29,14 +29,14 @@ pub(crate) struct State {
     pub(crate) tcp: Arc<HashMap<u16, Arc<str>>>,
     pub(crate) backends: Box<[Arc<Backend>]>,
     /// Addresses of all endpoints.
-    pub(crate) addresses: Arc<Addresses>,
+    pub(crate) addresses: Addresses,
     pub(crate) session_keys: Arc<SessionKeys>,
     /// Traces requests, if the configuration wants that.
     pub(crate) tracer: Option<Arc<Tracer>>,
 }
 
-/// The addresses of endpoints, each with the TLS settings of a backend that it serves.
-pub(crate) type Addresses = HashSet<(SocketAddr, Option<TlsId>), foldhash::fast::RandomState>;
+/// The addresses of endpoints, each with the TLS settings of backends that it serves, and how many these are.
+pub(crate) type Addresses = SharedMap<(SocketAddr, Option<TlsId>), i32>;
 
 /// The filters of listeners, by name.
 pub(crate) type ListenerFilters = HashMap<Box<str>, Arc<Filters>>;
@@ -127,9 +127,7 @@ impl State {
     /// Returns a state that serves nothing.
     pub(crate) fn empty() -> Self {
         Self {
-            table: Arc::new(RouteTable::build(&Config::default(), |_, _, _| {
-                unreachable!("there is no rule")
-            })),
+            table: Arc::default(),
             listener_filters: Arc::default(),
             layer4: Arc::new(Layer4Table::build(&Config::default(), |_, _| {
                 unreachable!("there is no route")
@@ -137,7 +135,7 @@ impl State {
             tls: Arc::default(),
             tcp: Arc::default(),
             backends: Box::default(),
-            addresses: Arc::default(),
+            addresses: Addresses::default(),
             session_keys: Arc::default(),
             tracer: None,
         }
@@ -201,6 +199,6 @@ impl State {
 
     /// Returns whether the address belongs to an endpoint of any backend with these TLS settings.
     pub(crate) fn has_endpoint(&self, address: SocketAddr, tls: Option<TlsId>) -> bool {
-        self.addresses.contains(&(address, tls))
+        self.addresses.contains_key(&(address, tls))
     }
 }

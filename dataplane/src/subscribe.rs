@@ -169,13 +169,13 @@ impl Subscriber {
         let mut refused = self.state.borrow().refused.clone();
         refused.retain(|key, _| !digests.contains_key(key) && !delta.removed.contains(key));
         refused.append(&mut newly_refused);
-        let inventory = Arc::make_mut(&mut self.held.inventory);
+        let inventory = &mut self.held.inventory;
         for key in &delta.removed {
             inventory.remove(key);
         }
-        for (key, digest) in digests {
-            let digest = if refused.contains_key(&key) { Digest::REFUSED } else { digest };
-            inventory.insert(key, digest);
+        for (key, digest) in &digests {
+            let digest = if refused.contains_key(key) { Digest::REFUSED } else { *digest };
+            inventory.insert(key.clone(), digest);
         }
         let mut config = Config::clone(&self.held.config);
         config.apply(delta);
@@ -246,11 +246,13 @@ fn backoff(failures: u32) -> Duration {
 
 /// Saves configurations to the file, skipping those that are superseded meanwhile.
 async fn save_all(path: PathBuf, mut to_save: watch::Receiver<Option<Saved>>) {
+    let mut journal = last_good::Journal::new(path.clone());
     while to_save.changed().await.is_ok() {
         let Some((config, refused)) = to_save.borrow_and_update().clone() else { continue };
-        let to = path.clone();
-        let saved = tokio::task::spawn_blocking(move || last_good::save(&to, &config, &refused)).await;
-        if let Ok(Err(error)) = saved {
+        let save = move || (journal.save(&config, &refused), journal);
+        let Ok((saved, returned)) = tokio::task::spawn_blocking(save).await else { return };
+        journal = returned;
+        if let Err(error) = saved {
             tracing::warn!(%error, path = %path.display(), "cannot save the configuration: after a restart, nothing is served before the operator answers");
         }
         tokio::time::sleep(SAVE_INTERVAL).await;

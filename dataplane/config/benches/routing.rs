@@ -3,7 +3,6 @@
 //! `cargo bench -p postern-config`. Requests are random, so that lookups in a large table miss the caches. The memory
 //! of a table is what `build` allocates minus what it frees.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use divan::{AllocProfiler, Bencher, black_box};
@@ -217,7 +216,7 @@ fn config_of(routes: impl Iterator<Item = Route>) -> Config {
     let name = |i| -> RouteName { format!("HTTPRoute/team/route-{i}").parse().expect("a name") };
     let listener = Listener::new(80, Protocol::Http, None);
     Config {
-        listeners: BTreeMap::from([("web".into(), Arc::new(listener))]),
+        listeners: [("web".into(), Arc::new(listener))].into(),
         routes: routes.enumerate().map(|(i, route)| (name(i), Arc::new(route))).collect(),
         ..Config::default()
     }

@@ -20,13 +20,13 @@ mod retry;
 mod route;
 pub mod routing;
 mod session;
+mod shared_map;
 mod tls;
 mod tracing;
 mod version;
 #[cfg(feature = "wire")]
 pub mod wire;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use backend::{AppProtocol, Backend, BackendKey, BackendKind, Endpoint, ExternalHostname, ProxyProtocol};
@@ -48,37 +48,38 @@ pub use route::{
 };
 use serde::{Deserialize, Serialize};
 pub use session::{SecretKey, SessionKey, SessionKeyName, SessionPersistence, SessionToken};
+pub use shared_map::{Change, SharedMap};
 pub use tls::{Authority, AuthorityKey, BackendTls, ClientValidation, SubjectAltName};
 pub use tracing::{TraceFormat, Tracing, TracingName};
 pub use version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 
 /// The configuration of one Gateway, as keyed resources.
 ///
-/// Resources are shared (`Arc`), so a `Config` in which one route changed allocates only that route.
+/// Clones share their resources, so a `Config` in which one route changed allocates little more than that route.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Config {
     /// The listeners, by the name that is unique in this Gateway.
-    pub listeners: BTreeMap<ListenerName, Arc<Listener>>,
+    pub listeners: SharedMap<ListenerName, Arc<Listener>>,
     /// The routes that are attached to at least one of the listeners.
-    pub routes: BTreeMap<RouteName, Arc<Route>>,
+    pub routes: SharedMap<RouteName, Arc<Route>>,
     /// The routes that forward connections as they are.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub layer4_routes: BTreeMap<RouteName, Arc<Layer4Route>>,
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub layer4_routes: SharedMap<RouteName, Arc<Layer4Route>>,
     /// The backends: one for each port of a Service or an XBackend that a rule refers to.
-    pub backends: BTreeMap<BackendKey, Arc<Backend>>,
+    pub backends: SharedMap<BackendKey, Arc<Backend>>,
     /// The certificates that the listeners refer to, with their private keys.
-    pub certificates: BTreeMap<CertificateKey, Arc<Certificate>>,
+    pub certificates: SharedMap<CertificateKey, Arc<Certificate>>,
     /// The authorities that listeners and backends refer to.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub authorities: BTreeMap<AuthorityKey, Arc<Authority>>,
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub authorities: SharedMap<AuthorityKey, Arc<Authority>>,
     /// The keys of session tokens. Without any, a data plane uses one of its own.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub session_keys: BTreeMap<SessionKeyName, Arc<SessionKey>>,
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub session_keys: SharedMap<SessionKeyName, Arc<SessionKey>>,
     /// The settings of traces. There is one entry at most.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub tracing: BTreeMap<TracingName, Arc<Tracing>>,
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub tracing: SharedMap<TracingName, Arc<Tracing>>,
     /// The level of the data plane's own log. There is one entry at most.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub log_level: BTreeMap<String, Arc<LogLevel>>,
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub log_level: SharedMap<String, Arc<LogLevel>>,
 }

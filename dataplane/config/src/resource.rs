@@ -1,6 +1,5 @@
 //! Keyed resources: the units in which a configuration is sent, served and refused.
 
-use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt;
 use std::str::FromStr;
@@ -11,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Authority, AuthorityKey, Backend, BackendKey, Certificate, CertificateKey, Config, Layer4Route, Listener,
-    ListenerName, LogLevel, Route, RouteName, SessionKey, SessionKeyName, Tracing, TracingName,
+    ListenerName, LogLevel, Route, RouteName, SessionKey, SessionKeyName, SharedMap, Tracing, TracingName,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -144,16 +143,17 @@ impl Delta {
 
 fn diff<K: Clone + Ord, V: PartialEq>(
     delta: &mut Delta,
-    old: &BTreeMap<K, Arc<V>>,
-    new: &BTreeMap<K, Arc<V>>,
+    old: &SharedMap<K, Arc<V>>,
+    new: &SharedMap<K, Arc<V>>,
     key: fn(K) -> ResourceKey,
     resource: fn(K, Arc<V>) -> Resource,
 ) {
-    let is_unchanged =
-        |name: &K, value: &Arc<V>| old.get(name).is_some_and(|old| Arc::ptr_eq(old, value) || old == value);
-    let set = new.iter().filter(|(name, value)| !is_unchanged(name, value));
-    delta.set.extend(set.map(|(name, value)| resource(name.clone(), Arc::clone(value))));
-    delta.removed.extend(old.keys().filter(|name| !new.contains_key(name)).cloned().map(key));
+    for change in old.changes(new) {
+        match change.new {
+            Some(value) => delta.set.push(resource(change.key.clone(), Arc::clone(value))),
+            None => delta.removed.push(key(change.key.clone())),
+        }
+    }
 }
 
 impl From<String> for ResourceKey {

@@ -1,13 +1,13 @@
 //! Versions of a configuration, which follow from its content alone.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use crate::{Config, Delta, ResourceKey};
+use crate::{Config, Delta, ResourceKey, SharedMap};
 
 /// The digest of a resource: the first half of the SHA-256 of its JSON.
 #[derive(Clone, Copy, Eq, PartialEq, Serialize, Deserialize)]
@@ -18,7 +18,7 @@ pub struct Digest([u8; 16]);
 pub const TOO_LARGE: &str = "it is larger than 3 MiB";
 
 /// The digest of each resource of a configuration.
-pub type Inventory = BTreeMap<ResourceKey, Digest>;
+pub type Inventory = SharedMap<ResourceKey, Digest>;
 
 /// The version of a configuration: a digest of its content, so that all replicas of the operator agree on it.
 #[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize, Deserialize)]
@@ -26,12 +26,12 @@ pub type Inventory = BTreeMap<ResourceKey, Digest>;
 pub struct Version(String);
 
 /// A configuration with its version and the digests of its resources.
-#[derive(Clone, Debug, Eq, PartialEq)]
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct VersionedConfig {
     /// The configuration.
     pub config: Arc<Config>,
     /// The digests of its resources.
-    pub inventory: Arc<Inventory>,
+    pub inventory: Inventory,
     /// Its version.
     pub version: Version,
     /// Resources that are too large to send, and fail instead.
@@ -49,45 +49,48 @@ impl VersionedConfig {
 
     /// Returns a newer configuration with its version, hashing only the resources that differ from this one.
     pub fn updated(&self, newer: &Config) -> Self {
-        let mut delta = self.config.diff(newer);
-        if delta.is_empty() {
-            return self.clone();
-        }
-        let (mut inventory, mut too_large) = (Inventory::clone(&self.inventory), self.too_large.clone());
-        for key in &delta.removed {
+        let Delta { set, removed } = self.config.diff(newer);
+        let (mut inventory, mut too_large) = (self.inventory.clone(), self.too_large.clone());
+        for key in &removed {
             inventory.remove(key);
             too_large.remove(key);
         }
-        for resource in &mut delta.set {
+        let mut replacements = Delta::default();
+        for resource in set {
             let (key, mut body) = (resource.key(), resource.body());
             too_large.remove(&key);
             if body.len() > MAX_RESOURCE_SIZE {
-                *resource = resource.failing(TOO_LARGE);
-                body = resource.body();
+                let failing = resource.failing(TOO_LARGE);
+                body = failing.body();
+                replacements.set.push(failing);
                 too_large.insert(key.clone());
             }
             inventory.insert(key, Digest::of(body.as_bytes()));
         }
-        let mut config = Config::clone(&self.config);
-        config.apply(delta);
-        let version = Version::of(&inventory);
-        Self { config: Arc::new(config), inventory: Arc::new(inventory), version, too_large }
+        // Start from the newer one, which shares the most with the next.
+        let mut config = newer.clone();
+        config.apply(replacements);
+        let version = self.version.updated(&self.inventory, &inventory);
+        Self { config: Arc::new(config), inventory, version, too_large }
     }
 
     /// Returns the changes that bring a client that holds `held` to this configuration.
     pub fn delta_from(&self, held: &Inventory) -> Delta {
-        let is_new = |key: &ResourceKey| held.get(key) != self.inventory.get(key);
-        let set = self.inventory.keys().filter(|key| is_new(key)).filter_map(|key| self.config.resource(key));
-        let removed = held.keys().filter(|key| !self.inventory.contains_key(key));
-        Delta { set: set.collect(), removed: removed.cloned().collect() }
+        let mut delta = Delta::default();
+        for change in held.changes(&self.inventory) {
+            match change.new {
+                Some(_) => delta.set.extend(self.config.resource(change.key)),
+                None => delta.removed.push(change.key.clone()),
+            }
+        }
+        delta
     }
 }
 
-impl Default for VersionedConfig {
+impl Default for Version {
+    /// Returns the version of the configuration without resources.
     fn default() -> Self {
-        let inventory = Inventory::new();
-        let version = Version::of(&inventory);
-        Self { config: Arc::default(), inventory: Arc::new(inventory), version, too_large: BTreeSet::new() }
+        Self(hex(&[0; 16]))
     }
 }
 
@@ -113,16 +116,21 @@ impl Digest {
 }
 
 impl Version {
-    /// Computes the version of the configuration with these resources.
-    pub fn of(inventory: &Inventory) -> Self {
-        let mut hash = Sha256::new();
-        for (key, digest) in inventory {
-            hash.update(key.to_string());
-            // No key contains this byte, so no two inventories are hashed alike.
-            hash.update([0]);
-            hash.update(digest.0);
+    /// Returns the version of `new`, where this is that of `old`.
+    ///
+    /// A version is the sum of a hash for each resource, so that a change hashes only what it changes. Somebody who writes thousands
+    /// of objects could make two sums equal, so digests decide what is sent, and versions do not.
+    fn updated(&self, old: &Inventory, new: &Inventory) -> Self {
+        let term = |key: &ResourceKey, digest: Option<&Digest>| {
+            let hash =
+                digest.map(|digest| Sha256::new().chain_update(digest.0).chain_update(key.to_string()));
+            hash.map_or(0, |hash| u128::from_be_bytes(first_half(hash.finalize())))
+        };
+        let mut sum = u128::from_str_radix(&self.0, 16).unwrap_or_default();
+        for change in old.changes(new) {
+            sum = sum.wrapping_sub(term(change.key, change.old)).wrapping_add(term(change.key, change.new));
         }
-        Self(hex(&first_half(hash.finalize())))
+        Self(hex(&sum.to_be_bytes()))
     }
 
     /// Returns the version with this text, as received from a peer.

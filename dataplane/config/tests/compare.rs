@@ -31,12 +31,14 @@ fn answers(config: &Config) -> Table {
 
 /// Gives some of the rules a CORS filter.
 fn with_cors(mut config: Config, mask: u32) -> Config {
-    let rules = config.routes.values_mut().flat_map(|route| &mut Arc::make_mut(route).rules);
+    let mut routes = Vec::from_iter(config.routes.iter().map(|(name, route)| (name.clone(), route.clone())));
+    let rules = routes.iter_mut().flat_map(|(_, route)| &mut Arc::make_mut(route).rules);
     for (index, rule) in rules.enumerate() {
         if mask >> (index % 32) & 1 == 1 {
             rule.action = forward(vec![Filter::Cors(Cors::default())], "a/b:80");
         }
     }
+    config.routes.extend(routes);
     config
 }
 

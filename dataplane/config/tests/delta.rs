@@ -1,11 +1,12 @@
 //! Laws of the difference between two configurations.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::{
     Backend, BackendKey, Certificate, Config, Delta, Inventory, Listener, ObjectKey, PrivateKey, Protocol,
-    Resource, ResourceKey, Route, RouteKind, RouteName, VersionedConfig,
+    Resource, ResourceKey, Route, RouteKind, RouteName, SharedMap, VersionedConfig,
 };
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -79,7 +80,7 @@ proptest! {
         let (direct, updated) = (VersionedConfig::new(&new), VersionedConfig::new(&old).updated(&new));
         prop_assert_eq!(&direct, &updated);
         prop_assert_eq!(old == new, VersionedConfig::new(&old).version == direct.version);
-        let all = VersionedConfig::new(&new).delta_from(&Inventory::new());
+        let all = VersionedConfig::new(&new).delta_from(&Inventory::default());
         prop_assert_eq!(all.set.len(), direct.inventory.len());
     }
 
@@ -100,4 +101,31 @@ fn a_change_of_endpoints_is_a_change_of_one_backend() {
     new.apply(Delta { set: vec![resource(2, 3, 2)], removed: Vec::new() });
     let delta = old.diff(&new);
     assert_eq!(delta, Delta { set: vec![resource(2, 3, 2)], removed: Vec::new() });
+}
+
+proptest! {
+    /// An overlooked change would leave a data plane with an old route. Other tests have too few entries for a second node.
+    #[test]
+    fn changes_are_those_that_a_look_at_every_entry_finds(
+        size in 0..3000_u16,
+        rounds in vec(vec((0..3000_u16, 1..40_u16, any::<Option<bool>>()), 0..4), 8),
+    ) {
+        let mut model: BTreeMap<u16, bool> = (0..size).map(|key| (key, false)).collect();
+        let mut map: SharedMap<u16, bool> = model.clone().into_iter().collect();
+        for edits in rounds {
+            let (old_map, old_model) = (map.clone(), model.clone());
+            for (first, count, value) in edits {
+                for key in first..first + count {
+                    map.set(&key, value);
+                    model.remove(&key);
+                    model.extend(value.map(|value| (key, value)));
+                }
+            }
+            let all = (0..3040).map(|key| (key, old_model.get(&key), model.get(&key)));
+            let expected: Vec<_> = all.filter(|(_, old, new)| old != new).collect();
+            let found: Vec<_> = old_map.changes(&map).map(|it| (*it.key, it.old, it.new)).collect();
+            prop_assert_eq!(old_map == map, expected.is_empty());
+            prop_assert_eq!(found, expected);
+        }
+    }
 }

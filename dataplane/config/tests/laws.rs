@@ -157,7 +157,8 @@ proptest! {
     #[test]
     fn order_of_attachments_and_hostnames_does_not_matter(config in config(), ask in ask()) {
         let mut turned = config.clone();
-        for route in turned.routes.values_mut().map(Arc::make_mut) {
+        for name in config.routes.keys() {
+            let route = Arc::make_mut(&mut turned.routes[name]);
             route.attachments.reverse();
             for attachment in &mut route.attachments {
                 attachment.hostnames.reverse();
@@ -168,28 +169,30 @@ proptest! {
 
     #[test]
     fn rebuilt_table_equals_a_new_one(
-        before in config(), after in config(), taken in any::<u64>(), ask in ask(),
+        mut now in config(), steps in prop::collection::vec((config(), any::<u64>()), 6), ask in ask(),
     ) {
-        // Some routes stay, some change, some go and some come.
-        let mut now = before.clone();
-        for (index, name) in before.routes.keys().chain(after.routes.keys()).enumerate() {
-            if taken >> (index % 64) & 1 == 1 {
-                match after.routes.get(name) {
-                    Some(route) => drop(now.routes.insert(name.clone(), Arc::clone(route))),
-                    None => drop(now.routes.remove(name)),
-                }
+        let action = |name: &RouteName, route: &Route, rule: &RouteRule| format!("{name} {} {rule:?}", route.created);
+        let mut rebuilt = RouteTable::build(&now, action);
+        for (other, taken) in steps {
+            // Some routes and listeners stay, some change, some go and some come.
+            let before = now.clone();
+            let mut is_taken = (0..64).cycle().map(|bit| taken >> bit & 1 == 1);
+            for name in before.routes.changed_keys(&other.routes).filter(|_| is_taken.next() == Some(true)) {
+                now.routes.set(name, other.routes.get(name).cloned());
             }
+            for (name, listener) in &other.listeners {
+                now.listeners.set(name, (is_taken.next() == Some(true)).then(|| listener.clone()));
+            }
+            rebuilt = rebuilt.rebuild(&now, action);
+            let fresh = RouteTable::build(&now, action);
+            let found = |table| select(table, 80, &ask).map(|found| (found.rule().action(), found.match_index()));
+            prop_assert_eq!(found(&rebuilt), found(&fresh));
+            let all = |table: &RouteTable<String>| -> Vec<String> {
+                let candidates = table.ports().flat_map(|(_, port)| port.listeners()).flat_map(|it| it.candidates());
+                candidates.map(|candidate| format!("{candidate:?} {}", candidate.rule().action())).collect()
+            };
+            prop_assert_eq!(all(&rebuilt), all(&fresh));
         }
-        let action = |name: &RouteName, _: &Route, rule: &RouteRule| format!("{} rule {}", name.key, rule.index);
-        let rebuilt = table(&before).rebuild(&now, action);
-        let fresh = table(&now);
-        let found = |table| select(table, 80, &ask).map(|found| (found.route().to_string(), found.rank().match_index));
-        prop_assert_eq!(found(&rebuilt), found(&fresh));
-        let all = |table: &RouteTable<String>| -> Vec<String> {
-            let listeners = table.ports().flat_map(|(_, port)| port.listeners());
-            listeners.flat_map(|listener| listener.candidates().map(|candidate| format!("{candidate:?}"))).collect()
-        };
-        prop_assert_eq!(all(&rebuilt), all(&fresh));
     }
 
     #[test]

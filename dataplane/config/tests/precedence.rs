@@ -308,9 +308,9 @@ fn listener_isolation_holds_for_a_reserved_hostname() {
     };
     config.listeners.insert("admin".into(), reserved(80, Some("admin.example.com")));
     config.listeners.insert("alone".into(), reserved(81, None));
-    let app = config.routes.values_mut().next().expect("a route");
+    let app = config.routes.keys().next().cloned().expect("a route");
     let attachment = Attachment { listener: "admin".into(), hostnames: Vec::new() };
-    Arc::make_mut(app).attachments.push(attachment);
+    Arc::make_mut(&mut config.routes[&app]).attachments.push(attachment);
     assert_rule(&config, &get("www.example.com/"), Some(0));
     assert_rule(&config, &get("admin.example.com/"), None);
     assert!(table(&config).port(81).is_none(), "a port with nothing else stays closed");

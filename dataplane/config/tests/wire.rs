@@ -22,7 +22,7 @@ fn large(backends: usize, endpoints: u8) -> VersionedConfig {
 #[test]
 fn large_update_is_split_and_complete_with_its_last_part() {
     let sent = large(1000, 100);
-    let parts = wire::update(&Inventory::new(), &sent);
+    let parts = wire::update(&Inventory::default(), &sent);
     assert!(parts.len() > 4, "{} parts", parts.len());
     let mut updates = IncomingUpdate::default();
     let (last, first) = parts.split_last().expect("parts");
@@ -32,7 +32,7 @@ fn large_update_is_split_and_complete_with_its_last_part() {
     let received = updates.add(last.clone()).expect("in order").expect("the last part");
     let mut config = Config::default();
     config.apply(received.delta);
-    assert_eq!((&config, &received.digests), (&*sent.config, &*sent.inventory));
+    assert_eq!((&config, &received.digests), (&*sent.config, &sent.inventory));
     assert_eq!(received.version.as_ref(), Some(&sent.version));
 }
 
@@ -76,14 +76,14 @@ fn resource_that_is_too_large_fails_instead() {
     let desired = VersionedConfig::new(&config);
     assert_eq!(desired.too_large, [ResourceKey::Backend(key.clone())].into());
     assert_eq!(*desired.config.backends[&key], Backend::default());
-    assert_eq!(wire::update(&Inventory::new(), &desired)[0].set.len(), 1);
+    assert_eq!(wire::update(&Inventory::default(), &desired)[0].set.len(), 1);
     let smaller = desired.updated(&large(1, 1).config);
     assert!(smaller.too_large.is_empty());
 }
 
 #[test]
 fn unknown_kind_is_refused_alone_and_can_be_removed() {
-    let mut parts = wire::update(&Inventory::new(), &large(2, 1));
+    let mut parts = wire::update(&Inventory::default(), &large(2, 1));
     parts[0].set[0].key = "policy/shop/later".into();
     let received = IncomingUpdate::default().add(parts.remove(0)).expect("valid").expect("complete");
     let unknown = ResourceKey::Unknown("policy/shop/later".into());

@@ -6,7 +6,7 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 use std::time::Duration;
 
-use postern_config::{AppProtocol, BackendKey, BackendTls, Config, SubjectAltName};
+use postern_config::{AppProtocol, BackendKey, BackendTls, SubjectAltName};
 use rustls::client::Resumption;
 use rustls::pki_types::ServerName;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
@@ -29,7 +29,7 @@ pub(crate) struct EndpointTls {
 }
 
 /// Identifies TLS settings and what they refer to. Connections and sessions are never used across two of them.
-#[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
+#[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) struct TlsId(NonZeroU64);
 
 struct Connectors {
@@ -113,32 +113,31 @@ impl EndpointTls {
     }
 }
 
-impl EndpointTlsSettings {
-    pub(crate) fn new() -> Self {
+impl Default for EndpointTlsSettings {
+    fn default() -> Self {
         Self { entries: HashMap::new(), next_id: NonZeroU64::MIN }
     }
+}
 
-    /// Compiles the settings that are new or different, and drops those of removed backends. Returns whether
-    /// anything changed.
-    pub(crate) fn update(&mut self, config: &Config, credentials: &Credentials) -> bool {
-        let mut before = std::mem::take(&mut self.entries);
-        let mut changed = false;
-        for (key, backend) in &config.backends {
-            let Some(settings) = &backend.tls else { continue };
-            let references = References::new(settings, credentials);
-            let kept = before.remove_entry(key);
-            let kept = kept.filter(|(_, old)| old.settings == *settings && old.references == references);
-            changed |= kept.is_none();
-            let (key, entry) = kept.unwrap_or_else(|| {
-                let id = TlsId(self.next_id);
-                self.next_id = self.next_id.saturating_add(1);
-                let connectors = references.connectors(settings, credentials);
-                let tls = Arc::new(EndpointTls { id, connectors, log_limit: LogLimit::default() });
-                (key.clone(), Entry { settings: settings.clone(), references, tls })
-            });
-            self.entries.insert(key, entry);
+impl EndpointTlsSettings {
+    /// Compiles the settings of a backend if they are new or different, or drops them.
+    pub(crate) fn update(
+        &mut self,
+        key: &BackendKey,
+        settings: Option<&BackendTls>,
+        credentials: &Credentials,
+    ) {
+        let Some(settings) = settings else { return drop(self.entries.remove(key)) };
+        let references = References::new(settings, credentials);
+        if self.entries.get(key).is_some_and(|old| old.settings == *settings && old.references == references)
+        {
+            return;
         }
-        changed || !before.is_empty()
+        let id = TlsId(self.next_id);
+        self.next_id = self.next_id.saturating_add(1);
+        let connectors = references.connectors(settings, credentials);
+        let tls = Arc::new(EndpointTls { id, connectors, log_limit: LogLimit::default() });
+        self.entries.insert(key.clone(), Entry { settings: settings.clone(), references, tls });
     }
 
     /// Returns the settings of a backend; `None` if it is spoken to in cleartext.

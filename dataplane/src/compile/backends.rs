@@ -1,12 +1,13 @@
 //! The backends that compiled rules refer to.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use postern_config::{self as config, BackendKey, Config};
+use postern_config::{self as config, BackendKey, Config, SharedMap};
 
 use super::persistence;
 use crate::backend::{Backend, Endpoint, EndpointTlsSettings, RetryBudget};
+use crate::credentials::Credentials;
 use crate::resolver::HostAddresses;
 use crate::state::{Addresses, BackendIndex};
 
@@ -16,7 +17,13 @@ pub(super) struct Backends {
     index: HashMap<BackendKey, usize>,
     pub(super) all: Vec<Arc<Backend>>,
     /// The addresses of all endpoints.
-    pub(super) addresses: Arc<Addresses>,
+    pub(super) addresses: Addresses,
+    /// The names of those that the configuration has.
+    pub(super) names: SharedMap<Arc<str>, ()>,
+    tls: EndpointTlsSettings,
+    /// What they were made of.
+    wanted: SharedMap<BackendKey, Arc<config::Backend>>,
+    hosts: Arc<HostAddresses>,
 }
 
 /// How many removed backends may keep their index, on top of as many as there are live ones, before all are
@@ -39,59 +46,84 @@ impl Backends {
         BackendIndex(index)
     }
 
-    /// Returns the names of the backends in a configuration.
-    pub(super) fn names(&self, config: &Config) -> HashSet<&str, foldhash::fast::RandomState> {
-        let indices = config.backends.keys().filter_map(|key| self.index.get(key));
-        indices.map(|&index| &*self.all[index].name).collect()
+    /// Begins anew. TLS settings keep their identities, by which connections are kept.
+    pub(super) fn forget_indices(&mut self) {
+        let (tls, wanted) = (std::mem::take(&mut self.tls), std::mem::take(&mut self.wanted));
+        *self = Self { tls, wanted, hosts: Arc::clone(&self.hosts), ..Self::default() };
+        for (key, backend) in &self.wanted.clone() {
+            self.replace(key, Some(backend));
+        }
     }
 
-    /// Updates every backend. Endpoints that stay keep their in-flight counts, and retry budgets what was counted.
+    /// Updates the backends that changed, and those that depend on credentials or addresses of hostnames if these are new.
     pub(super) fn update(
         &mut self,
         config: &Config,
-        endpoint_tls: &EndpointTlsSettings,
-        hosts: &HostAddresses,
+        (credentials, new_credentials): (&Credentials, bool),
+        hosts: Arc<HostAddresses>,
     ) {
-        for key in config.backends.keys() {
-            self.index(key);
+        let before = std::mem::replace(&mut self.wanted, config.backends.clone());
+        let mut changed: BTreeSet<&BackendKey> = before.changed_keys(&config.backends).collect();
+        if std::mem::replace(&mut self.hosts, hosts) != self.hosts || new_credentials {
+            let depends = |it: &config::Backend| it.tls.is_some() || it.external_hostname.is_some();
+            changed.extend(config.backends.iter().filter(|(_, it)| depends(it)).map(|(key, _)| key));
         }
-        let mut addresses = Addresses::default();
-        let removed = config::Backend::default();
-        for (key, &index) in &self.index {
-            let wanted = config.backends.get(key).map_or(&removed, |backend| &**backend);
-            let wanted_addresses = hosts.endpoints(wanted);
-            let tls = endpoint_tls.get(key);
-            let tls_id = tls.map(|tls| tls.id);
-            addresses.extend(wanted_addresses.iter().map(|address| (*address, tls_id)));
-            let now = &self.all[index];
-            let same_tls = now.tls.as_ref().map(|tls| tls.id) == tls_id;
-            let limits = wanted.retry_budget.as_ref();
-            let same_budget = now.retry_budget.as_ref().map(|budget| budget.limits()) == limits;
-            let sessions = &wanted.session_persistence;
-            let same_sessions = now.persistence.as_ref().map(|kept| kept.settings()) == sessions.as_ref();
-            let addresses_now = now.endpoints().iter().map(|endpoint| &endpoint.address);
-            let proxy_protocol = wanted.proxy_protocol;
-            let same_settings =
-                same_tls && same_budget && same_sessions && now.proxy_protocol == proxy_protocol;
-            if same_settings && addresses_now.eq(wanted_addresses.iter()) {
-                continue;
-            }
-            let budget = match same_budget {
-                true => now.retry_budget.clone(),
-                false => limits.map(|limits| Arc::new(RetryBudget::new(limits))),
-            };
-            let persistence = match same_sessions {
-                true => now.persistence.clone(),
-                false => persistence(sessions, key),
-            };
-            let endpoints = wanted_addresses.iter().map(|address| {
-                let kept = now.endpoints().iter().find(|endpoint| endpoint.address == *address);
-                kept.map_or_else(|| Arc::new(Endpoint::new(*address)), Arc::clone)
-            });
-            let endpoints = endpoints.collect::<Vec<_>>();
-            let backend = Backend::new(key, endpoints, tls.cloned(), budget, persistence, proxy_protocol);
-            self.all[index] = Arc::new(backend);
+        for key in changed {
+            let wanted = config.backends.get(key).map(Arc::as_ref);
+            self.tls.update(key, wanted.and_then(|it| it.tls.as_ref()), credentials);
+            self.replace(key, wanted);
         }
-        self.addresses = Arc::new(addresses);
+    }
+
+    /// Makes a backend what is wanted. One that is removed keeps its index, and has no endpoints.
+    fn replace(&mut self, key: &BackendKey, wanted: Option<&config::Backend>) {
+        let BackendIndex(index) = self.index(key);
+        let before = Arc::clone(&self.all[index]);
+        self.names.set(&Arc::from(&*before.name), wanted.map(drop));
+        let Some(next) = self.successor(key, &before, wanted.unwrap_or(&config::Backend::default())) else {
+            return;
+        };
+        self.count_addresses(&next, 1);
+        self.count_addresses(&before, -1);
+        self.all[index] = Arc::new(next);
+    }
+
+    fn count_addresses(&mut self, backend: &Backend, more: i32) {
+        for endpoint in backend.endpoints() {
+            let address = (endpoint.address, backend.tls.as_ref().map(|tls| tls.id));
+            let count = self.addresses.get(&address).unwrap_or(&0) + more;
+            self.addresses.set(&address, (count > 0).then_some(count));
+        }
+    }
+
+    /// Returns what takes the place of a backend; `None` if it is as wanted. Endpoints that stay keep their in-flight counts, and a
+    /// retry budget what was counted.
+    fn successor(&self, key: &BackendKey, now: &Backend, wanted: &config::Backend) -> Option<Backend> {
+        let addresses = self.hosts.endpoints(wanted);
+        let tls = self.tls.get(key);
+        let same_tls = now.tls.as_ref().map(|tls| tls.id) == tls.map(|tls| tls.id);
+        let limits = wanted.retry_budget.as_ref();
+        let same_budget = now.retry_budget.as_ref().map(|budget| budget.limits()) == limits;
+        let sessions = &wanted.session_persistence;
+        let same_sessions = now.persistence.as_ref().map(|kept| kept.settings()) == sessions.as_ref();
+        let same_settings =
+            same_tls && same_budget && same_sessions && now.proxy_protocol == wanted.proxy_protocol;
+        if same_settings && now.endpoints().iter().map(|endpoint| &endpoint.address).eq(addresses.iter()) {
+            return None;
+        }
+        let budget = match same_budget {
+            true => now.retry_budget.clone(),
+            false => limits.map(|limits| Arc::new(RetryBudget::new(limits))),
+        };
+        let persistence = match same_sessions {
+            true => now.persistence.clone(),
+            false => persistence(sessions, key),
+        };
+        let kept: HashMap<_, _> =
+            now.endpoints().iter().map(|endpoint| (endpoint.address, endpoint)).collect();
+        let endpoints = addresses.iter().map(|address| {
+            kept.get(address).map_or_else(|| Arc::new(Endpoint::new(*address)), |kept| Arc::clone(kept))
+        });
+        Some(Backend::new(key, endpoints, tls.cloned(), budget, persistence, wanted.proxy_protocol))
     }
 }

@@ -1,11 +1,13 @@
 //! Counts by labels: of each worker since the last scrape, and in total.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
 use foldhash::fast::RandomState;
 
 use super::layer4::{ConnectionKey, ConnectionSeries};
-use super::{BackendSeries, Key, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME, Series, method, version};
+use super::{
+    BackendSeries, Key, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME, Series, Served, method, version,
+};
 use crate::report::Report;
 
 /// Counts by labels.
@@ -68,11 +70,11 @@ impl Tally {
         }
     }
 
-    /// Removes the series of rules and backends that are not in these sets.
-    pub(super) fn prune(&mut self, rules: &HashSet<u32, RandomState>, backends: &HashSet<&str, RandomState>) {
-        let keep = |rule: u32| rule == NO_RULE || rule == OVERFLOW || rules.contains(&rule);
+    /// Removes the series of rules and backends that are not served.
+    pub(super) fn prune(&mut self, Served { rules, backends }: &Served) {
+        let keep = |rule: u32| rule == NO_RULE || rule == OVERFLOW || rules.contains_key(&rule);
         self.requests.retain(|key, _| keep(key.rule));
         self.connections.retain(|key, _| keep(key.rule));
-        self.backends.retain(|name, _| **name == *OVERFLOW_NAME || backends.contains(&**name));
+        self.backends.retain(|name, _| **name == *OVERFLOW_NAME || backends.contains_key(&**name));
     }
 }

@@ -90,7 +90,7 @@ impl Channel {
         replica: SocketAddr,
         token: Option<&str>,
     ) -> Result<Result<Stream, Status>, Error> {
-        let hello = wire::hello(&ClientState::default(), &Inventory::new());
+        let hello = wire::hello(&ClientState::default(), &Inventory::default());
         self.subscribe_with(replica, token, hello).await
     }
 

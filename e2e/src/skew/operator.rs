@@ -141,7 +141,7 @@ impl Service {
                     for part in parts {
                         updates.send(Ok(part)).await.ok()?;
                     }
-                    held = (*config.inventory).clone();
+                    held = config.inventory.clone();
                     held.extend(later_kind.map(|key| (key.to_owned().into(), Digest::REFUSED)));
                 }
                 report = reports.message() => {

@@ -14,7 +14,7 @@ use postern_dataplane::{Binds, Plane, Settings};
 use postern_translate::Translator;
 use postern_translate::api::RouteStatus;
 use postern_translate::kinds::{AnyObject, ObjectSet};
-use postern_translate::snapshot::{Infrastructure, Snapshot};
+use postern_translate::snapshot::{Infrastructure, Quotas, Snapshot};
 use serde_json::Value;
 use tokio::runtime::Runtime;
 use worlds::{World, shop, worlds};
@@ -23,9 +23,12 @@ use worlds::{World, shop, worlds};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Changes that are measured. One before them makes everything from nothing.
-const CHANGES: usize = 100;
+const CHANGES: usize = 40;
 /// Between two changes, as when people make them.
 const CALM: Duration = Duration::from_millis(15);
+
+/// All objects are in one namespace.
+const QUOTAS: Quotas = Quotas { routes: 100_000, rules: 100_000, expressions: 0, listeners: 10_000 };
 
 /// What is done for a change, in this order.
 const STEPS: [&str; 6] = ["read", "translate", "desired", "update", "take", "apply"];
@@ -58,12 +61,13 @@ fn memory() -> Result<String, Box<dyn Error>> {
         Ok(pages.split(' ').nth(1).ok_or("no resident size")?.parse::<usize>()? / 256)
     };
     let mut snapshot = Snapshot::default();
+    snapshot.settings.quotas = QUOTAS;
     shop(ROUTES, ROUTES / 10).for_each(|object| _ = snapshot.objects.insert(read(&object)));
     let of_objects = resident()?;
     let mut translator = Translator::default();
-    for (name, status) in translator.translate(&snapshot).statuses.routes {
+    for (name, status) in &translator.translate(&snapshot).statuses.routes {
         let route = snapshot.objects.http_routes.get_mut(&name.key).ok_or("a status without a route")?;
-        Arc::make_mut(route).status = Some(RouteStatus::clone(&status));
+        Arc::make_mut(route).status = Some(RouteStatus::clone(status));
     }
     let translation = translator.translate(&snapshot);
     let desired: Vec<_> = translation.plans.values().map(|plan| VersionedConfig::new(&plan.config)).collect();
@@ -95,8 +99,8 @@ fn measure(runtime: &Runtime, world: &World) -> Result<Vec<[Duration; STEPS.len(
         held: Arc::default(),
         plane: Plane::start(Settings { binds, workers: 1, ..Settings::default() })?,
     };
-    for object in &world.objects {
-        path.objects.insert(read(object));
+    for object in (world.objects)() {
+        path.objects.insert(read(&object));
     }
     path.pass(runtime, &(world.change)(0).to_string())?;
     let mut times = Vec::with_capacity(CHANGES);
@@ -116,6 +120,11 @@ impl Path {
         let read = lap();
         let mut snapshot = Snapshot { objects: self.objects.clone(), ..Snapshot::default() };
         snapshot.settings.infrastructure = Some(Infrastructure::default());
+        snapshot.settings.hosts.ingresses = !self.objects.ingresses.is_empty();
+        snapshot.settings.quotas = QUOTAS;
+        if !self.translator.is_affected(&snapshot) {
+            return Ok([read, lap(), Duration::ZERO, Duration::ZERO, Duration::ZERO, Duration::ZERO]);
+        }
         let translation = self.translator.translate(&snapshot);
         let translate = lap();
         for (gateway, plan) in &translation.plans {
@@ -124,7 +133,7 @@ impl Path {
         }
         let desired = lap();
         let newest = self.desired.get(&ObjectKey::new("shop", "web")).ok_or("there is no Gateway")?;
-        if *newest.inventory == self.holds {
+        if newest.inventory == self.holds {
             return Ok([read, translate, desired, lap(), Duration::ZERO, Duration::ZERO]);
         }
         let parts = wire::update(&self.holds, newest);
@@ -135,8 +144,7 @@ impl Path {
             received = updates.add(part)?.or(received);
         }
         let received = received.ok_or("there is no update")?;
-        received.delta.removed.iter().for_each(|key| _ = self.holds.remove(key));
-        self.holds.extend(received.digests);
+        self.holds = newest.inventory.clone();
         Arc::make_mut(&mut self.held).apply(received.delta);
         let take = lap();
         runtime.block_on(self.plane.apply(Arc::clone(&self.held)));

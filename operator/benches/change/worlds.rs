@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 pub struct World {
     /// What there is, and what changes.
     pub name: String,
-    /// The objects. All have the Gateway `shop/web`, whose data plane follows.
-    pub objects: Vec<Value>,
+    /// Returns the objects. All have the Gateway `shop/web`, whose data plane follows.
+    pub objects: Box<dyn Fn() -> Box<dyn Iterator<Item = Value>>>,
     /// Returns the object that changes, by its revision.
-    pub change: Box<dyn Fn(usize) -> Value>,
+    pub change: Change,
 }
 
 const GROUP: &str = "gateway.networking.k8s.io/v1";
@@ -22,39 +22,40 @@ const GATEWAYS: usize = 500;
 /// Returns an object by its revision.
 type Change = fn(usize) -> Value;
 
+impl World {
+    fn new<I: Iterator<Item = Value> + 'static>(
+        name: String,
+        objects: impl Fn() -> I + 'static,
+        change: Change,
+    ) -> Self {
+        Self { name, objects: Box::new(move || Box::new(objects())), change }
+    }
+}
+
 /// Returns all worlds.
 pub fn worlds() -> Result<Vec<World>, Box<dyn Error>> {
     let mut worlds = Vec::new();
-    for routes in [10, 1_000, 5_000] {
-        worlds.push(World {
-            name: format!("a route beside {routes}"),
-            objects: shop(routes, 1).collect(),
-            change: Box::new(move |revision| route(routes / 2, revision, "backend-0")),
-        });
-    }
+    let edit: Change = |revision| route(5, revision, "backend-0");
     let changes: [(&str, Change); 4] = [
-        ("a route", |revision| route(2_500, revision, "backend-2500")),
-        ("an endpoint", |revision| slice("shop", "backend-2500", revision)),
+        ("a route", edit),
+        ("an endpoint", |revision| slice("shop", "backend-5", revision)),
         ("an endpoint that no route leads to", |revision| slice("other", "backend", revision)),
         ("a ReferenceGrant that no route needs", grant),
     ];
-    for (what, change) in changes {
-        let (name, objects) =
-            (format!("{what} beside 5,000 routes with a backend each"), shop(5_000, 5_000).collect());
-        worlds.push(World { name, objects, change: Box::new(change) });
+    for (routes, services) in [(1_000, 1_000), (5_000, 5_000), (40_000, 5_000)] {
+        for (what, change) in changes {
+            let name = format!("{what} beside {routes} routes and {} endpoints", 10 * services);
+            worlds.push(World::new(name, move || shop(routes, services), change));
+        }
     }
-    let changes: [(&str, Change); 2] = [
-        ("a route", |revision| route(5, revision, "backend-0")),
-        ("a Secret that no listener names", secret),
-    ];
-    for (what, change) in changes {
-        let mut objects: Vec<Value> = shop(10, 1).collect();
-        objects.extend(gateways()?);
-        worlds.push(World {
-            name: format!("{what} beside {GATEWAYS} Gateways"),
-            objects,
-            change: Box::new(change),
-        });
+    let paths = || shop(0, 1).chain((0..5_000).map(|index| path_route(index, 0)));
+    worlds.push(World::new("a route beside 5000 of its hostname".into(), paths, |it| path_route(5, it)));
+    let ingresses = || shop(0, 1).chain([ingress_class()]).chain((0..5_000).map(|index| ingress(index, 0)));
+    worlds.push(World::new("an Ingress beside 5000".into(), ingresses, |it| ingress(5, it)));
+    for (what, change) in [("a route", edit), ("a Secret that no listener names", secret)] {
+        let others = gateways()?;
+        let objects = move || shop(10, 1).chain(others.clone());
+        worlds.push(World::new(format!("{what} beside {GATEWAYS} Gateways"), objects, change));
     }
     Ok(worlds)
 }
@@ -119,12 +120,16 @@ fn route(index: usize, revision: usize, backend: &str) -> Value {
             "filters": [{ "type": "ResponseHeaderModifier", "responseHeaderModifier": set }] }] } })
 }
 
-/// The EndpointSlice of a Service. One of its two addresses changes with the revision.
+/// The EndpointSlice of a Service. One of its ten addresses changes with the revision.
 fn slice(namespace: &str, service: &str, revision: usize) -> Value {
+    let number = service.rsplit('-').next().and_then(|number| number.parse().ok()).unwrap_or(0_usize);
+    let hosts = (1..10).chain([10 + revision % 240]);
+    let endpoints =
+        hosts.map(|host| json!({ "addresses": [format!("10.{}.{}.{host}", number / 256, number % 256)] }));
     json!({ "apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice",
         "metadata": { "name": service, "namespace": namespace, "labels": { "kubernetes.io/service-name": service } },
         "addressType": "IPv4", "ports": [{ "port": 8080 }],
-        "endpoints": [{ "addresses": ["10.0.0.1"] }, { "addresses": [format!("10.0.1.{}", revision % 250)] }] })
+        "endpoints": Vec::from_iter(endpoints) })
 }
 
 fn grant(revision: usize) -> Value {
@@ -137,4 +142,27 @@ fn grant(revision: usize) -> Value {
 fn secret(revision: usize) -> Value {
     json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "password", "namespace": "other" },
         "stringData": { "tls.crt": revision.to_string() } })
+}
+
+/// A route with a path of its own, under the hostname of all others.
+fn path_route(index: usize, revision: usize) -> Value {
+    let mut route = route(index, revision, "backend-0");
+    route["spec"]["hostnames"] = json!(["example.com"]);
+    route["spec"]["rules"][0]["matches"] = json!([{ "path": { "value": format!("/{index}") } }]);
+    route
+}
+
+fn ingress_class() -> Value {
+    json!({ "apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": { "name": "postern" },
+        "spec": { "controller": "postern.dev/ingress-controller", "parameters": { "apiGroup": "gateway.networking.k8s.io",
+            "kind": "Gateway", "name": "web", "namespace": "shop", "scope": "Namespace" } } })
+}
+
+/// An Ingress whose path names its revision.
+fn ingress(index: usize, revision: usize) -> Value {
+    let backend = json!({ "service": { "name": "backend-0", "port": { "number": 80 } } });
+    json!({ "apiVersion": "networking.k8s.io/v1", "kind": "Ingress",
+        "metadata": { "name": format!("i-{index}"), "namespace": "shop", "generation": revision + 1 },
+        "spec": { "ingressClassName": "postern", "rules": [{ "host": format!("i-{index}.example.com"),
+            "http": { "paths": [{ "path": format!("/{revision}"), "pathType": "Prefix", "backend": backend }] } }] } })
 }

@@ -142,7 +142,7 @@ impl Applier {
         leads: &watch::Receiver<bool>,
         errors: &mut WorkloadErrors,
     ) -> bool {
-        let (pruned, mut retry) = self.prune(desired).await;
+        let (pruned, mut retry) = self.prune(desired, leads).await;
         for name in pruned {
             // When it is needed again, nobody has undone our last apply of it.
             Arc::make_mut(&mut self.records).remove(&name);
@@ -205,7 +205,8 @@ impl Applier {
             }
         }
         retry |= !work.under_way.is_empty();
-        retry |= self.sync_finalizers(desired).await;
+        let still_leads = *leads.borrow();
+        retry |= still_leads && self.sync_finalizers(desired).await;
         let managed = &desired.cluster.managed;
         Arc::make_mut(&mut self.records)
             .retain(|name, record| !record.is_obsolete(managed.contains_key(name)));
@@ -300,9 +301,9 @@ fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {
     };
     let (old, new) = (&before.cluster, &after.cluster);
     old.resources == new.resources
-        && is_same(&old.managed, &new.managed)
-        && is_same(&old.objects.gateways, &new.objects.gateways)
-        && is_same(&old.objects.gateway_classes, &new.objects.gateway_classes)
+        && old.managed.is_identical(&new.managed)
+        && old.objects.gateways.is_identical(&new.objects.gateways)
+        && old.objects.gateway_classes.is_identical(&new.objects.gateway_classes)
         && is_same(&before.translation.pod_selectors, &after.translation.pod_selectors)
         && before.translation.plans.keys().eq(after.translation.plans.keys())
         && workloads(&before.translation.plans) == workloads(&after.translation.plans)

@@ -21,7 +21,7 @@ pub struct DesiredConfig {
     /// As it was translated, without session keys.
     pub translated: Arc<Config>,
     /// The digests of the configuration before.
-    pub before: Arc<Inventory>,
+    pub before: Inventory,
     /// What leads from there to this one, once a data plane needs it.
     pub update: OnceLock<Vec<Update>>,
     /// The generation of the Gateway that it was translated from.
@@ -35,9 +35,9 @@ pub struct DesiredConfig {
 impl DesiredConfig {
     /// Returns the parts of the update for a data plane that holds these resources. Most have those of the configuration before, and
     /// get the same.
-    pub fn update_from(&self, held: &Arc<Inventory>) -> Vec<Update> {
+    pub fn update_from(&self, held: &Inventory) -> Vec<Update> {
         let update = || wire::update(held, &self.config);
-        if Arc::ptr_eq(held, &self.before) { self.update.get_or_init(update).clone() } else { update() }
+        if held.is_identical(&self.before) { self.update.get_or_init(update).clone() } else { update() }
     }
 }
 
@@ -122,7 +122,7 @@ fn refresh(
 
 #[cfg(test)]
 mod tests {
-    use postern_config::Authority;
+    use postern_config::{Authority, Digest, ResourceKey};
 
     use super::*;
 
@@ -131,9 +131,15 @@ mod tests {
         let authority = Arc::new(Authority { certificates: "a".into() });
         let config = Config { authorities: [("ca".into(), authority)].into(), ..Config::default() };
         let desired = DesiredConfig { config: VersionedConfig::new(&config), ..DesiredConfig::default() };
-        let body = |held: &Arc<Inventory>| desired.update_from(held)[0].set[0].body.clone();
+        let body = |held: &Inventory| desired.update_from(held)[0].set[0].body.clone();
         let [one, other] = [body(&desired.before), body(&desired.before)];
         assert_eq!(one.as_ptr(), other.as_ptr());
-        assert_eq!(body(&Arc::default()), one, "one that starts from nothing gets its own");
+        let stale = [(ResourceKey::Listener("gone".into()), Digest::REFUSED)].into();
+        assert_eq!(body(&stale), one);
+        assert_eq!(
+            desired.update_from(&stale)[0].removed.len(),
+            1,
+            "one that holds something else gets its own"
+        );
     }
 }

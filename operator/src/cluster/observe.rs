@@ -82,7 +82,7 @@ pub fn observed(
 /// Returns whether two states of the cluster tell the same about every Gateway, so that nothing has to be collected again.
 pub fn tells_the_same(one: &ClusterState, other: &ClusterState) -> bool {
     let (old, new) = (&one.objects, &other.objects);
-    Arc::ptr_eq(&one.managed, &other.managed)
+    one.managed.is_identical(&other.managed)
         && old.gateway_classes.is_identical(&new.gateway_classes)
         && old.gateways.is_identical(&new.gateways)
         && old.listener_sets.is_identical(&new.listener_sets)

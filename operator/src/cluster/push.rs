@@ -271,7 +271,7 @@ impl Session {
             {
                 self.send(&held, &desired).await?;
                 at = Some(desired.config.version.clone());
-                held = Arc::clone(&desired.config.inventory);
+                held = desired.config.inventory.clone();
                 ack_deadline = Some(Instant::now() + ACK_TIMEOUT);
             }
             tokio::select! {
@@ -302,7 +302,7 @@ impl Session {
         desired.map(Some).ok_or_else(|| Status::permission_denied("the Gateway is gone"))
     }
 
-    async fn send(&self, held: &Arc<Inventory>, desired: &DesiredConfig) -> Result<(), Status> {
+    async fn send(&self, held: &Inventory, desired: &DesiredConfig) -> Result<(), Status> {
         let late = |_| Status::deadline_exceeded("the data plane did not read in time");
         for part in desired.update_from(held) {
             let sent = timeout(ACK_TIMEOUT, self.updates.send(Ok(part))).await.map_err(late)?;
@@ -314,12 +314,12 @@ impl Session {
 }
 
 /// Reads the first report: what the data plane holds, and its last part. `None` if the stream ends before.
-async fn hello(reports: &mut Streaming<Report>) -> Result<Option<(Arc<Inventory>, Report)>, Status> {
+async fn hello(reports: &mut Streaming<Report>) -> Result<Option<(Inventory, Report)>, Status> {
     let mut parts = HeldResources::default();
     while let Some(report) = reports.message().await? {
         let malformed = |error: Malformed| Status::invalid_argument(error.to_string());
         if let Some(held) = parts.add(&report).map_err(malformed)? {
-            return Ok(Some((Arc::new(held), report)));
+            return Ok(Some((held, report)));
         }
     }
     Ok(None)

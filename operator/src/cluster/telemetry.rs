@@ -1,5 +1,7 @@
 //! Metrics of the operator, and its probes. Its traces are in `traces.rs`.
 
+mod objects;
+
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
@@ -46,7 +48,9 @@ pub struct Telemetry {
     /// Objects that made translation panic, counted at each translation.
     pub panics: Counter,
     /// Objects with a status of ours, by kind and state.
-    pub objects: Family<State, Gauge>,
+    objects: Family<State, Gauge>,
+    /// The latest translation, until a scrape has counted its objects.
+    uncounted: watch::Sender<Option<Arc<Translation>>>,
     /// Status writes.
     pub status_writes: Family<Write, Counter>,
     /// Workload objects that another writer keeps changing back.
@@ -121,6 +125,7 @@ impl Default for Telemetry {
             expiries: Family::default(),
             panics: Counter::default(),
             objects: Family::default(),
+            uncounted: watch::Sender::default(),
             status_writes: Family::default(),
             contended: Family::default(),
             waiting_rollouts: Gauge::default(),
@@ -211,10 +216,18 @@ impl Telemetry {
         }
     }
 
+    /// Has the next scrape count the objects of a translation. There are far fewer scrapes than translations.
+    pub fn count_objects_of(&self, translation: Arc<Translation>) {
+        self.uncounted.send_replace(Some(translation));
+    }
+
     /// Encodes all metrics as OpenMetrics text.
     pub fn text(&self) -> String {
         let mut to = String::new();
         let registry = self.registry.lock().expect("nothing panics while it registers");
+        if let Some(translation) = self.uncounted.send_replace(None) {
+            objects::count(&translation.statuses, self);
+        }
         text::encode(&mut to, &registry).expect("a String takes everything");
         to
     }

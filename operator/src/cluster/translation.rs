@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{Condition, ConditionStatus, Kind, XBackendSpec};
-use postern_translate::kinds::{KINDS, ObjectSet, Role};
+use postern_translate::api::{Kind, XBackendSpec};
+use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{Observed, Settings, Snapshot};
-use postern_translate::{Note, Part, Statuses, Translation, Translator};
+use postern_translate::{Note, Translation, Translator};
 use tokio::sync::watch;
 use tokio::sync::watch::error::RecvError;
 use tokio::time::{self, timeout};
@@ -16,11 +16,11 @@ use tokio::time::{self, timeout};
 use crate::cluster::budget::Budget;
 use crate::cluster::guarded::{Suspects, guarded};
 use crate::cluster::observe::{Acknowledgements, WorkloadErrors, observed, tells_the_same};
-use crate::cluster::telemetry::{State, Telemetry};
+use crate::cluster::telemetry::Telemetry;
 use crate::cluster::watch::ClusterState;
 
 /// The desired state, with the state of the cluster that it was translated from.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct DesiredState {
     /// The watched objects.
     pub cluster: Arc<ClusterState>,
@@ -214,11 +214,12 @@ impl Last {
         let Some(translation) = guarded.translation else { return };
         self.objects = guarded.objects;
         log_notes(&translation.notes, &mut self.logged);
-        count_objects(&translation.statuses, telemetry);
         if self.translation.as_ref().is_none_or(|before| before.expiries != translation.expiries) {
             telemetry.set_expiries(&translation.expiries);
         }
-        self.translation = Some(Arc::new(translation));
+        let translation = Arc::new(translation);
+        telemetry.count_objects_of(translation.clone());
+        self.translation = Some(translation);
     }
 }
 
@@ -235,34 +236,4 @@ fn log_notes(notes: &[Note], logged: &mut BTreeSet<Note>) {
         tracing::info!(kind = note.kind, object = %note.object, "{}", note.message);
     }
     *logged = notes.iter().cloned().collect();
-}
-
-/// Counts the objects of each kind that has a status.
-fn count_objects(statuses: &Statuses, telemetry: &Telemetry) {
-    let mut counts: BTreeMap<(&str, &str), i64> = BTreeMap::new();
-    let of_objects = statuses.conditions().filter(|it| !matches!(it.part, Part::Listener(_)));
-    let of_objects = Vec::from_iter(of_objects);
-    // An object has the conditions of each of its parents, and these are in a row.
-    for object in of_objects
-        .chunk_by(|one, next| (one.kind, one.namespace, one.name) == (next.kind, next.namespace, next.name))
-    {
-        let is = |kind| object.iter().all(|it| is_true(it.conditions, kind));
-        let accepted = if is("Accepted") { "accepted" } else { "refused" };
-        let programmed = is("Programmed").then_some("programmed");
-        for state in [accepted].into_iter().chain(programmed) {
-            *counts.entry((object[0].kind, state)).or_default() += 1;
-        }
-    }
-    // An Ingress has no conditions.
-    for info in KINDS.iter().filter(|info| info.has_status() && info.role != Role::Ingress) {
-        let programmed = matches!(info.role, Role::Gateway | Role::ListenerSet).then_some("programmed");
-        for state in ["accepted", "refused"].into_iter().chain(programmed) {
-            let count = counts.get(&(info.kind, state)).copied().unwrap_or_default();
-            telemetry.objects.get_or_create(&State { kind: info.kind, state }).set(count);
-        }
-    }
-}
-
-fn is_true(conditions: &[Condition], kind: &str) -> bool {
-    conditions.iter().any(|it| it.kind == kind && it.status == ConditionStatus::True)
 }

@@ -267,8 +267,7 @@ impl Store {
                 self.state.objects.insert(object);
             }
             Parsed::Managed(key, object) => {
-                let managed = Arc::make_mut(&mut self.state.managed);
-                let before = managed.insert((target.kind, key.clone()), object.clone());
+                let before = self.state.managed.insert((target.kind, key.clone()), object.clone());
                 // Their controllers write them every few seconds. Others are applied by their version, which has to be known.
                 let is_busy = ["HorizontalPodAutoscaler", "PodDisruptionBudget"].contains(&target.kind);
                 if is_busy && before.is_some_and(|before| is_same(&before, &object)) {
@@ -284,7 +283,7 @@ impl Store {
     fn remove(&mut self, target: WatchTarget, key: ObjectKey) {
         self.state.recent.add(target.kind, &key);
         if target.managed {
-            Arc::make_mut(&mut self.state.managed).remove(&(target.kind, key));
+            self.state.managed.remove(&(target.kind, key));
         } else {
             self.state.revision += 1;
             self.telemetry.traces.deleted(target.kind, &key, &self.state.objects, self.state.revision);
@@ -294,7 +293,7 @@ impl Store {
 
     fn clear(&mut self, target: WatchTarget) {
         if target.managed {
-            Arc::make_mut(&mut self.state.managed).retain(|(kind, _), _| *kind != target.kind);
+            self.state.managed.retain(|(kind, _), _| *kind != target.kind);
         } else {
             self.state.revision += 1;
             self.state.objects.clear(target.kind);

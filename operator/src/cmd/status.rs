@@ -92,7 +92,7 @@ fn class_table(objects: &ObjectSet, translation: &Translation) -> String {
 fn gateway_table(objects: &ObjectSet, gateways: &[(&ObjectKey, &GatewayStatus)]) -> String {
     let mut table = Table::new(["GATEWAY", "CLASS", "ADDRESS", "ACCEPTED", "PROGRAMMED"]);
     for (key, status) in gateways {
-        let class = objects.gateways.get(key).map_or("", |gateway| &gateway.spec.gateway_class_name);
+        let class = objects.gateways.get(*key).map_or("", |gateway| &gateway.spec.gateway_class_name);
         let addresses = joined(status.addresses.iter().map(|address| address.value.as_str()), "-");
         let conditions = &status.conditions;
         let name = key.to_string();
@@ -106,7 +106,7 @@ fn gateway_table(objects: &ObjectSet, gateways: &[(&ObjectKey, &GatewayStatus)])
 fn listener_set_table(objects: &ObjectSet, sets: &[(&ObjectKey, &Arc<ListenerSetStatus>)]) -> String {
     let mut table = Table::new(["LISTENERSET", "GATEWAY", "ACCEPTED", "PROGRAMMED"]);
     for (key, status) in sets {
-        let parent = objects.listener_sets.get(key).map(|set| &set.spec.parent_ref);
+        let parent = objects.listener_sets.get(*key).map(|set| &set.spec.parent_ref);
         let gateway = parent.and_then(|parent| parent.gateway(&key.namespace));
         let gateway = gateway.map_or("-".into(), |gateway| gateway.to_string());
         let conditions = &status.conditions;
@@ -126,11 +126,11 @@ fn listener_table(
         ["LISTENER", "PORT", "PROTOCOL", "HOSTNAME", "ROUTES", "ACCEPTED", "PROGRAMMED", "RESOLVEDREFS"];
     let mut table = Table::new(title);
     for (key, status) in gateways {
-        let Some(gateway) = objects.gateways.get(key) else { continue };
+        let Some(gateway) = objects.gateways.get(*key) else { continue };
         listener_rows(&mut table, key, &gateway.spec.listeners, &status.listeners);
     }
     for (key, status) in sets {
-        let Some(set) = objects.listener_sets.get(key) else { continue };
+        let Some(set) = objects.listener_sets.get(*key) else { continue };
         listener_rows(&mut table, key, &set.spec.listeners, &status.listeners);
     }
     table.render()

@@ -110,9 +110,10 @@ impl ServiceEndpoints {
         let others = spec.ports.iter().flatten().filter(|port| !self.replaces(port));
         let others: Vec<String> = others.map(|port| port.name.clone().unwrap_or_default()).collect();
         self.remove_tls(objects, &others);
-        for slice in
-            objects.endpoint_slices.values_mut().filter(|slice| slices::is_slice_of(slice, &self.service))
+        for (key, _) in
+            objects.endpoint_slices.clone().iter().filter(|(_, it)| slices::is_slice_of(it, &self.service))
         {
+            let slice = &mut objects.endpoint_slices[key];
             let is_replaced = |port: &EndpointPort| ports.iter().any(|p| same_name(&p.name, &port.name));
             Arc::make_mut(slice).ports.iter_mut().for_each(|ports| ports.retain(|port| !is_replaced(port)));
         }
@@ -125,9 +126,9 @@ impl ServiceEndpoints {
 
     /// Leaves BackendTLSPolicies only the other ports of the Service, and its XBackend no TLS: the addresses speak cleartext.
     fn remove_tls(&self, objects: &mut ObjectSet, others: &[String]) {
-        let mut x_backends = objects.x_backends.iter_mut();
-        let of_pods = x_backends.find(|(key, _)| pod_selector_name(CONTROLLER_NAME, key) == self.service);
-        if let Some((_, x_backend)) = of_pods {
+        let of_pods =
+            objects.x_backends.keys().find(|key| pod_selector_name(CONTROLLER_NAME, key) == self.service);
+        if let Some(x_backend) = of_pods.cloned().and_then(|key| objects.x_backends.get_mut(&key)) {
             let spec = &mut Arc::make_mut(x_backend).spec;
             spec.tls = None;
             spec.protocol = if self.h2c { Some(XBackendProtocol::H2c) } else { spec.protocol.take() };
@@ -144,9 +145,8 @@ impl ServiceEndpoints {
             }
             _ => vec![target.clone()],
         };
-        let policies = objects.backend_tls_policies.iter_mut().filter(|(key, _)| key.namespace == *namespace);
-        for (_, policy) in policies {
-            let targets = &mut Arc::make_mut(policy).spec.target_refs;
+        for key in objects.backend_tls_policies.clone().keys().filter(|key| key.namespace == *namespace) {
+            let targets = &mut Arc::make_mut(&mut objects.backend_tls_policies[key]).spec.target_refs;
             *targets = targets.iter().flat_map(remaining).collect();
         }
     }

@@ -161,7 +161,7 @@ impl Reloader {
         old.gateway_classes.append(&mut self.statuses.gateway_classes);
         old.gateways.append(&mut self.statuses.gateways);
         old.listener_sets.append(&mut self.statuses.listener_sets);
-        old.routes.append(&mut self.statuses.routes);
+        old.routes.extend(self.statuses.routes.iter().map(|(name, status)| (name.clone(), status.clone())));
         self.statuses = stamp::stamped(translation.statuses.clone(), &old, stamp::now());
         let Some(pages) = &self.pages else { return };
         let configs = translation.plans.iter().map(|(gateway, plan)| {

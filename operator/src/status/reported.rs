@@ -36,7 +36,7 @@ pub fn observed(objects: &ObjectSet) -> Observed {
 /// Completes the statuses that follow from objects by what only the cluster can tell, and returns where it says something else.
 pub fn compare(wanted: &mut Statuses, objects: &ObjectSet) -> Vec<Finding> {
     let mut reported = stamp::present(objects);
-    reported.routes.values_mut().for_each(|it| Arc::make_mut(it).parents.retain(is_ours));
+    reported.routes.for_each_mut(|_, it| Arc::make_mut(it).parents.retain(is_ours));
     reported.descendants.values_mut().for_each(|it| Arc::make_mut(it).ancestors.retain(is_ours));
     stamp::pair(wanted, &reported, &mut complete);
     let reported: BTreeMap<String, &[Condition]> =

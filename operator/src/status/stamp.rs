@@ -1,7 +1,6 @@
 //! Completes statuses as the API server would hold them: with transition times and with entries of other
 //! controllers.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -44,7 +43,7 @@ pub fn present(objects: &ObjectSet) -> Statuses {
             .filter_map(|it| Some(((it.kind, it.key.clone()), Arc::new(it.status?.clone()))))
             .collect(),
         // These have no conditions.
-        ingresses: BTreeMap::new(),
+        ingresses: Default::default(),
     }
 }
 
@@ -72,10 +71,10 @@ pub fn pair(new: &mut Statuses, old: &Statuses, change: Change<'_>) {
         let old = old.listener_sets.get(key).map(|old| (&*old.conditions, &*old.listeners));
         pair_with_listeners((&mut status.conditions, &mut status.listeners), old, change);
     }
-    for (name, status) in &mut new.routes {
+    new.routes.for_each_mut(|name, status| {
         let old = old.routes.get(name).map_or(&[][..], |old| &old.parents);
         pair_entries(&mut Arc::make_mut(status).parents, old, change);
-    }
+    });
     for (name, status) in &mut new.descendants {
         let old = old.descendants.get(name).map_or(&[][..], |old| &old.ancestors);
         pair_entries(&mut Arc::make_mut(status).ancestors, old, change);

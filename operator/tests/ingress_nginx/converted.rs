@@ -1,12 +1,11 @@
 //! What Postern answers once it has the objects that `from-ingress` prints.
 
-use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use http::{HeaderMap, Method, header};
 use k8s_openapi::api::networking::v1::Ingress;
 use postern_config::routing::{self, ListenerTable, RouteTable, path};
-use postern_config::{RuleAction, Scheme};
+use postern_config::{RuleAction, Scheme, SharedMap};
 use postern_dataplane::{PreviewRequest, preview};
 use postern_translate::ingress::{Conversion, Finding, convert};
 use postern_translate::manifest::{Source, load};
@@ -43,7 +42,7 @@ pub struct Converted {
 impl Converted {
     /// Converts Ingresses, and translates the result.
     pub fn new(ingresses: &[Ingress]) -> Self {
-        let Conversion { mut objects, findings } = convert(ingresses, "nginx", &BTreeMap::new());
+        let Conversion { mut objects, findings } = convert(ingresses, "nginx", &SharedMap::default());
         objects.push(CERTIFICATE.clone());
         objects.extend(services(ingresses).keys().map(|name| {
             json!({

@@ -258,7 +258,7 @@ pub(crate) fn endpoints(
     transport: Transport,
 ) -> Vec<SocketAddr> {
     let (mut ready, mut terminating) = (BTreeSet::new(), BTreeSet::new());
-    let slices = inputs.endpoint_slices(service).iter();
+    let slices = inputs.endpoint_slices(service);
     for (slice, number) in slices.filter_map(|slice| Some((slice, slice_port(slice, name, transport)?))) {
         for endpoint in &slice.endpoints {
             match state(endpoint) {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use postern_config::{
-    Attachment, CertificateKey, Config, Hostname, Listener, ListenerName, Port, Protocol, Route,
+    Attachment, CertificateKey, Config, Hostname, Listener, ListenerName, Port, Protocol, Resource, Route,
 };
 
 use crate::certificates::Pair;
@@ -50,21 +50,29 @@ pub(crate) fn attach(
     attachments.sort_by(|a, b| a.listener.cmp(&b.listener));
 }
 
-/// Adds the listeners that a route of an Ingress needs, with its certificate.
-pub(crate) fn add(config: &mut Config, route: &Route, certificate: Option<&(CertificateKey, Pair)>) {
-    for name in route.attachments.iter().map(|attachment| &attachment.listener) {
-        let (all, Some(host)) = split(name) else { continue };
-        let Some(all) = config.listeners.get(all).cloned() else { continue };
-        let own = || Arc::new(Listener { hostname: Some(host), ..Listener::clone(&all) });
-        let listener = config.listeners.entry(name.clone()).or_insert_with(own);
-        let Some((key, pair)) = certificate else { continue };
-        if let Protocol::Https { certificates, .. } = &mut Arc::make_mut(listener).protocol
+/// Returns the listeners of single hosts that a route is attached to.
+pub(crate) fn of_route(route: &Route) -> impl Iterator<Item = &ListenerName> {
+    route.attachments.iter().map(|attachment| &attachment.listener).filter(|name| split(name).1.is_some())
+}
+
+/// Returns the listener of a host, made from those of its Gateway, and those of the `offered` certificates that it adds.
+pub(crate) fn listener<'a>(
+    gateway: &Config,
+    name: &ListenerName,
+    offered: impl Iterator<Item = &'a (CertificateKey, Pair)>,
+) -> Option<(Arc<Listener>, Vec<Resource>)> {
+    let (all, hostname) = split(name);
+    let mut listener = Listener { hostname, ..Listener::clone(gateway.listeners.get(all)?) };
+    let mut added = Vec::new();
+    for (key, pair) in offered {
+        if let Protocol::Https { certificates, .. } = &mut listener.protocol
             && !certificates.contains(key)
         {
             certificates.insert(0, key.clone());
-            config.certificates.insert(key.clone(), pair.certificate.clone());
+            added.push(Resource::Certificate(key.clone(), pair.certificate.clone()));
         }
     }
+    Some((Arc::new(listener), added))
 }
 
 /// Splits the name of a listener that a host has to itself.

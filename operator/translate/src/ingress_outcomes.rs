@@ -6,52 +6,85 @@ use std::sync::Arc;
 use k8s_openapi::api::networking::v1::{
     IngressLoadBalancerIngress, IngressLoadBalancerStatus, IngressStatus,
 };
-use postern_config::{ObjectKey, PathMatch, Route, RouteKind, RouteName};
+use postern_config::{ObjectKey, PathMatch, Route, RouteKind, RouteName, SharedMap};
 
 use crate::api::{Condition, ConditionStatus, GatewayStatus, GatewayStatusAddress, ParentStatus};
 use crate::ingresses::{IngressHost, Ingresses, OurIngress, ingress_of};
 use crate::owners::Owners;
 use crate::refusal::{Reason, Refusal};
-use crate::route_result::RouteResults;
+use crate::route_result::{RouteResults, Touched};
 use crate::routes::ServedRoute;
 use crate::translation::{IngressOutcome, Warning};
 
 /// The most warnings about one Ingress. Each is an Event.
 const MAX_WARNINGS: usize = 16;
 
-/// Returns the outcome for each Ingress. One that is not ours has no address of ours, and one whose Gateway is another's is left to that
-/// one.
-pub(crate) fn all(
-    ingresses: &Ingresses,
-    routes: &RouteResults,
-    owners: &Owners,
-    gateways: &BTreeMap<ObjectKey, GatewayStatus>,
-) -> BTreeMap<ObjectKey, Arc<IngressOutcome>> {
-    if ingresses.iter().next().is_none() {
-        // There may be thousands of routes, and none of them is of an Ingress.
-        return BTreeMap::new();
+/// The outcome for each Ingress. One that is not ours has no address of ours, and one whose Gateway is another's is left to that one.
+#[derive(Debug, Default)]
+pub(crate) struct IngressOutcomes {
+    pub(crate) all: SharedMap<ObjectKey, Arc<IngressOutcome>>,
+    /// The addresses of our Gateways that they were made with.
+    addresses: BTreeMap<ObjectKey, Vec<GatewayStatusAddress>>,
+}
+
+impl IngressOutcomes {
+    /// Follows the Ingresses that `changed`, themselves or in their routes, and those beside the routes that are `touched`.
+    pub(crate) fn refresh(
+        &mut self,
+        (ingresses, routes, owners): (&Ingresses, &RouteResults, &Owners),
+        gateways: &BTreeMap<ObjectKey, GatewayStatus>,
+        mut changed: BTreeSet<ObjectKey>,
+        touched: &Touched,
+    ) {
+        let addresses = gateways.iter().map(|(key, status)| (key, &status.addresses));
+        if !addresses.clone().eq(&self.addresses) {
+            self.addresses = addresses.map(|(key, addresses)| (key.clone(), addresses.clone())).collect();
+            changed.extend(ingresses.iter().map(|(key, _)| key.clone()));
+        }
+        changed.extend(
+            owners.neighboring_ingresses(touched).iter().filter_map(|(_, name)| ingress_of(&name.key)),
+        );
+        let mut of_changed = Touched::new();
+        for ingress in changed.iter().filter_map(|key| ingresses.peek(key)?.as_ref()) {
+            if let Some(gateway) = &ingress.gateway {
+                of_changed.entry(gateway.clone()).or_default().extend(ingress.routes());
+            }
+        }
+        let mut repeated = repeated_paths(routes, owners, &of_changed);
+        for key in &changed {
+            let outcome = ingresses.peek(key).and_then(|ingress| match ingress {
+                Some(ingress) => {
+                    self.outcome(ingress, routes, owners, repeated.remove(key).unwrap_or_default())
+                }
+                None => Some(IngressOutcome::default()),
+            });
+            self.all.set(key, outcome.map(Arc::new));
+        }
     }
-    let mut repeated = repeated_paths(routes, owners);
-    let outcomes = ingresses.iter().filter_map(|(key, ingress)| {
-        let Some(ingress) = ingress else { return Some((key.clone(), Arc::default())) };
-        let mut refusals = repeated.remove(key).unwrap_or_default();
+
+    fn outcome(
+        &self,
+        ingress: &OurIngress,
+        routes: &RouteResults,
+        owners: &Owners,
+        mut refusals: Vec<Refusal>,
+    ) -> Option<IngressOutcome> {
         refusals.extend(ingress.warnings.iter().cloned());
         let mut addresses = Vec::new();
         let mut warnings = BTreeSet::new();
         if let Some(gateway) = &ingress.gateway {
-            let status = gateways.get(gateway)?;
-            let is_served = judge((ingress, gateway), routes, owners, &mut refusals, &mut warnings);
-            addresses.extend(status.addresses.iter().filter(|_| is_served).map(address));
+            let of_gateway = self.addresses.get(gateway)?;
+            if judge((ingress, gateway), routes, owners, &mut refusals, &mut warnings) {
+                addresses = of_gateway.iter().map(address).collect();
+            }
         }
         let warning = |it: Refusal| Warning { reason: it.reason.as_str().into(), message: it.message };
         warnings.extend(refusals.into_iter().map(warning));
         let load_balancer =
             (!addresses.is_empty()).then_some(IngressLoadBalancerStatus { ingress: Some(addresses) });
         let warnings = warnings.into_iter().take(MAX_WARNINGS).collect();
-        let outcome = IngressOutcome { status: IngressStatus { load_balancer }, warnings };
-        Some((key.clone(), Arc::new(outcome)))
-    });
-    outcomes.collect()
+        Some(IngressOutcome { status: IngressStatus { load_balancer }, warnings })
+    }
 }
 
 /// Adds what is not served of the hosts of an Ingress. Returns whether any is served.
@@ -108,14 +141,12 @@ fn address(address: &GatewayStatusAddress) -> IngressLoadBalancerIngress {
     }
 }
 
-/// Finds the paths that an older Ingress has for the same host, by Ingress. Nobody's requests reach them.
-fn repeated_paths(routes: &RouteResults, owners: &Owners) -> BTreeMap<ObjectKey, Vec<Refusal>> {
+/// Finds the paths of some routes that an older Ingress has for the same host, by Ingress. Nobody's requests reach them.
+fn repeated_paths(routes: &RouteResults, owners: &Owners, of: &Touched) -> BTreeMap<ObjectKey, Vec<Refusal>> {
     let mut served: Vec<(i64, &RouteName, &ObjectKey, &Route)> = Vec::new();
-    for (name, result) in routes.iter().filter(|(name, _)| ingress_of(&name.key).is_some()) {
-        for (gateway, route) in &result.served {
-            if let Some(ServedRoute::Http(route)) = owners.rest(gateway, name, route) {
-                served.push((route.created, name, gateway, route.as_ref()));
-            }
+    for (gateway, name) in owners.neighboring_ingresses(of) {
+        if let Some(ServedRoute::Http(route)) = owners.rest(gateway, name, routes) {
+            served.push((route.created, name, gateway, route.as_ref()));
         }
     }
     served.sort_by_key(|(created, name, ..)| (*created, *name));

@@ -2,13 +2,12 @@
 
 mod descendant;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::ops::{Deref, DerefMut};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use descendant::{AnyDescendant, DescendantObject};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::{ObjectKey, RouteKind, RouteName};
+use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
 
 use crate::api::{
@@ -16,51 +15,8 @@ use crate::api::{
     RouteSpec, RouteStatus, X_GROUP, kinds,
 };
 
-/// Objects of one kind by name, in order. Clones share them until one of the clones is changed.
-#[derive(Debug)]
-pub struct Objects<T>(Arc<BTreeMap<ObjectKey, Arc<T>>>);
-
-impl<T> Objects<T> {
-    /// Returns whether both are clones of each other, and so the same. That they are not says nothing.
-    pub fn is_identical(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
-    }
-}
-
-impl<T> Clone for Objects<T> {
-    fn clone(&self) -> Self {
-        Self(self.0.clone())
-    }
-}
-
-impl<T> Default for Objects<T> {
-    fn default() -> Self {
-        Self(Arc::default())
-    }
-}
-
-impl<T> Deref for Objects<T> {
-    type Target = BTreeMap<ObjectKey, Arc<T>>;
-
-    fn deref(&self) -> &Self::Target {
-        &self.0
-    }
-}
-
-impl<T> DerefMut for Objects<T> {
-    fn deref_mut(&mut self) -> &mut Self::Target {
-        Arc::make_mut(&mut self.0)
-    }
-}
-
-impl<'a, T> IntoIterator for &'a Objects<T> {
-    type Item = (&'a ObjectKey, &'a Arc<T>);
-    type IntoIter = std::collections::btree_map::Iter<'a, ObjectKey, Arc<T>>;
-
-    fn into_iter(self) -> Self::IntoIter {
-        self.0.iter()
-    }
-}
+/// Objects of one kind by name, in order.
+pub type Objects<T> = SharedMap<ObjectKey, Arc<T>>;
 
 macro_rules! objects {
     (
@@ -221,6 +177,15 @@ macro_rules! routes {
                 std::iter::empty()$(.chain(self.$field.iter().map(|(key, route)| {
                     AnyRoute::new(key, route, RouteObject::$type(route))
                 })))+
+            }
+
+            /// The names of the routes that came, went or changed in a `newer` set, if only in their status.
+            pub fn changed_routes(&self, newer: &Self) -> Vec<RouteName> {
+                let mut names = Vec::new();
+                $(names.extend(self.$field.changed_keys(&newer.$field).map(|key| {
+                    RouteName { key: key.clone(), kind: api::$type::ROUTE_KIND }
+                }));)+
+                names
             }
 
             /// The route of a name.

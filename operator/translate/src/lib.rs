@@ -36,6 +36,7 @@ mod policies;
 mod refusal;
 mod releases;
 mod route_result;
+mod route_totals;
 mod routes;
 mod served_backends;
 mod session_persistence;
@@ -45,32 +46,34 @@ mod translation;
 mod unsupported;
 mod x_backends;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{ObjectKey, RouteName};
+use postern_config::ObjectKey;
 
 use crate::api::{
-    BackendTlsPolicy, Gateway, Ingress, Kind, ListenerSet, PolicyStatus, ReferenceGrant, RouteStatus,
-    XBackend, XBackendSpec,
+    BackendTlsPolicy, Gateway, Ingress, Kind, ListenerSet, PolicyStatus, ReferenceGrant, XBackend,
+    XBackendSpec,
 };
 pub use crate::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 pub use crate::certificates::{CERTIFICATE_ENTRIES, MAX_CERTIFICATE_ENTRY};
 use crate::classes::Classes;
 use crate::gateways::{GatewayListeners, Gateways};
+use crate::ingress_outcomes::IngressOutcomes;
 pub use crate::ingresses::ingress_of;
 use crate::ingresses::{Ingresses, OurIngress};
 use crate::inputs::{Former, Inputs, Question};
 use crate::listener_sets::ListenerSets;
 use crate::owners::Owners;
+use crate::parents::Exposure;
 pub use crate::parents::listener_set_of;
-use crate::parents::{Exposure, ListenerKey, ParentKey};
 use crate::plan::Plans;
 use crate::policies::Attached;
 use crate::policies::backend_tls::{self, BackendTlsPolicies, TlsSettings};
 use crate::policies::backend_traffic::BackendTrafficPolicies;
 pub use crate::releases::minor_version;
 use crate::route_result::{RouteResult, RouteResults};
+use crate::route_totals::RouteTotals;
 use crate::served_backends::Policies;
 use crate::snapshot::{Observed, Snapshot};
 pub use crate::status::CONDITION_TYPES;
@@ -109,6 +112,8 @@ pub struct Translator {
 struct KeptStatuses {
     gateways: GatewayStatuses,
     listener_sets: ListenerSetStatuses,
+    routes: RouteTotals,
+    ingresses: IngressOutcomes,
 }
 
 impl Translator {
@@ -175,8 +180,9 @@ impl Translator {
             Some(_) => RouteResult::of_ingress(&inputs, &ingresses, name),
             None => inputs.route(name).map(|route| RouteResult::new(&inputs, &route)),
         });
-        let changed = plan::changed(&of_gateways, &of_routes, &routes);
-        owners.refresh(inputs.settings.hosts, &gateways, &routes, &changed);
+        let changed: BTreeSet<&ObjectKey> = of_gateways.keys().collect();
+        let mut touched = route_result::touched(&of_routes, &routes);
+        owners.refresh(inputs.settings.hosts, (&gateways, &routes), &changed, &mut touched);
         tls.refresh(&inputs, &changes, changes.objects::<BackendTlsPolicy>(), |key| {
             inputs.object::<BackendTlsPolicy>(key).map(|policy| backend_tls::resolve(&inputs, key, policy))
         });
@@ -189,17 +195,26 @@ impl Translator {
             traffic: BackendTrafficPolicies::new(&inputs),
             destinations: &destinations,
         };
-        plans.refresh(&inputs, &changes, (&gateways, &routes, &owners), &policies, &changed);
+        plans.refresh(&inputs, &changes, (&gateways, &routes, &owners), &policies, (&changed, &touched));
         let obstacles = &snapshot.obstacles;
         let (descendants, more) = inputs.record(|| descendants(&inputs, &policies, plans.all(), obstacles));
         asked.extend(more);
         kept.gateways.forget(of_gateways.made.iter());
+        kept.routes.refresh(&of_routes, &routes);
         let mut statuses = Statuses {
             descendants,
             ..statuses(&inputs, &snapshot.observed, &classes, &gateways, (&routes, &owners), &mut kept)
         };
-        statuses.ingresses = ingress_outcomes::all(&ingresses, &routes, &owners, &statuses.gateways);
-        let notes = notes(&inputs, &classes, &listener_sets, &gateways, &routes, &tls);
+        let changed =
+            of_routes.keys().filter_map(|name| ingress_of(&name.key)).chain(of_ingresses.keys().cloned());
+        kept.ingresses.refresh(
+            (&ingresses, &routes, &owners),
+            &statuses.gateways,
+            changed.collect(),
+            &touched,
+        );
+        statuses.ingresses = kept.ingresses.all.clone();
+        let notes = notes(&inputs, &classes, &listener_sets, &gateways, &kept.routes, &tls);
         former.take_over(inputs);
         *self = Self {
             former,
@@ -244,40 +259,10 @@ fn statuses(
     (routes, owners): (&RouteResults, &Owners),
     kept: &mut KeptStatuses,
 ) -> Statuses {
-    let mut attached_routes: BTreeMap<&ListenerKey, i32> = BTreeMap::new();
-    for (name, result) in routes.iter() {
-        let is_attached =
-            |gateway: &ObjectKey| owners.loss(gateway, name).is_none_or(|loss| !loss.is_total());
-        for listener in result.attached_listeners.iter().filter(|listener| is_attached(&listener.gateway)) {
-            *attached_routes.entry(&listener.key).or_default() += 1;
-        }
-    }
+    let attached_routes = kept.routes.attached(routes, owners);
     let channel = inputs.settings.channel;
     status::refresh_gateways(&mut kept.gateways, gateways, observed, &attached_routes, channel);
     status::refresh_listener_sets(&mut kept.listener_sets, gateways, observed, &attached_routes);
-    let routes = routes.iter().filter(|(name, _)| ingress_of(&name.key).is_none());
-    let routes = routes.filter_map(|(name, result)| Some((name.clone(), result.status.clone()?)));
-    let mut routes: BTreeMap<RouteName, Arc<RouteStatus>> = routes.collect();
-    let leads_to = |parent: &ParentKey, gateway: &ObjectKey| {
-        let mut listeners = inputs.parent(parent).into_iter().flatten();
-        listeners.any(|listener| listener.gateway == *gateway)
-    };
-    for (gateway, name, loss) in owners.losses() {
-        if let (Some(status), Some(route)) = (routes.get_mut(name), inputs.route(name)) {
-            let (status, is_total) = (Arc::make_mut(status), loss.is_total());
-            status::take_hosts(status, &route, &loss.refusals, is_total, |parent| leads_to(parent, gateway));
-        }
-    }
-    if let Observed::Known(gateways) = observed {
-        let refused = gateways.iter().flat_map(|(gateway, observed)| {
-            observed.refused_routes.iter().map(move |(name, why)| (gateway, name, why))
-        });
-        for (gateway, name, why) in refused {
-            if let (Some(status), Some(route)) = (routes.get_mut(name), inputs.route(name)) {
-                status::refuse_route(Arc::make_mut(status), &route, why, |parent| leads_to(parent, gateway));
-            }
-        }
-    }
     Statuses {
         gateway_classes: classes
             .ours
@@ -286,9 +271,8 @@ fn statuses(
             .collect(),
         gateways: kept.gateways.all(),
         listener_sets: kept.listener_sets.all(),
-        routes,
-        descendants: BTreeMap::new(),
-        ingresses: BTreeMap::new(),
+        routes: kept.routes.statuses(inputs, observed, owners),
+        ..Statuses::default()
     }
 }
 
@@ -297,12 +281,12 @@ fn notes(
     classes: &Classes<'_>,
     listener_sets: &ListenerSets,
     gateways: &Gateways,
-    routes: &RouteResults,
+    routes: &RouteTotals,
     tls: &TlsSettings,
 ) -> Vec<Note> {
     let of_sets = listener_sets.iter().flat_map(|(_, set)| &set.notes);
     let of_gateways = gateways::ours(gateways).flat_map(|(_, gateway)| &gateway.notes);
-    let of_routes = routes.iter().flat_map(|(_, result)| &result.notes);
+    let of_routes = routes.notes();
     let of_policies = tls.iter().flat_map(|(_, setting)| &setting.notes);
     let all = classes.notes.iter().chain(of_sets).chain(of_gateways).chain(of_routes).chain(of_policies);
     let mut notes: Vec<Note> = all.cloned().collect();

@@ -1,298 +1,150 @@
 //! Who gets the requests for a host of a Gateway: Ingresses or routes, and of which namespace. The oldest claim wins.
 //!
-//! A namespace claims a host with its oldest Ingress for it, and with its oldest route. Hostnames are compared as they are written, but
-//! for one rule: what is below an older wildcard of another namespace is refused.
+//! A route can lose only to those with one of its hosts, or a wildcard above one. So a change is settled among these alone.
+
+mod claims;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
-use std::sync::Arc;
 
-use postern_config::{Attachment, Hostname, ObjectKey, Route, RouteName};
+use postern_config::{Hostname, ObjectKey, RouteName};
 
+use self::claims::{Loss, is_route};
 use crate::gateways::Gateways;
 use crate::host_listeners::{Listeners, wildcards_above};
-use crate::ingresses::ingress_of;
-use crate::refusal::{Reason, Refusal};
-use crate::route_result::RouteResults;
+use crate::route_result::{RouteResults, Touched};
 use crate::routes::ServedRoute;
 use crate::snapshot::Hosts;
 
-/// What routes do not get, by Gateway and route. Those that get everything are not here.
+/// The owners of hosts, by Gateway. Empty where hosts have none.
 #[derive(Debug, Default)]
-pub(crate) struct Owners(BTreeMap<ObjectKey, BTreeMap<RouteName, Loss>>);
+pub(crate) struct Owners(BTreeMap<ObjectKey, OfGateway>);
 
-/// What a route does not get at a Gateway.
-#[derive(Debug)]
-pub(crate) struct Loss {
-    /// Why, for each host.
-    pub(crate) refusals: Vec<Refusal>,
-    /// What is left of the route, if anything.
-    rest: Option<ServedRoute>,
+#[derive(Debug, Default)]
+struct OfGateway {
+    /// The hosts of each route.
+    hosts: BTreeMap<RouteName, Vec<Option<Hostname>>>,
+    /// The routes of each host. No entry is without a route, which is where those of a host begin.
+    routes: BTreeSet<(Option<Hostname>, Option<RouteName>)>,
+    /// How many of the routes are made from Ingresses.
+    ingresses: usize,
+    /// What routes do not get. Those that get everything are not here.
+    losses: BTreeMap<RouteName, Loss>,
 }
 
 impl Owners {
-    /// Finds the owner of each host that more than one may claim. It can be another than before only at the Gateways that `changed`,
-    /// themselves or in their routes.
+    /// Follows the Gateways that `changed` and the routes that are `touched`, and adds to these the routes that may get more or less
+    /// because of them.
     pub(crate) fn refresh(
         &mut self,
         hosts: Hosts,
-        gateways: &Gateways,
-        routes: &RouteResults,
+        (gateways, routes): (&Gateways, &RouteResults),
         changed: &BTreeSet<&ObjectKey>,
+        touched: &mut Touched,
     ) {
-        self.0.retain(|gateway, _| !changed.contains(gateway));
-        if changed.is_empty() || !hosts.ingresses && !hosts.have_owners {
-            return;
+        // With other listeners, the same routes claim other hosts.
+        for (key, former) in changed.iter().filter_map(|key| self.0.remove_entry(*key)) {
+            touched.entry(key).or_default().extend(former.hosts.into_keys());
         }
-        let mut of_gateways: BTreeMap<&ObjectKey, Vec<(&RouteName, &Arc<Route>)>> = BTreeMap::new();
-        let is_protective = |name: &RouteName| routes.peek(name).is_some_and(|result| result.refuses_hosts);
-        for (name, result) in routes.iter() {
-            for (gateway, served) in result.served.iter().filter(|(gateway, _)| changed.contains(gateway)) {
-                if let ServedRoute::Http(route) = served {
-                    of_gateways.entry(gateway).or_default().push((name, route));
-                }
+        for (key, names) in touched.iter_mut().filter(|_| hosts.ingresses || hosts.have_owners) {
+            if let Some(Some(gateway)) = gateways.peek(key) {
+                let listeners = Listeners::new(&gateway.plan.config);
+                self.0.entry(key.clone()).or_default().refresh(hosts, (key, &listeners), routes, names);
             }
         }
-        let losses = of_gateways.into_iter().filter_map(|(key, routes)| {
-            let gateway = gateways.peek(key)?.as_ref()?;
-            // Where there are routes alone, they may share all hosts.
-            let is_shared = !hosts.have_owners && routes.iter().all(|(name, _)| is_route(name));
-            if is_shared {
-                return None;
-            }
-            let listeners = Listeners::new(&gateway.plan.config);
-            Some((key.clone(), losses(hosts, &listeners, &routes, is_protective)))
-        });
-        self.0.extend(losses);
     }
 
     /// Returns what a route does not get at a Gateway, if anything.
     pub(crate) fn loss(&self, gateway: &ObjectKey, route: &RouteName) -> Option<&Loss> {
-        self.0.get(gateway)?.get(route)
+        self.0.get(gateway)?.losses.get(route)
     }
 
-    /// Returns what a Gateway serves of a route that wants to be served as `whole`.
+    /// Returns what a Gateway serves of a route.
     pub(crate) fn rest<'a>(
         &'a self,
         gateway: &ObjectKey,
         route: &RouteName,
-        whole: &'a ServedRoute,
+        routes: &'a RouteResults,
     ) -> Option<&'a ServedRoute> {
-        self.loss(gateway, route).map_or(Some(whole), |loss| loss.rest.as_ref())
+        self.loss(gateway, route).map_or_else(|| routes.peek(route)?.at(gateway), |loss| loss.rest.as_ref())
     }
 
     /// Returns everything that routes do not get.
     pub(crate) fn losses(&self) -> impl Iterator<Item = (&ObjectKey, &RouteName, &Loss)> {
         self.0
             .iter()
-            .flat_map(|(gateway, losses)| losses.iter().map(move |(name, loss)| (gateway, name, loss)))
-    }
-}
-
-impl Loss {
-    /// Returns whether a Gateway serves nothing of the route.
-    pub(crate) fn is_total(&self) -> bool {
-        self.rest.is_none()
-    }
-}
-
-fn is_route(name: &RouteName) -> bool {
-    ingress_of(&name.key).is_none()
-}
-
-/// Whose claims stand together: the routes of a namespace, or its Ingresses.
-type Claimant<'a> = (bool, &'a str);
-
-/// A claim of a host. The first one in this order wins, so that an Ingress comes before a route of its age.
-#[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
-struct Claim<'a> {
-    created: i64,
-    is_route: bool,
-    name: &'a RouteName,
-}
-
-/// The oldest claim of each claimant, by host. `None` is all hosts that nobody names.
-type Claims<'a> = BTreeMap<Option<Hostname>, BTreeMap<Claimant<'a>, Claim<'a>>>;
-
-/// The Ingresses that demand something of all requests for a host that cannot be done, by host and claimant.
-type Protected<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Claim<'a>>;
-
-/// The claims that lose, with why.
-type Lost<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Refusal>;
-
-impl<'a> Claim<'a> {
-    fn new(name: &'a RouteName, route: &Route) -> Self {
-        Self { created: route.created, is_route: is_route(name), name }
+            .flat_map(|(gateway, of)| of.losses.iter().map(move |(name, loss)| (gateway, name, loss)))
     }
 
-    fn claimant(&self) -> Claimant<'a> {
-        (self.is_route, self.name.key.namespace.as_str())
-    }
-
-    /// Returns whether another claim for the same host is excluded. Their rules of precedence differ, so Ingresses and routes never
-    /// share a host.
-    fn excludes(&self, other: &Self, hosts: Hosts) -> bool {
-        self.is_route != other.is_route || self.is_strange_to(other, hosts)
-    }
-
-    /// Returns whether a claim is of another namespace, with which nothing is shared.
-    fn is_strange_to(&self, other: &Self, hosts: Hosts) -> bool {
-        let have_owners = !self.is_route || hosts.have_owners;
-        let is_apart = self.is_route != other.is_route || have_owners && !hosts.cross_namespace_paths;
-        is_apart && self.name.key.namespace != other.name.key.namespace
-    }
-
-    /// Refuses a host that has an owner.
-    fn refuse(&self, host: Option<&Hostname>, owner: &Self) -> Refusal {
-        let host = host.map_or_else(|| "what no other hostname is for".into(), |host| format!("`{host}`"));
-        let reason = if self.is_route { Reason::HostnameConflict } else { Reason::PathConflict };
-        reason.because(format!("{host} belongs to {owner}, which is older: remove it there or here"))
-    }
-
-    /// Refuses a host of which another Ingress of the namespace protects all paths.
-    fn refuse_open(&self, host: Option<&Hostname>, protective: &Self) -> Option<Refusal> {
-        let is_other = ingress_of(&self.name.key) != ingress_of(&protective.name.key);
-        let host = host.filter(|_| is_other)?;
-        Some(Reason::UnsupportedValue.because(format!(
-            "`{host}` is not served, since nobody should get past an annotation of {protective} for all of its paths, which is not supported: remove it there"
-        )))
-    }
-
-    /// Refuses a host below a wildcard that has an owner.
-    fn refuse_below(&self, host: &Hostname, wildcard: &Hostname, owner: &Self) -> Refusal {
-        let reason = if self.is_route { Reason::NotAllowedByListeners } else { Reason::PathConflict };
-        reason.because(format!(
-            "`{host}` is below `{wildcard}`, which belongs to {owner} of another namespace and is older: use another host"
-        ))
-    }
-}
-
-impl fmt::Display for Claim<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match ingress_of(&self.name.key) {
-            Some(ingress) => write!(f, "Ingress `{ingress}`"),
-            None => write!(f, "{} `{}`", self.name.kind, self.name.key),
-        }
-    }
-}
-
-/// Returns what the routes of a Gateway do not get.
-fn losses(
-    hosts: Hosts,
-    listeners: &Listeners<'_>,
-    routes: &[(&RouteName, &Arc<Route>)],
-    is_protective: impl Fn(&RouteName) -> bool,
-) -> BTreeMap<RouteName, Loss> {
-    let (mut claims, mut protected) = (Claims::new(), Protected::new());
-    for (name, route) in routes {
-        let claim = Claim::new(name, route);
-        for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
-            // Who cannot be reached at a host keeps it from nobody.
-            if let Some((place, true)) = listeners.place(&attachment.listener, hostname) {
-                if is_protective(name) {
-                    protected.entry((place.hosts.clone(), claim.claimant())).or_insert(claim);
-                }
-                let oldest = claims.entry(place.hosts).or_default().entry(claim.claimant()).or_insert(claim);
-                *oldest = claim.min(*oldest);
+    /// Returns the routes of Ingresses that have a host in common with any of these routes, each with its Gateway.
+    pub(crate) fn neighboring_ingresses(&self, routes: &Touched) -> Vec<(&ObjectKey, &RouteName)> {
+        let mut all = Vec::new();
+        for (gateway, names) in routes {
+            if let Some((gateway, of)) = self.0.get_key_value(gateway).filter(|(_, of)| of.ingresses > 0) {
+                let neighbors = of.routes_of(of.hosts_of(names)).into_iter();
+                all.extend(neighbors.filter(|name| !is_route(name)).map(|name| (gateway, name)));
             }
         }
+        all
     }
-    let lost = settle(hosts, &claims);
-    let losses = routes.iter().filter_map(|(name, route)| {
-        let loss = loss(&Claim::new(name, route), route, listeners, (&lost, &protected))?;
-        Some(((*name).clone(), loss))
-    });
-    losses.collect()
 }
 
-/// Returns what a route does not get, if anything.
-fn loss(
-    claim: &Claim<'_>,
-    route: &Route,
-    listeners: &Listeners<'_>,
-    (lost, protected): (&Lost<'_>, &Protected<'_>),
-) -> Option<Loss> {
-    let refusal = |hosts: &Option<Hostname>| {
-        let place = (hosts.clone(), claim.claimant());
-        let open = || claim.refuse_open(hosts.as_ref(), protected.get(&place)?);
-        lost.get(&place).cloned().or_else(open)
-    };
-    let wanted = route.attachments.iter().flat_map(hostnames);
-    let wanted = wanted.filter_map(|(attachment, hostname)| {
-        let (place, is_reached) = listeners.place(&attachment.listener, hostname)?;
-        Some((attachment, hostname, place, is_reached))
-    });
-    let wanted: Vec<_> = wanted.collect();
-    let (mut refusals, mut attachments) = (Vec::new(), Vec::<Attachment>::new());
-    for (attachment, hostname, place, is_reached) in &wanted {
-        if *is_reached && let Some(refusal) = refusal(&place.hosts) {
-            refusals.push(refusal);
-        } else if *is_reached || claim.is_route {
-            match attachments.last_mut().filter(|last| last.listener == attachment.listener) {
-                Some(last) => last.hostnames.extend(hostname.cloned()),
-                None => attachments.push(Attachment {
-                    listener: attachment.listener.clone(),
-                    hostnames: hostname.cloned().into_iter().collect(),
-                }),
-            }
-        } else if !wanted.iter().any(|(_, _, other, is_reached)| *is_reached && other == place) {
-            refusals.push(out_of_reach(place.hosts.as_ref()));
+impl OfGateway {
+    fn refresh(
+        &mut self,
+        hosts: Hosts,
+        (gateway, listeners): (&ObjectKey, &Listeners<'_>),
+        routes: &RouteResults,
+        touched: &mut BTreeSet<RouteName>,
+    ) {
+        let route = |name: &RouteName| routes.peek(name)?.at(gateway)?.http();
+        // Where there are routes alone, they may share all hosts.
+        let is_shared = |of: &Self| !hosts.have_owners && of.ingresses == 0;
+        let (was_shared, mut changed) = (is_shared(self), self.hosts_of(touched));
+        for name in &*touched {
+            self.set(name, route(name).map(|route| claims::hosts(route, listeners)));
+        }
+        if is_shared(self) {
+            return touched.extend(std::mem::take(&mut self.losses).into_keys());
+        }
+        changed.extend(self.hosts_of(touched));
+        if was_shared || changed.iter().flatten().any(Hostname::is_wildcard) {
+            touched.extend(self.hosts.keys().cloned());
+        } else {
+            touched.extend(self.routes_of(changed).into_iter().cloned());
+        }
+        let mut contested = self.hosts_of(touched);
+        contested.extend(Vec::from_iter(contested.iter().flatten().flat_map(wildcards_above).map(Some)));
+        let rivals = self.routes_of(contested).into_iter().filter_map(|name| Some((name, route(name)?)));
+        let is_protective = |name: &RouteName| routes.peek(name).is_some_and(|result| result.refuses_hosts);
+        // Only those that are touched have met all of their rivals.
+        let mut losses = claims::losses(hosts, listeners, &Vec::from_iter(rivals), is_protective);
+        for name in &*touched {
+            self.losses.remove(name);
+            self.losses.extend(losses.remove_entry(name));
         }
     }
-    if attachments == route.attachments {
-        return None;
-    }
-    refusals.sort_by(|a, b| a.message.cmp(&b.message));
-    refusals.dedup();
-    let rest = (!attachments.is_empty())
-        .then(|| ServedRoute::Http(Arc::new(Route { attachments, ..Route::clone(route) })));
-    Some(Loss { refusals, rest })
-}
 
-/// Returns the hostnames of an attachment; a single `None` stands for all hosts of the listener.
-fn hostnames(attachment: &Attachment) -> impl Iterator<Item = (&Attachment, Option<&Hostname>)> {
-    let all = attachment.hostnames.is_empty().then_some(None);
-    attachment.hostnames.iter().map(Some).chain(all).map(move |hostname| (attachment, hostname))
-}
-
-/// Refuses a host of an Ingress that a listener has which does not take it.
-fn out_of_reach(host: Option<&Hostname>) -> Refusal {
-    let host = host.map_or_else(|| "all hosts".into(), |host| format!("`{host}`"));
-    Reason::NotAllowedByListeners.because(format!(
-        "a listener of the Gateway has a more specific hostname for {host}, and takes no HTTPRoutes of this namespace: see its allowedRoutes"
-    ))
-}
-
-/// Returns the claims that lose, with why.
-fn settle<'a>(hosts: Hosts, claims: &Claims<'a>) -> Lost<'a> {
-    let mut lost = Lost::new();
-    let mut owners: BTreeMap<Hostname, Claim<'a>> = BTreeMap::new();
-    // A wildcard comes before what is below it.
-    let mut sorted: Vec<_> = claims.iter().collect();
-    sorted.sort_by_key(|(host, _)| host.as_ref().map(|host| (host.characters(), !host.is_wildcard())));
-    for (host, claims) in sorted {
-        let above: Vec<(Hostname, Claim<'a>)> = host
-            .iter()
-            .flat_map(wildcards_above)
-            .filter_map(|wildcard| owners.get(&wildcard).copied().map(|owner| (wildcard, owner)))
-            .collect();
-        let mut owner: Option<Claim<'a>> = None;
-        for claim in BTreeSet::from_iter(claims.values().copied()) {
-            let is_below =
-                |(_, owner): &&(Hostname, Claim<'a>)| *owner < claim && owner.is_strange_to(&claim, hosts);
-            let refusal = match (host, above.iter().find(is_below), owner) {
-                (Some(host), Some((wildcard, owner)), _) => Some(claim.refuse_below(host, wildcard, owner)),
-                (_, _, Some(owner)) if owner.excludes(&claim, hosts) => {
-                    Some(claim.refuse(host.as_ref(), &owner))
-                }
-                _ => None,
-            };
-            match refusal {
-                Some(refusal) => _ = lost.insert((host.clone(), claim.claimant()), refusal),
-                None => _ = owner.get_or_insert(claim),
-            }
+    /// Replaces the hosts of a route; `None` removes it.
+    fn set(&mut self, name: &RouteName, hosts: Option<Vec<Option<Hostname>>>) {
+        if let Some(before) = self.hosts.remove(name) {
+            self.ingresses -= usize::from(!is_route(name));
+            before.into_iter().for_each(|host| _ = self.routes.remove(&(host, Some(name.clone()))));
         }
-        owners.extend(host.clone().zip(owner));
+        if let Some(hosts) = hosts {
+            self.ingresses += usize::from(!is_route(name));
+            self.routes.extend(hosts.iter().map(|host| (host.clone(), Some(name.clone()))));
+            self.hosts.insert(name.clone(), hosts);
+        }
     }
-    lost
+
+    fn hosts_of(&self, routes: &BTreeSet<RouteName>) -> BTreeSet<Option<Hostname>> {
+        routes.iter().filter_map(|name| self.hosts.get(name)).flatten().cloned().collect()
+    }
+
+    fn routes_of(&self, hosts: BTreeSet<Option<Hostname>>) -> BTreeSet<&RouteName> {
+        let entries = hosts.into_iter().flat_map(|host| {
+            self.routes.range((host.clone(), None)..).take_while(move |(other, _)| *other == host)
+        });
+        entries.filter_map(|(_, name)| name.as_ref()).collect()
+    }
 }

@@ -13,7 +13,7 @@ use crate::namespaces::AllowedNamespaces;
 pub(crate) type Parents = BTreeMap<ParentKey, Vec<Arc<ParentListener>>>;
 
 /// Kind, namespace and name of an object that has listeners.
-#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+#[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) struct ParentKey {
     pub(crate) kind: &'static str,
     pub(crate) key: ObjectKey,
@@ -46,7 +46,7 @@ impl fmt::Display for ParentKey {
 }
 
 /// The identity of a listener: its name is unique in its parent only.
-#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+#[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) struct ListenerKey {
     pub(crate) parent: ParentKey,
     pub(crate) name: SectionName,

@@ -1,14 +1,14 @@
 //! What follows from one route: its status, and how each Gateway serves it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{BackendKey, CertificateKey, ObjectKey, RouteName};
+use postern_config::{CertificateKey, ObjectKey, RouteName};
 
 use crate::api::RouteStatus;
 use crate::certificates::Pair;
 use crate::ingresses::{Ingresses, ingress_of};
-use crate::inputs::{Inputs, Memo};
+use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::kinds::{AnyRoute, RouteObject};
 use crate::parents::{ParentKey, ParentListener};
 use crate::routes::ServedRoute;
@@ -18,6 +18,22 @@ use crate::{attach, host_listeners, routes, status};
 /// The results of all routes.
 pub(crate) type RouteResults = Memo<RouteName, RouteResult>;
 
+/// The routes that Gateways may serve otherwise than in the last translation, by Gateway.
+pub(crate) type Touched = BTreeMap<ObjectKey, BTreeSet<RouteName>>;
+
+/// Returns the routes that a refresh has changed, with the Gateways that serve them, or did.
+pub(crate) fn touched(refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) -> Touched {
+    let before = refreshed.outdated.iter().map(|(name, result)| (name, result));
+    let now = refreshed.made.iter().filter_map(|name| Some((name, routes.peek(name)?)));
+    let mut touched = Touched::new();
+    for (name, result) in before.chain(now) {
+        for (gateway, _) in &result.served {
+            touched.entry(gateway.clone()).or_default().insert(name.clone());
+        }
+    }
+    touched
+}
+
 /// What follows from one route.
 #[derive(Debug, Default)]
 pub(crate) struct RouteResult {
@@ -25,8 +41,6 @@ pub(crate) struct RouteResult {
     pub(crate) status: Option<Arc<RouteStatus>>,
     /// The route as each Gateway serves it.
     pub(crate) served: Vec<(ObjectKey, ServedRoute)>,
-    /// The backends that its rules forward to.
-    pub(crate) backends: Vec<BackendKey>,
     /// The certificate that its host has beside those of listeners. Only an Ingress has one.
     pub(crate) certificate: Option<(CertificateKey, Pair)>,
     /// Whether other Ingresses of its namespace may not serve its host, either: what it demands of all requests cannot be done.
@@ -53,8 +67,6 @@ impl RouteResult {
         let status = status::route(controller, route, &parents, &rules);
         let is_accepted = rules.refusal().is_none();
         let created = route.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
-        let backends: BTreeSet<&BackendKey> = rules.served.backends().collect();
-        let backends = backends.into_iter().cloned().collect();
         let attachments = attach::attachments(&parents);
         let copies = std::iter::repeat_n(rules.served, attachments.len());
         let served = attachments
@@ -64,12 +76,16 @@ impl RouteResult {
         Self {
             status: Some(Arc::new(status)),
             served: served.collect(),
-            backends,
             certificate: None,
             refuses_hosts: false,
             attached_listeners: if is_accepted { attach::attached_listeners(&parents) } else { Vec::new() },
             notes,
         }
+    }
+
+    /// Returns the route as it wants to be served by a Gateway.
+    pub(crate) fn at(&self, gateway: &ObjectKey) -> Option<&ServedRoute> {
+        self.served.iter().find(|(other, _)| other == gateway).map(|(_, route)| route)
     }
 
     /// Translates the route of a host of an Ingress; `None` if the Ingress has it no more.
@@ -79,7 +95,7 @@ impl RouteResult {
         let ingress = ingresses.peek(&key)?.as_ref()?;
         let host = ingress.hosts.get(&name.key)?;
         let route = AnyRoute::new(&name.key, &host.route, RouteObject::HttpRoute(&host.route));
-        let Self { status, mut served, backends, .. } = Self::new(inputs, &route);
+        let Self { status, mut served, .. } = Self::new(inputs, &route);
         // The other hosts concern only what is for all of them.
         let is_for_all = host.route.spec.hostnames.is_empty();
         let hosts = if is_for_all { ingress.exact_hosts() } else { Vec::new() };
@@ -92,6 +108,6 @@ impl RouteResult {
         });
         // What else there is to say of a route is for those who write them.
         let (certificate, refuses_hosts) = (host.certificate.clone(), ingress.refuses_hosts);
-        Some(Self { status, served, backends, certificate, refuses_hosts, ..Self::default() })
+        Some(Self { status, served, certificate, refuses_hosts, ..Self::default() })
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use postern_config::{Backend, BackendKey, BackendKind, BackendTls, CertificateKey, Config};
+use postern_config::{Backend, BackendKey, BackendKind, BackendTls, CertificateKey, Resource};
 
 use crate::api::{BackendTlsPolicy, BackendTrafficPolicy};
 use crate::authorities::Found;
@@ -60,15 +60,13 @@ impl ServedBackend {
         })
     }
 
-    /// Adds the backend to the configuration of a Gateway, which may have a certificate for backends. Data planes get its private
-    /// key only if a backend can ask for it.
-    pub(crate) fn add_to(
+    /// Returns the backend and the credentials for it, as a Gateway gets them that may have a certificate for backends. Data planes
+    /// get its private key only if a backend can ask for it.
+    pub(crate) fn at_gateway(
         &self,
-        config: &mut Config,
         key: &BackendKey,
         of_gateway: Option<&(CertificateKey, Pair)>,
-    ) {
-        config.authorities.extend(self.authorities.iter().cloned());
+    ) -> (Arc<Backend>, Vec<Resource>) {
         let mut backend = self.backend.clone();
         let mut certificate = self.certificate.as_ref();
         if let (BackendKind::Service, Some(tls), Some((name, _))) = (key.kind, &self.backend.tls, of_gateway)
@@ -77,8 +75,10 @@ impl ServedBackend {
             backend = Arc::new(Backend { tls: Some(tls), ..Backend::clone(&backend) });
             certificate = of_gateway;
         }
-        config.certificates.extend(certificate.map(|(name, pair)| (name.clone(), pair.certificate.clone())));
-        config.backends.insert(key.clone(), backend);
+        let authorities = self.authorities.iter().cloned().map(|(name, it)| Resource::Authority(name, it));
+        let certificate =
+            certificate.map(|(name, pair)| Resource::Certificate(name.clone(), pair.certificate.clone()));
+        (backend, authorities.chain(certificate).collect())
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::networking::v1::IngressStatus;
-use postern_config::{Config, ObjectKey, RouteKind, RouteName};
+use postern_config::{Config, ObjectKey, RouteKind, RouteName, SharedMap};
 
 use crate::api::{
     Condition, GatewayClassSpec, GatewayClassStatus, GatewaySpec, GatewayStatus, Kind, ListenerSetSpec,
@@ -59,12 +59,12 @@ pub struct Statuses {
     /// Of the ListenerSets of Gateways that are ours.
     pub listener_sets: BTreeMap<ObjectKey, Arc<ListenerSetStatus>>,
     /// Of the routes with a parentRef to one of these; only the entries of those parents.
-    pub routes: BTreeMap<RouteName, Arc<RouteStatus>>,
+    pub routes: SharedMap<RouteName, Arc<RouteStatus>>,
     /// Of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of those
     /// Gateways.
     pub descendants: BTreeMap<(&'static str, ObjectKey), Arc<PolicyStatus>>,
     /// Of Ingresses. Those that are not ours have no address of ours.
-    pub ingresses: BTreeMap<ObjectKey, Arc<IngressOutcome>>,
+    pub ingresses: SharedMap<ObjectKey, Arc<IngressOutcome>>,
 }
 
 /// What becomes of an Ingress. It has no conditions, so that Events have to say what is not served.

@@ -5,13 +5,15 @@
 mod graphs;
 #[path = "laws/quotas.rs"]
 mod quotas;
+#[path = "laws/rivals.rs"]
+mod rivals;
 mod shared;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use graphs::{gateway_mistakes, graph, rule_mistakes};
-use postern_config::{BackendKey, Config, Filter, ObjectKey, Protocol, RouteName, RouteRule};
+use postern_config::{BackendKey, Config, Filter, ObjectKey, Protocol, RouteName, RouteRule, SharedMap};
 use postern_translate::api::{ListenerSetStatus, RouteStatus};
 use postern_translate::kinds::KINDS;
 use postern_translate::snapshot::{
@@ -82,6 +84,31 @@ proptest! {
             }
             prop_assert_eq!(translator.translate(&snapshot), translate(&snapshot));
             prop_assert_eq!(translator.translate(&snapshot), translate(&snapshot));
+        }
+    }
+
+    /// Other settings make everything anew, and many changes at once nearly everything. So these stay, and one object changes.
+    #[test]
+    fn single_changes_translate_to_what_their_result_does(
+        graphs in prop::collection::vec(graph(), 3),
+        rivals in prop::collection::vec(rivals::rival(), 16),
+        steps in prop::collection::vec((any::<Index>(), prop::bool::weighted(0.3)), 60),
+        (ingresses, have_owners, cross_namespace_paths) in (prop::bool::weighted(0.8), any::<bool>(), any::<bool>()),
+    ) {
+        let (mut translator, mut snapshot) = (Translator::default(), snapshot(&graphs[0]));
+        snapshot.settings.hosts = Hosts { ingresses, have_owners, cross_namespace_paths };
+        let contested = rivals::contested().into_iter().chain(rivals.clone());
+        contested.for_each(|object| _ = snapshot.objects.insert(shared::object(object)));
+        let all = [graphs.concat(), rivals::contested(), rivals.clone(), rivals].concat();
+        for (index, goes) in steps {
+            let mut object = index.get(&all).clone();
+            pairs::fill(&mut object);
+            let parsed = shared::object(object.clone());
+            match goes {
+                true => snapshot.objects.remove(object["kind"].as_str().expect("a kind"), &parsed.key()),
+                false => _ = snapshot.objects.insert(parsed),
+            }
+            prop_assert_eq!(translator.translate(&snapshot), translate(&snapshot), "after {}", object);
         }
     }
 
@@ -318,7 +345,7 @@ fn sets_of(objects: &[Value], gateway: &ObjectKey) -> Vec<ObjectKey> {
     objects.iter().filter(|object| kind(object) == "ListenerSet").filter(names_it).map(key).collect()
 }
 
-type RouteStatuses = BTreeMap<RouteName, Arc<RouteStatus>>;
+type RouteStatuses = SharedMap<RouteName, Arc<RouteStatus>>;
 
 fn routes_without(translation: &Translation, route: &RouteName) -> RouteStatuses {
     let mut routes = translation.statuses.routes.clone();
@@ -329,8 +356,8 @@ fn routes_without(translation: &Translation, route: &RouteName) -> RouteStatuses
 /// What routes are told of other parents than these.
 fn parents_without(translation: &Translation, parents: &[ObjectKey]) -> RouteStatuses {
     let mut routes = translation.statuses.routes.clone();
-    for status in routes.values_mut() {
-        Arc::make_mut(status).parents.retain(|parent| {
+    for name in translation.statuses.routes.keys() {
+        Arc::make_mut(&mut routes[name]).parents.retain(|parent| {
             let reference = &parent.parent_ref;
             let namespace = reference.namespace.as_deref().unwrap_or_default();
             !parents.contains(&ObjectKey::new(namespace, &*reference.name))

@@ -105,7 +105,7 @@ fn files(folder: &str, end: &str) -> Vec<PathBuf> {
 fn resources(input: &Path, snapshot: fn(&str) -> Snapshot) -> Vec<Resource> {
     let text = fs::read_to_string(input).expect("readable");
     let plans = translate(&snapshot(&text)).plans;
-    let all = |config: &Config| VersionedConfig::new(config).delta_from(&Inventory::new()).set;
+    let all = |config: &Config| VersionedConfig::new(config).delta_from(&Inventory::default()).set;
     plans.values().flat_map(|plan| all(&plan.config)).collect()
 }
 

@@ -18,7 +18,6 @@ use super::lengths::Lengths;
 use super::regex::{Pattern, RegexCompiler};
 use super::regex_set::RegexSet;
 use super::{Candidate, Request};
-use crate::{Route, RouteName};
 
 /// Buckets with at most this many candidates are scanned rather than indexed.
 const MAX_SCANNED: usize = 4;
@@ -30,8 +29,6 @@ const MIN_REGEX_SET: usize = 16;
 pub(super) struct Bucket<A> {
     candidates: Arc<[Candidate<A>]>,
     index: Option<Arc<Index>>,
-    /// The routes that the candidates were built from.
-    routes: Arc<[(Arc<RouteName>, Arc<Route>)]>,
 }
 
 /// A range of adjacent candidates.
@@ -50,14 +47,26 @@ struct Index {
 }
 
 impl<A> Bucket<A> {
-    /// Creates a bucket of candidates in the order of precedence, built from these routes.
-    pub(super) fn new(
-        candidates: Vec<Candidate<A>>,
-        routes: Vec<(Arc<RouteName>, Arc<Route>)>,
-        compiler: &mut RegexCompiler<'_>,
-    ) -> Self {
+    /// Creates a bucket of candidates that are in the order of precedence, and of others; `None` if there are none.
+    pub(super) fn merged(
+        sorted: &[&Candidate<A>],
+        added: &[Candidate<A>],
+        compiler: &mut RegexCompiler,
+    ) -> Option<Self> {
+        let mut added: Vec<&Candidate<A>> = added.iter().collect();
+        // Compute each rank once, since it is gathered from several places in memory.
+        added.sort_by_cached_key(|candidate| candidate.rank());
+        let (mut all, mut rest) = (Vec::with_capacity(sorted.len() + added.len()), sorted);
+        for candidate in added {
+            let (before, after) = rest.split_at(rest.partition_point(|it| it.rank() < candidate.rank()));
+            all.extend_from_slice(before);
+            all.push(candidate);
+            rest = after;
+        }
+        all.extend_from_slice(rest);
+        let candidates: Arc<[Candidate<A>]> = all.into_iter().cloned().collect();
         let index = (candidates.len() > MAX_SCANNED).then(|| Arc::new(Index::new(&candidates, compiler)));
-        Self { candidates: candidates.into(), index, routes: routes.into() }
+        (!candidates.is_empty()).then_some(Self { candidates, index })
     }
 
     /// Returns the candidates in the order of precedence.
@@ -74,22 +83,6 @@ impl<A> Bucket<A> {
             }
             None => self.candidates.iter().filter(holds).collect(),
         }
-    }
-
-    /// Carries the compiled regular expression set over to the next table.
-    pub(super) fn keep(&self, compiler: &mut RegexCompiler<'_>) {
-        if let Some(index) = self.index.as_ref().filter(|index| index.regex_set.is_some()) {
-            regex_set(of_run(&self.candidates, &index.expressions), compiler);
-        }
-    }
-
-    /// Returns whether the bucket was built from exactly these routes.
-    pub(super) fn has_routes(&self, routes: &[(&RouteName, &Arc<Route>)]) -> bool {
-        let mut pairs = self.routes.iter().zip(routes);
-        self.routes.len() == routes.len()
-            && pairs.all(|((name, route), (other, now))| {
-                **name == **other && (Arc::ptr_eq(route, now) || *route == **now)
-            })
     }
 
     /// Returns the first candidate that matches the request, where `path` is its path with slashes merged.
@@ -111,13 +104,13 @@ impl<A> Bucket<A> {
 
 impl<A> Clone for Bucket<A> {
     fn clone(&self) -> Self {
-        let Self { candidates, index, routes } = self;
-        Self { candidates: Arc::clone(candidates), index: index.clone(), routes: Arc::clone(routes) }
+        let Self { candidates, index } = self;
+        Self { candidates: Arc::clone(candidates), index: index.clone() }
     }
 }
 
 impl Index {
-    fn new<A>(candidates: &[Candidate<A>], compiler: &mut RegexCompiler<'_>) -> Self {
+    fn new<A>(candidates: &[Candidate<A>], compiler: &mut RegexCompiler) -> Self {
         let mut index = Self::default();
         let mut start = 0;
         let is_same_run = |a: &Candidate<A>, b: &Candidate<A>| match (&a.path, &b.path) {
@@ -193,7 +186,7 @@ impl Index {
     }
 }
 
-fn regex_set<A>(run: &[Candidate<A>], compiler: &mut RegexCompiler<'_>) -> Option<Arc<RegexSet>> {
+fn regex_set<A>(run: &[Candidate<A>], compiler: &mut RegexCompiler) -> Option<Arc<RegexSet>> {
     if run.len() < MIN_REGEX_SET {
         return None;
     }

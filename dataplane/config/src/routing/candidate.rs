@@ -31,7 +31,7 @@ pub struct Rule<A> {
 pub struct Candidate<A> {
     pub(super) path: PathCondition,
     /// The conditions other than hostname and path; most matches have none.
-    pub(super) other: Option<Box<Conditions>>,
+    pub(super) other: Option<Arc<Conditions>>,
     rule: Arc<Rule<A>>,
     hostname: Option<Arc<Hostname>>,
     match_index: u32,
@@ -45,7 +45,7 @@ pub(super) struct Conditions {
 }
 
 /// The condition on the path, normalized.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum PathCondition {
     Exact(SmolStr),
     /// Without trailing slash, so `/` is empty.
@@ -87,7 +87,7 @@ impl<A> Candidate<A> {
     pub(super) fn of_rule(
         rule: &Arc<Rule<A>>,
         hostname: Option<&Arc<Hostname>>,
-        compiler: &mut RegexCompiler<'_>,
+        compiler: &mut RegexCompiler,
     ) -> impl Iterator<Item = Self> {
         (0..).zip(&rule.rule().matches).map(move |(match_index, wanted)| Self {
             path: PathCondition::new(&wanted.path, compiler),
@@ -178,13 +178,25 @@ impl<A> Candidate<A> {
     }
 }
 
+impl<A> Clone for Candidate<A> {
+    fn clone(&self) -> Self {
+        Self {
+            path: self.path.clone(),
+            other: self.other.clone(),
+            rule: Arc::clone(&self.rule),
+            hostname: self.hostname.clone(),
+            match_index: self.match_index,
+        }
+    }
+}
+
 impl Conditions {
-    fn new(rule: &RouteRule, wanted: &RouteMatch, compiler: &mut RegexCompiler<'_>) -> Option<Box<Self>> {
+    fn new(rule: &RouteRule, wanted: &RouteMatch, compiler: &mut RegexCompiler) -> Option<Arc<Self>> {
         let RouteMatch { path: _, method, headers, query } = wanted;
         if method.is_none() && headers.is_empty() && query.is_empty() {
             return None;
         }
-        Some(Box::new(Self {
+        Some(Arc::new(Self {
             method: method.as_ref().map(|method| MethodCondition::new(method, rule)),
             headers: headers.iter().map(|wanted| HeaderCondition::new(wanted, compiler)).collect(),
             query: query.iter().map(|wanted| QueryCondition::new(wanted, compiler)).collect(),
@@ -204,7 +216,7 @@ impl Conditions {
 }
 
 impl PathCondition {
-    fn new(path: &PathMatch, compiler: &mut RegexCompiler<'_>) -> Self {
+    fn new(path: &PathMatch, compiler: &mut RegexCompiler) -> Self {
         match path {
             PathMatch::Exact(value) => Self::Exact(path::exact_of(value).into()),
             PathMatch::PathPrefix(value) => Self::Prefix(path::prefix_of(value).into()),

@@ -19,7 +19,7 @@ pub(super) enum Value {
 }
 
 impl Value {
-    pub(super) fn new(value: &ValueMatch, compiler: &mut RegexCompiler<'_>) -> Self {
+    pub(super) fn new(value: &ValueMatch, compiler: &mut RegexCompiler) -> Self {
         match value {
             ValueMatch::Exact(text) => Self::Exact(text.as_str().into()),
             ValueMatch::RegularExpression(pattern) => Self::RegularExpression(compiler.pattern(pattern)),
@@ -57,7 +57,7 @@ pub(super) struct HeaderCache<'c, 'r> {
 }
 
 impl HeaderCondition {
-    pub(super) fn new(wanted: &HeaderMatch, compiler: &mut RegexCompiler<'_>) -> Self {
+    pub(super) fn new(wanted: &HeaderMatch, compiler: &mut RegexCompiler) -> Self {
         let name = wanted.name.parse().ok();
         let value = match &wanted.value {
             ValueMatch::Exact(text) if name == Some(HOST) => Value::Exact(host(text).into()),

@@ -33,7 +33,7 @@ fn without_port(authority: &str) -> &str {
 }
 
 /// Values indexed by hostname, where `None` means all hosts.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct HostMap<T> {
     exact: HashMap<SmolStr, T, RandomState>,
     /// Indexed by suffix, with its leading dot.
@@ -70,12 +70,12 @@ impl<T> HostMap<T> {
         }
     }
 
-    /// Returns the value of exactly this hostname.
-    pub(super) fn get(&self, hostname: Option<&Hostname>) -> Option<&T> {
+    /// Removes the value of exactly this hostname. The length of a wildcard stays known, which costs a lookup at most.
+    pub(super) fn remove(&mut self, hostname: Option<&Hostname>) -> Option<T> {
         match hostname {
-            Some(Hostname::Exact(name)) => self.exact.get(name.as_str()),
-            Some(Hostname::Wildcard(suffix)) => self.wildcard.get(suffix.as_str()),
-            None => self.all.as_ref(),
+            Some(Hostname::Exact(name)) => self.exact.remove(name.as_str()),
+            Some(Hostname::Wildcard(suffix)) => self.wildcard.remove(suffix.as_str()),
+            None => self.all.take(),
         }
     }
 

@@ -1,7 +1,7 @@
 //! A set of text lengths, which limits lookups to the lengths that exist.
 
 /// A set of lengths.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Lengths {
     /// A bit for each length.
     words: Vec<u64>,

@@ -18,6 +18,7 @@
 //! * **Regular expressions**: see [`check_regex`]. They read at most 8 KiB; a request whose rule depends on more is refused
 //!   ([`TooLong`]).
 
+mod attached;
 mod bucket;
 mod candidate;
 pub mod compare;

@@ -15,7 +15,7 @@ pub(super) struct QueryCondition {
 }
 
 impl QueryCondition {
-    pub(super) fn new(wanted: &HeaderMatch, compiler: &mut RegexCompiler<'_>) -> Self {
+    pub(super) fn new(wanted: &HeaderMatch, compiler: &mut RegexCompiler) -> Self {
         Self { name: wanted.name.as_str().into(), value: Value::new(&wanted.value, compiler) }
     }
 

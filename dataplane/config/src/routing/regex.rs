@@ -1,7 +1,6 @@
 //! Regular expressions: anchored at both ends, linear in time, bounded in size.
 
-use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use regex_automata::dfa::{Automaton, StartKind, dense};
 use regex_automata::nfa::thompson::{self, NFA};
@@ -13,7 +12,7 @@ use regex_syntax::hir::{Hir, Look};
 
 use super::regex_set::RegexSet;
 use super::regex_size;
-use crate::{PathMatch, Route, ValueMatch};
+use crate::SharedMap;
 
 /// Maximum size in bytes of an expression that is compiled at all: several times what [`check_regex`] permits. What another release of
 /// the operator has accepted may be larger, and a rule that lost its expression would leave its requests to the next one.
@@ -56,68 +55,71 @@ enum Engine {
     Lazy(Box<meta::Regex>),
 }
 
-/// The compiled expressions of a table: single ones by their text, and sets by the texts of their members.
-#[derive(Debug, Default)]
-pub(super) struct CompiledRegexes {
-    patterns: HashMap<Arc<str>, Pattern>,
-    regex_set: HashMap<Box<[Arc<str>]>, Option<Arc<RegexSet>>>,
+/// Compiles the expressions of tables. That is expensive compared to everything else in a table, so each is compiled once, for as
+/// long as any table has it.
+#[derive(Clone, Debug, Default)]
+pub(super) struct RegexCompiler {
+    patterns: WeakCache<Arc<str>, Engine>,
+    /// Sets by the texts of their members.
+    sets: WeakCache<Arc<[Arc<str>]>, RegexSet>,
 }
 
-/// Compiles the expressions of a table. Compiling is expensive compared to everything else in a table, so each expression is
-/// compiled once, and taken over from the previous table if it was there.
-#[derive(Debug, Default)]
-pub(super) struct RegexCompiler<'a> {
-    previous: Option<&'a CompiledRegexes>,
-    compiled: CompiledRegexes,
+/// Values by key, for as long as anybody else has them.
+#[derive(Debug)]
+struct WeakCache<K: Ord, V> {
+    entries: SharedMap<K, Weak<V>>,
+    /// The number of entries from which on those without a value are pruned.
+    limit: usize,
 }
 
-impl<'a> RegexCompiler<'a> {
-    pub(super) fn new(previous: Option<&'a CompiledRegexes>) -> Self {
-        Self { previous, compiled: CompiledRegexes::default() }
-    }
-
+impl RegexCompiler {
     pub(super) fn pattern(&mut self, text: &str) -> Pattern {
-        if let Some(pattern) = self.compiled.patterns.get(text) {
-            return pattern.clone();
-        }
-        let known = self.previous.and_then(|previous| previous.patterns.get(text)).cloned();
-        let pattern = known.unwrap_or_else(|| Pattern::new(text));
-        self.compiled.patterns.insert(Arc::clone(&pattern.text), pattern.clone());
-        pattern
+        let (text, engine) = self.patterns.get_or_make(text.into(), || Engine::new(text));
+        Pattern { text, engine }
     }
 
     /// Compiles a set of expressions. Listeners with the same routes share it.
     pub(super) fn regex_set(&mut self, given: &[&Pattern]) -> Option<Arc<RegexSet>> {
-        let texts: Box<[Arc<str>]> = given.iter().map(|pattern| Arc::clone(&pattern.text)).collect();
-        if let Some(expressions) = self.compiled.regex_set.get(&texts) {
-            return expressions.clone();
-        }
-        let known = self.previous.and_then(|previous| previous.regex_set.get(&texts)).cloned();
-        let expressions = known.unwrap_or_else(|| RegexSet::new(given.iter().copied()).map(Arc::new));
-        self.compiled.regex_set.insert(texts, expressions.clone());
-        expressions
+        let texts = given.iter().map(|pattern| Arc::clone(&pattern.text)).collect();
+        self.sets.get_or_make(texts, || RegexSet::new(given.iter().copied())).1
     }
+}
 
-    /// Keeps the expressions of a route compiled, even if its candidates are taken over from the previous table.
-    pub(super) fn keep(&mut self, route: &Route) {
-        for wanted in route.rules.iter().flat_map(|rule| &rule.matches) {
-            if let PathMatch::RegularExpression(text) = &wanted.path {
-                self.pattern(text);
-            }
-            for condition in wanted.headers.iter().chain(&wanted.query) {
-                if let ValueMatch::RegularExpression(text) = &condition.value {
-                    self.pattern(text);
-                }
+impl<K: Clone + Ord, V> WeakCache<K, V> {
+    /// Returns the key that all users share, and its value.
+    fn get_or_make(&mut self, key: K, make: impl FnOnce() -> Option<V>) -> (K, Option<Arc<V>>) {
+        if let Some((key, value)) = self.entries.get_key_value(&key) {
+            // A reference that never had a value stands for what cannot be made, which takes longest to find out.
+            let known = value.upgrade();
+            if known.is_some() || value.ptr_eq(&Weak::new()) {
+                return (key.clone(), known);
             }
         }
+        if self.entries.len() > self.limit {
+            let used = self.entries.iter().filter(|(_, value)| value.strong_count() > 0);
+            self.entries = used.map(|(key, value)| (key.clone(), value.clone())).collect();
+            self.limit = 2 * self.entries.len();
+        }
+        let value = make().map(Arc::new);
+        self.entries.insert(key.clone(), value.as_ref().map(Arc::downgrade).unwrap_or_default());
+        (key, value)
     }
+}
 
-    pub(super) fn finish(self) -> CompiledRegexes {
-        self.compiled
+impl<K: Ord, V> Clone for WeakCache<K, V> {
+    fn clone(&self) -> Self {
+        Self { entries: self.entries.clone(), limit: self.limit }
+    }
+}
+
+impl<K: Ord, V> Default for WeakCache<K, V> {
+    fn default() -> Self {
+        Self { entries: SharedMap::default(), limit: 0 }
     }
 }
 
 impl Pattern {
+    #[cfg(test)]
     pub(super) fn new(pattern: &str) -> Self {
         Self { text: pattern.into(), engine: Engine::new(pattern).map(Arc::new) }
     }
@@ -298,16 +300,24 @@ mod tests {
         let same = |a: &Option<Arc<RegexSet>>, b: &Option<Arc<RegexSet>>| {
             a.as_ref().zip(b.as_ref()).is_some_and(|(a, b)| Arc::ptr_eq(a, b))
         };
-        let mut compiler = RegexCompiler::new(None);
+        let mut compiler = RegexCompiler::default();
         let given = ["/a.*", "/b.*"].map(|text| compiler.pattern(text));
         let given = [&given[0], &given[1]];
         let first = compiler.regex_set(&given);
         assert!(same(&first, &compiler.regex_set(&given)));
         assert!(!same(&first, &compiler.regex_set(&given[..1])));
-        let before = compiler.finish();
-        let mut compiler = RegexCompiler::new(Some(&before));
+        let mut compiler = compiler.clone();
         assert!(same(&first, &compiler.regex_set(&given)));
         assert!(Arc::ptr_eq(&compiler.pattern("/a.*").text, &given[0].text));
+    }
+
+    #[test]
+    fn expressions_that_no_table_has_are_forgotten() {
+        let mut compiler = RegexCompiler::default();
+        let kept = compiler.pattern("/kept.*");
+        (0..1000).for_each(|number| drop(compiler.pattern(&format!("/{number}"))));
+        assert!(compiler.patterns.entries.len() < 10);
+        assert!(Arc::ptr_eq(&compiler.pattern("/kept.*").text, &kept.text));
     }
 
     #[test]

@@ -1,22 +1,21 @@
 //! The routing table: selects listener and rule for a request.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use foldhash::fast::RandomState;
-
+use super::attached::{Attached, Buckets};
 use super::bucket::Bucket;
 use super::header::HeaderCache;
 use super::host::HostMap;
 use super::path::{self, merge_slashes};
-use super::regex::{CompiledRegexes, MAX_TEXT, RegexCompiler};
-use super::{Candidate, Explanation, Request, Rule, Selected};
-use crate::{Config, Hostname, Listener, ListenerName, Port, Protocol, Route, RouteName, RouteRule};
+use super::regex::MAX_TEXT;
+use super::{Candidate, Explanation, Request, Selected};
+use crate::{Config, Hostname, Listener, Port, Protocol, Route, RouteName, RouteRule};
 
 /// The routing table of a Gateway. `A` is the compiled form of a rule's action.
 pub struct RouteTable<A> {
     ports: BTreeMap<Port, PortTable<A>>,
-    expressions: CompiledRegexes,
+    attached: Attached<A>,
 }
 
 /// The listeners of a port, by hostname.
@@ -29,7 +28,7 @@ pub struct PortTable<A> {
 pub struct ListenerTable<A> {
     name: Arc<str>,
     hostname: Option<Hostname>,
-    hosts: HostMap<Bucket<A>>,
+    hosts: Buckets<A>,
 }
 
 /// Why no rule is selected: it depends on a regular expression, and a path, header or query parameter is too long for one. The next
@@ -37,61 +36,36 @@ pub struct ListenerTable<A> {
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct TooLong;
 
-/// A route under one of its own hostnames, or `None` if it has none.
-type Member<'c> = (Option<&'c Hostname>, (&'c RouteName, &'c Arc<Route>));
-
 impl<A> RouteTable<A> {
     /// Builds the table of a configuration. `compile` is called once for each rule.
     ///
     /// Never fails: regular expressions that [`super::check_regex`] rejects match nothing, attachments to listeners that do
     /// not exist are ignored, and of two listeners with the same port and hostname the first by name is used.
     pub fn build(config: &Config, compile: impl FnMut(&RouteName, &Route, &RouteRule) -> A) -> Self {
-        Self::build_with(None, config, compile)
+        Self::default().rebuild(config, compile)
     }
 
-    /// Builds the table of the next configuration, like [`Self::build`], reusing regular expressions and the candidates of
-    /// hostnames whose routes are unchanged. For unchanged routes, `compile` must return the same as before.
+    /// Builds the table of the next configuration, like [`Self::build`]. `compile` is called only for the rules of routes that changed.
     pub fn rebuild(&self, config: &Config, compile: impl FnMut(&RouteName, &Route, &RouteRule) -> A) -> Self {
-        Self::build_with(Some(self), config, compile)
-    }
-
-    fn build_with(
-        before: Option<&Self>,
-        config: &Config,
-        mut compile: impl FnMut(&RouteName, &Route, &RouteRule) -> A,
-    ) -> Self {
-        let mut compiler = RegexCompiler::new(before.map(|before| &before.expressions));
-        let mut rules = Rules { of: HashMap::default(), compile: &mut compile };
-        let mut attached: BTreeMap<&ListenerName, Vec<Member<'_>>> = BTreeMap::new();
-        for (name, route) in &config.routes {
-            compiler.keep(route);
-            for attachment in &route.attachments {
-                let members = attached.entry(&attachment.listener).or_default();
-                members.extend(hostnames(&attachment.hostnames).map(|hostname| (hostname, (name, route))));
-            }
-        }
-        let tables =
-            before.into_iter().flat_map(|before| before.ports.values()).flat_map(|port| &port.listeners);
-        let before: HashMap<&str, &ListenerTable<A>, RandomState> =
-            tables.map(|table| (&*table.name, table)).collect();
+        let attached = self.attached.updated(&config.routes, compile);
         let mut ports: BTreeMap<Port, PortTable<A>> = BTreeMap::new();
-        let is_reserved = |listener: &Listener| listener.protocol == Protocol::Reserved;
+        let table = |name: &str, listener: &Listener, hosts| ListenerTable {
+            name: name.into(),
+            hostname: listener.hostname.clone(),
+            hosts,
+        };
         let (reserved, served): (Vec<_>, Vec<_>) =
-            config.listeners.iter().partition(|(_, listener)| is_reserved(listener));
-        for (name, listener) in served.into_iter().chain(reserved) {
-            let mut members = attached.remove(name).unwrap_or_default();
-            if is_reserved(listener) {
-                members.clear();
-                // Without another listener, the port stays closed.
-                if !ports.contains_key(&listener.port) {
-                    continue;
-                }
-            }
-            let before = before.get(name.as_str()).copied();
-            let table = ListenerTable::new(before, name, listener, members, &mut rules, &mut compiler);
-            ports.entry(listener.port).or_default().add(table);
+            config.listeners.iter().partition(|(_, listener)| listener.protocol == Protocol::Reserved);
+        for (name, listener) in served {
+            ports.entry(listener.port).or_default().add(table(name, listener, attached.of(name)));
         }
-        Self { ports, expressions: compiler.finish() }
+        for (name, listener) in reserved {
+            // Without another listener, the port stays closed.
+            if let Some(port) = ports.get_mut(&listener.port) {
+                port.add(table(name, listener, Buckets::default()));
+            }
+        }
+        Self { ports, attached }
     }
 
     /// Returns the ports, in ascending order.
@@ -105,46 +79,10 @@ impl<A> RouteTable<A> {
     }
 }
 
-/// The compiled rules of routes, created on first use.
-struct Rules<'c, A, F> {
-    of: HashMap<&'c RouteName, CompiledRules<A>, RandomState>,
-    compile: F,
-}
-
-/// The name of a route and its compiled rules.
-type CompiledRules<A> = (Arc<RouteName>, Vec<Arc<Rule<A>>>);
-
-impl<'c, A, F: FnMut(&RouteName, &Route, &RouteRule) -> A> Rules<'c, A, F> {
-    fn of(&mut self, name: &'c RouteName, route: &'c Arc<Route>) -> &CompiledRules<A> {
-        let compile = &mut self.compile;
-        self.of.entry(name).or_insert_with(|| {
-            let name = Arc::new(name.clone());
-            let rule = |(position, rule)| {
-                let action = compile(&name, route, rule);
-                Arc::new(Rule::new(Arc::clone(&name), Arc::clone(route), position, action))
-            };
-            let rules = route.rules.iter().enumerate().map(rule).collect();
-            (name, rules)
-        })
+impl<A> Default for RouteTable<A> {
+    fn default() -> Self {
+        Self { ports: BTreeMap::new(), attached: Attached::default() }
     }
-}
-
-/// Returns the hostnames of an attachment; a single `None` stands for all hosts.
-fn hostnames(hostnames: &[Hostname]) -> impl Iterator<Item = Option<&Hostname>> {
-    hostnames.iter().map(Some).chain(hostnames.is_empty().then_some(None))
-}
-
-/// Sorts candidates by precedence. Each rank is computed once, since it is gathered from several places in memory.
-fn sorted<A>(candidates: Vec<Candidate<A>>) -> Vec<Candidate<A>> {
-    if candidates.len() < 2 {
-        return candidates;
-    }
-    let ranks: Vec<_> = candidates.iter().map(Candidate::rank).collect();
-    let mut order: Vec<usize> = (0..candidates.len()).collect();
-    order.sort_by(|a, b| ranks[*a].cmp(&ranks[*b]));
-    drop(ranks);
-    let mut candidates: Vec<_> = candidates.into_iter().map(Some).collect();
-    order.into_iter().filter_map(|at| candidates[at].take()).collect()
 }
 
 impl<A> PortTable<A> {
@@ -172,33 +110,6 @@ impl<A> Default for PortTable<A> {
 }
 
 impl<A> ListenerTable<A> {
-    fn new<'c, F: FnMut(&RouteName, &Route, &RouteRule) -> A>(
-        before: Option<&Self>,
-        name: &ListenerName,
-        listener: &Listener,
-        members: Vec<Member<'c>>,
-        rules: &mut Rules<'c, A, F>,
-        compiler: &mut RegexCompiler<'_>,
-    ) -> Self {
-        let mut by_hostname: HashMap<_, Vec<_>, RandomState> = HashMap::default();
-        for (hostname, member) in members {
-            by_hostname.entry(hostname).or_default().push(member);
-        }
-        let mut hosts = HostMap::default();
-        for (hostname, members) in by_hostname {
-            let same = before.and_then(|before| before.hosts.get(hostname));
-            let bucket = match same.filter(|same| same.has_routes(&members)) {
-                Some(same) => {
-                    same.keep(compiler);
-                    same.clone()
-                }
-                None => bucket(hostname, &members, rules, compiler),
-            };
-            hosts.insert(hostname, bucket);
-        }
-        Self { name: name.as_str().into(), hostname: listener.hostname.clone(), hosts }
-    }
-
     /// Returns the name of the listener, shared so that it can outlive the table.
     pub fn name(&self) -> &Arc<str> {
         &self.name
@@ -263,24 +174,4 @@ impl<A> ListenerTable<A> {
     pub fn explain(&self, request: &Request<'_>) -> Explanation<'_, A> {
         Explanation::new(self, request)
     }
-}
-
-/// Builds the bucket of a hostname.
-fn bucket<'c, A, F: FnMut(&RouteName, &Route, &RouteRule) -> A>(
-    hostname: Option<&Hostname>,
-    members: &[(&'c RouteName, &'c Arc<Route>)],
-    rules: &mut Rules<'c, A, F>,
-    compiler: &mut RegexCompiler<'_>,
-) -> Bucket<A> {
-    let hostname = hostname.map(|hostname| Arc::new(hostname.clone()));
-    let mut candidates = Vec::new();
-    let mut routes = Vec::with_capacity(members.len());
-    for &(name, route) in members {
-        let (name, rules) = rules.of(name, route);
-        for rule in rules {
-            candidates.extend(Candidate::of_rule(rule, hostname.as_ref(), compiler));
-        }
-        routes.push((Arc::clone(name), Arc::clone(route)));
-    }
-    Bucket::new(sorted(candidates), routes, compiler)
 }

@@ -13,6 +13,7 @@ use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
 use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
+use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::{Applier, MAX_CONCURRENT, TIMEOUT, delete_params};
@@ -35,10 +36,14 @@ enum Verdict<'a> {
 }
 
 impl Applier {
-    /// Deletes objects that nothing needs. Returns those that are gone, and whether to retry.
-    pub(super) async fn prune(&self, desired: &DesiredState) -> (Vec<ObjectRef>, bool) {
+    /// Deletes objects that nothing needs, as long as this replica `leads`. Returns those that are gone, and whether to retry.
+    pub(super) async fn prune(
+        &self,
+        desired: &DesiredState,
+        leads: &watch::Receiver<bool>,
+    ) -> (Vec<ObjectRef>, bool) {
         let (mut orphans, mut unowned) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
-        for (name @ (kind, key), object) in &*desired.cluster.managed {
+        for (name @ (kind, key), object) in &desired.cluster.managed {
             let Some(resource) = desired.cluster.resources.get(kind) else { continue };
             let candidate = Candidate { resource, name, metadata: &object.metadata };
             match self.judge(desired, kind, key, &object.metadata) {
@@ -68,8 +73,9 @@ impl Applier {
         let mut deletions = Vec::new();
         for candidate in &orphans {
             deletions.push(async move {
-                let is_gone = timeout(TIMEOUT, self.delete(candidate)).await;
-                (candidate.name.clone(), is_gone.unwrap_or(false))
+                let still_leads = *leads.borrow();
+                let is_gone = still_leads && timeout(TIMEOUT, self.delete(candidate)).await.unwrap_or(false);
+                (candidate.name.clone(), is_gone)
             });
         }
         let deleted: Vec<_> = stream::iter(deletions).buffer_unordered(MAX_CONCURRENT).collect().await;

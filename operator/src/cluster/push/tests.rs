@@ -55,7 +55,7 @@ async fn only_the_service_account_of_a_gateway_is_authenticated() {
         ("account-of-an-earlier-gateway", Code::PermissionDenied),
         ("a-person", Code::PermissionDenied),
     ] {
-        let refused = Client::subscribe(&world, token, &ClientState::default(), &Inventory::new()).await;
+        let refused = Client::subscribe(&world, token, &ClientState::default(), &Inventory::default()).await;
         assert_eq!(refused.err().map(|status| status.code()), Some(code), "{token}");
     }
     let mut client = Client::new(&world, "shop").await;

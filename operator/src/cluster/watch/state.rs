@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
+use postern_config::SharedMap;
 use postern_translate::kinds::{KINDS, ObjectSet};
 use postern_translate::snapshot::{Absence, Channel};
 use tokio::time::Instant;
@@ -24,7 +25,7 @@ pub struct ClusterState {
     /// The objects that translation reads.
     pub objects: ObjectSet,
     /// The objects that we manage: workloads of Gateways, and Services of XBackends.
-    pub managed: Arc<BTreeMap<ObjectRef, Arc<DynamicObject>>>,
+    pub managed: SharedMap<ObjectRef, Arc<DynamicObject>>,
     /// The API resource of each kind that the cluster serves.
     pub resources: BTreeMap<&'static str, ApiResource>,
     /// The kinds that are served without their objects, since we may not read them.

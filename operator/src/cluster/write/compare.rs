@@ -2,15 +2,16 @@
 
 mod ingresses;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::ObjectReference;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::core::discovery::ApiResource;
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec, Object};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{AnyRoute, ObjectSet};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
@@ -18,6 +19,7 @@ use tokio::time::Instant;
 use super::StatusWriter;
 use super::orphan::orphaned;
 use super::update::{StatusChange, StatusUpdate, parse};
+use crate::cluster::ObjectRef;
 use crate::cluster::merge::Merge;
 use crate::cluster::translation::DesiredState;
 
@@ -53,8 +55,10 @@ impl StatusWriter {
         let last = self.last.take();
         self.classes_and_gateways(last.as_deref(), &desired);
         self.listener_sets(last.as_deref(), &desired);
-        self.routes_and_descendants(last.as_deref(), &desired);
-        self.ingresses(last.as_deref(), &desired);
+        self.descendants(last.as_deref(), &desired);
+        let last = last.unwrap_or_default();
+        self.routes(&last, &desired);
+        self.ingresses(&last, &desired);
         // What is left of these are objects that are gone.
         self.again.retain(|_, again| again.at > began);
         self.wake_at = self.again.values().map(|again| again.at).min();
@@ -113,23 +117,27 @@ impl StatusWriter {
         }
     }
 
-    fn routes_and_descendants(&mut self, last: Option<&DesiredState>, desired: &DesiredState) {
+    fn routes(&mut self, last: &DesiredState, desired: &DesiredState) {
         let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
-        for route in objects.routes() {
-            let name = route.name();
-            let status = statuses.routes.get(&name);
-            let is_settled = last.is_some_and(|last| {
-                let before = last.cluster.objects.route(&name);
-                before.is_some_and(|before| std::ptr::eq(before.metadata, route.metadata))
-                    && is_same(last.translation.statuses.routes.get(&name), status)
-            });
-            let (kind, key) = (route.kind.as_str(), route.key);
-            if !is_settled || self.is_due(kind, key) {
-                let target = Target { kind, key, metadata: route.metadata, status: route.status };
-                // A route that is detached from our Gateways loses our entries.
-                self.add(desired, target, Some(status.cloned().unwrap_or_default()));
-            }
+        let mut names = BTreeSet::from_iter(last.cluster.objects.changed_routes(objects));
+        names.extend(last.translation.statuses.routes.changed_keys(&statuses.routes).cloned());
+        names.extend(
+            self.due()
+                .filter_map(|(kind, key)| Some(RouteName { kind: kind.parse().ok()?, key: key.clone() })),
+        );
+        for name in names {
+            let Some(AnyRoute { kind, key, metadata, status, .. }) = objects.route(&name) else {
+                self.queue.remove(&(name.kind.as_str(), name.key));
+                continue;
+            };
+            // A route that is detached from our Gateways loses our entries.
+            let wanted = statuses.routes.get(&name).cloned().unwrap_or_default();
+            self.add(desired, Target { kind: kind.as_str(), key, metadata, status }, Some(wanted));
         }
+    }
+
+    fn descendants(&mut self, last: Option<&DesiredState>, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
         for descendant in objects.descendants() {
             let (kind, key) = (descendant.kind, descendant.key);
             let name = (kind, key.clone());
@@ -147,6 +155,12 @@ impl StatusWriter {
         }
     }
 
+    /// Returns the objects that it is time to compare again.
+    fn due(&self) -> impl Iterator<Item = &ObjectRef> {
+        let now = Instant::now();
+        self.again.iter().filter(move |(_, again)| again.at <= now).map(|(name, _)| name)
+    }
+
     /// Returns whether it is time to compare an object again.
     fn is_due(&self, kind: &'static str, key: &ObjectKey) -> bool {
         let again = (!self.again.is_empty()).then(|| self.again.get(&(kind, key.clone()))).flatten();
@@ -160,12 +174,25 @@ impl StatusWriter {
         target: Target<'_, S>,
         wanted: Option<Arc<S>>,
     ) {
+        let name = (target.kind, target.key.clone());
+        // What waits was meant for an older state. Keep its turn, or a status that changes often would never have one.
+        match self.update(desired, target, wanted) {
+            Some(update) => self.queue.push(name, update),
+            None => self.queue.remove(&name),
+        }
+    }
+
+    /// Returns what to write to an object now, if anything.
+    fn update<S: Merge + Serialize + DeserializeOwned + Send + Sync + 'static>(
+        &mut self,
+        desired: &DesiredState,
+        target: Target<'_, S>,
+        wanted: Option<Arc<S>>,
+    ) -> Option<StatusUpdate> {
         let Target { kind, key, metadata, status } = target;
         let name = (kind, key.clone());
-        // What waits was meant for an older state.
-        self.queue.remove(&name);
         let failures = self.again.remove(&name).map_or(0, |again| again.failures);
-        let (Some(resource), Some(wanted)) = (desired.cluster.resources.get(kind), wanted) else { return };
+        let (resource, wanted) = (desired.cluster.resources.get(kind)?, wanted?);
         let written = self.in_flight.get(&name);
         let written = written.filter(|it| it.superseded.contains(&metadata.resource_version)).cloned();
         if written.is_none() {
@@ -176,24 +203,24 @@ impl StatusWriter {
             Some(written) => parse(written.status.clone()),
             None => status.cloned().unwrap_or_default(),
         };
-        let Some(change) = StatusChange::between(&present, &*wanted, &self.controller) else { return };
+        let change = StatusChange::between(&present, &*wanted, &self.controller)?;
         if change.is_deferrable {
             let now = Instant::now();
             let due = self.counted_at.get(&name).map(|last| *last + COUNT_INTERVAL);
             if let Some(due) = due.filter(|due| *due > now) {
                 self.compare_again(name, due, failures);
-                return;
+                return None;
             }
             self.counted_at.insert(name.clone(), now);
         } else if change.is_premature {
             let since = *self.premature_since.entry(name.clone()).or_insert_with(Instant::now);
             if since.elapsed() < PATIENCE {
                 self.compare_again(name, since + PATIENCE, failures);
-                return;
+                return None;
             }
         }
         let controller = self.controller.clone();
-        let update = StatusUpdate {
+        Some(StatusUpdate {
             resource: resource.clone(),
             watched_version: metadata.resource_version.clone(),
             base_version: written.map_or_else(|| metadata.resource_version.clone(), |it| it.version),
@@ -205,8 +232,7 @@ impl StatusWriter {
             }),
             regarding: regarding(resource, kind, metadata),
             failures,
-        };
-        self.queue.push(name, update);
+        })
     }
 }
 

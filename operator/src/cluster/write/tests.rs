@@ -75,3 +75,21 @@ async fn write_to_an_object_that_was_deleted_is_forgotten() {
     writer.compare(desired(0));
     assert_eq!(writer.in_flight.keys().collect::<Vec<_>>(), [&gateway()]);
 }
+
+#[tokio::test]
+async fn status_that_changes_while_it_waits_keeps_its_turn() {
+    let mut writer = writer();
+    for count in 1..3 {
+        let mut desired = DesiredState::clone(&desired(0));
+        let gateways = &mut Arc::make_mut(&mut desired.cluster).objects.gateways;
+        let statuses = &mut Arc::make_mut(&mut desired.translation).statuses.gateways;
+        // A newer Gateway is compared before it.
+        let (newer, object) = (ObjectKey::new("shop", "a"), gateways[&gateway().1].clone());
+        gateways.set(&newer, (count > 1).then_some(object));
+        let status = GatewayStatus { attached_listener_sets: Some(count), ..GatewayStatus::default() };
+        statuses.extend([(newer, status.clone()), (gateway().1, status)]);
+        writer.counted_at.clear();
+        writer.compare(Arc::new(desired));
+    }
+    assert_eq!(writer.queue.pop().map(|(name, _)| name), Some(gateway()));
+}

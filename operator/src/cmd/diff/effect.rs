@@ -27,9 +27,9 @@ pub struct Effect {
 pub fn tables(config: &Config) -> (RouteTable<Effect>, Layer4Table<Effect>) {
     let mut config = config.clone();
     let endpoints = vec![SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0))];
-    for backend in config.backends.values_mut() {
-        *backend = Arc::new(Backend { endpoints: endpoints.clone(), ..Backend::clone(backend) });
-    }
+    config.backends.for_each_mut(|_, backend| {
+        *backend = Arc::new(Backend { endpoints: endpoints.clone(), ..Backend::clone(backend) })
+    });
     let rules = RouteTable::build(&config, |_, _, rule| Effect::of_rule(&config, rule));
     (rules, Layer4Table::build(&config, |_, route| Effect::of_layer4_route(&config, route)))
 }

@@ -17,7 +17,6 @@ mod settings;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::networking::v1::Ingress;
@@ -28,6 +27,7 @@ use self::annotations::{Annotations, PREFIX};
 pub(crate) use self::demands::Demands;
 use self::servers::Source;
 use self::settings::Settings;
+use crate::kinds::Objects;
 use crate::{ingress_fields, kinds};
 
 const EXTERNAL_DNS: &str = "external-dns reads it on the HTTPRoutes or the Gateway: copy it there";
@@ -79,11 +79,7 @@ impl Verdict {
 }
 
 /// Converts the Ingresses of a class. `services` are asked for the numbers of ports that have a name.
-pub fn convert(
-    ingresses: &[Ingress],
-    class: &str,
-    services: &BTreeMap<ObjectKey, Arc<Service>>,
-) -> Conversion {
+pub fn convert(ingresses: &[Ingress], class: &str, services: &Objects<Service>) -> Conversion {
     let mut conversion = Conversion::default();
     let mut sources: Vec<Source<'_>> = Vec::new();
     let ingresses = ingresses.iter().filter(|ingress| is_of_class(ingress, class));

@@ -1,8 +1,6 @@
 //! Makes the objects, and compares what they do with ingress-nginx.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Service;
 use postern_config::{ObjectKey, PathMatch};
@@ -14,12 +12,13 @@ use super::proof::{Served, differences};
 use super::rules::Rules;
 use super::servers::{Location, Server};
 use super::{Finding, Verdict};
+use crate::kinds::Objects;
 
 /// Returns the objects, and what else than the annotations is not as before.
 pub(super) fn objects(
     class: &str,
     servers: &[Server<'_>],
-    services: &BTreeMap<ObjectKey, Arc<Service>>,
+    services: &Objects<Service>,
 ) -> (Vec<Value>, Vec<Finding>) {
     let mut gateways = Gateways::new(class);
     let mut findings = Vec::new();

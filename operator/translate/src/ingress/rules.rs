@@ -1,8 +1,5 @@
 //! Makes the rules of an HTTPRoute for a location.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use k8s_openapi::api::core::v1::{Service, ServicePort};
 use k8s_openapi::api::networking::v1::IngressServiceBackend;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
@@ -12,6 +9,7 @@ use serde_json::{Value, json};
 use super::paths;
 use super::servers::{Location, Server, Source};
 use crate::ingress_fields;
+use crate::kinds::Objects;
 use crate::manifest::{self, FieldError};
 
 /// What to do about a prefix that would take requests for a protected path.
@@ -34,11 +32,7 @@ pub(super) struct Rules {
 
 impl Rules {
     /// Makes the rules of a location of a server.
-    pub(super) fn new(
-        server: &Server<'_>,
-        location: &Location<'_>,
-        services: &BTreeMap<ObjectKey, Arc<Service>>,
-    ) -> Self {
+    pub(super) fn new(server: &Server<'_>, location: &Location<'_>, services: &Objects<Service>) -> Self {
         let mut obstacles = Vec::new();
         let (path, settings) = (&location.path, &location.source.settings);
         let is_ordered = server.has_expressions && !settings.is_refused && needs_order(server, path);
@@ -207,10 +201,7 @@ fn url_rewrite(path: Option<PathModifier>, hostname: Option<&str>) -> Option<Val
 type Choice = (Option<Value>, Vec<Value>);
 
 /// Returns the backends of a location with the headers that choose them. Fails with what to do.
-fn backends(
-    location: &Location<'_>,
-    services: &BTreeMap<ObjectKey, Arc<Service>>,
-) -> Result<Vec<Choice>, String> {
+fn backends(location: &Location<'_>, services: &Objects<Service>) -> Result<Vec<Choice>, String> {
     let namespace = &location.source.key.namespace;
     // Without one, the answer is 500.
     let Some(own) = location.backend else { return Ok(vec![(None, Vec::new())]) };
@@ -243,7 +234,7 @@ fn backends(
 fn backend(
     source: &Source<'_>,
     backend: &IngressServiceBackend,
-    services: &BTreeMap<ObjectKey, Arc<Service>>,
+    services: &Objects<Service>,
 ) -> Result<Value, String> {
     let (name, port) = (&backend.name, backend.port.as_ref());
     let service = services.get(&ObjectKey::new(source.key.namespace.as_str(), name.as_str()));

@@ -1,20 +1,18 @@
 //! What is different from the last translation.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use postern_config::{ObjectKey, RouteKind, RouteName};
 
-use crate::api::{
-    self, EndpointSlice, GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceGrantSpec, kinds,
-};
+use crate::api::{self, GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceGrantSpec, kinds};
 use crate::kinds::{KindInfo, ObjectSet, Role};
-use crate::parents::{ParentKey, Parents};
+use crate::parents::Parents;
 use crate::snapshot::{Absence, Settings, Snapshot};
 
 use super::parsed::Parsed;
+use super::question::{Subject, Topic};
 use super::quotas::Usage;
-use super::slices::service_name;
+use super::slices::Slices;
 use super::{Input, Inputs, Question, Refreshed};
 
 /// What was read last, and what of it is still to be translated.
@@ -25,6 +23,7 @@ pub(crate) struct Former {
     parents: Parents,
     parsed: Parsed,
     usage: Usage,
+    pub(super) slices: Slices,
     /// Changes that are still to be translated, since they matter.
     changes: Changes,
 }
@@ -43,6 +42,8 @@ impl Former {
         }
         let former = std::mem::replace(&mut self.objects, snapshot.objects.clone());
         changes.compare([&former, &self.objects]);
+        let services = self.slices.refresh([&former.endpoint_slices, &self.objects.endpoint_slices]);
+        changes.note(services.iter().map(Subject::EndpointSlices));
         self.usage.refresh(&snapshot.settings.quotas, [&former, &self.objects], &mut changes);
         changes
     }
@@ -72,16 +73,11 @@ impl Former {
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
     /// The settings changed, on which everything depends.
-    all: bool,
+    pub(super) all: bool,
     /// Objects that came, went or changed, by kind.
     objects: BTreeMap<&'static str, BTreeSet<ObjectKey>>,
-    /// The Gateways that changed ListenerSets name, or named before.
-    gateways_of_sets: BTreeSet<ObjectKey>,
-    /// The Services that changed EndpointSlices are for, or were before.
-    services_of_slices: BTreeSet<ObjectKey>,
-    parents: BTreeSet<ParentKey>,
-    /// The Ingresses of which something else may follow than before.
-    ingresses: BTreeSet<ObjectKey>,
+    /// Everything that changed, these objects included.
+    pub(super) topics: BTreeSet<Topic>,
 }
 
 impl Changes {
@@ -93,76 +89,56 @@ impl Changes {
             let states = states.map(|objects| objects.listener_sets.get(key));
             states.into_iter().flatten().filter_map(|set| set.spec.parent_ref.gateway(&key.namespace))
         });
-        self.gateways_of_sets.extend(gateways);
-        let slices = self.objects.get(<EndpointSlice as Input>::KIND).into_iter().flatten();
-        let services = slices.flat_map(|key| {
-            let states = states.map(|objects| objects.endpoint_slices.get(key));
-            let names = states.into_iter().flatten().filter_map(|slice| service_name(slice));
-            names.map(|name| ObjectKey::new(key.namespace.as_str(), name))
-        });
-        self.services_of_slices.extend(services);
+        let gateways: Vec<ObjectKey> = gateways.collect();
+        // Few ask for workloads, so their answers are checked each time.
+        self.note(gateways.iter().map(Subject::ListenerSets).chain([Subject::Workloads]));
+    }
+
+    fn note<'a>(&mut self, subjects: impl IntoIterator<Item = Subject<'a>>) {
+        self.topics.extend(subjects.into_iter().map(Subject::topic));
     }
 
     /// Compares the parents, too.
     pub(crate) fn with_parents(mut self, former: &Former, inputs: &Inputs<'_>) -> Self {
         let (old, new) = (&former.parents, &inputs.parents);
-        let changed = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key));
-        self.parents = changed.cloned().collect();
+        if old != new {
+            let changed = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key));
+            self.note(changed.map(Subject::Parent));
+        }
         self
     }
 
     /// Adds the Ingresses that were translated anew, or are gone.
     pub(crate) fn with_ingresses<V>(mut self, refreshed: &Refreshed<ObjectKey, V>) -> Self {
-        let outdated = refreshed.outdated.iter().map(|(key, _)| key);
-        self.ingresses = outdated.chain(&refreshed.made).cloned().collect();
+        self.note(refreshed.keys().map(Subject::Ingress));
         self
     }
 
-    /// Adds objects that are as they were, and of which something else follows.
-    pub(super) fn add<'a>(&mut self, objects: impl Iterator<Item = &'a (&'static str, ObjectKey)>) {
-        for (kind, key) in objects {
-            self.objects.entry(kind).or_default().insert(key.clone());
-        }
+    /// Adds an object that changed, or of which something else follows than before.
+    pub(super) fn add(&mut self, kind: &'static str, key: &ObjectKey) {
+        self.objects.entry(kind).or_default().insert(key.clone());
+        self.note([
+            Subject::Object(kind, key),
+            Subject::Namespace(kind, &key.namespace),
+            Subject::Kind(kind),
+        ]);
     }
 
     fn compare_kind<K: Input>(&mut self, states: [&ObjectSet; 2]) {
         let [old, new] = states.map(K::objects);
-        if old.is_identical(new) {
-            return;
-        }
-        let mut changed = BTreeSet::new();
-        let mut old = old.iter().peekable();
-        for (key, new) in new {
-            while let Some((gone, _)) = old.next_if(|(old, _)| *old < key) {
-                changed.insert(gone.clone());
+        for change in old.changes(new) {
+            if !change.old.zip(change.new).is_some_and(|(old, new)| is_same(&**old, &**new)) {
+                self.add(K::KIND, change.key);
             }
-            let before = old.next_if(|(old, _)| *old == key);
-            if !before.is_some_and(|(_, old)| Arc::ptr_eq(old, new) || is_same(&**old, &**new)) {
-                changed.insert(key.clone());
-            }
-        }
-        changed.extend(old.map(|(gone, _)| gone.clone()));
-        if !changed.is_empty() {
-            self.objects.entry(K::KIND).or_default().extend(changed);
         }
     }
 
     /// Returns whether the answer to any of these questions has changed.
     pub(crate) fn invalidate(&self, asked: &[Question], inputs: &Inputs<'_>) -> bool {
         let is_outdated = |question: &Question| match question {
-            Question::Object(kind, key) => self.objects.get(kind).is_some_and(|keys| keys.contains(key)),
-            Question::Namespace(kind, namespace) => self.objects.get(kind).is_some_and(|keys| {
-                let first = keys.range(ObjectKey::new(namespace.as_str(), "")..).next();
-                first.is_some_and(|key| key.namespace == *namespace)
-            }),
-            Question::Kind(kind) => self.objects.contains_key(kind),
-            Question::ListenerSets(gateway) => self.gateways_of_sets.contains(gateway),
-            Question::EndpointSlices(service) => self.services_of_slices.contains(service),
-            Question::Parent(key) => self.parents.contains(key),
-            Question::Ingress(key) => self.ingresses.contains(key),
-            Question::Grant(reference, answer) => {
-                self.objects.contains_key(ReferenceGrantSpec::KIND) && inputs.is_granted(reference) != *answer
-            }
+            _ if !self.topics.contains(&question.topic()) => false,
+            Question::About(_) => true,
+            Question::Grant(reference, answer) => inputs.is_granted(reference) != *answer,
             Question::Workload(gateway, answer) => inputs.observes_workload(gateway) != *answer,
         };
         self.all || asked.iter().any(is_outdated)

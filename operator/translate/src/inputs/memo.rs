@@ -1,12 +1,18 @@
 //! Results that are kept from one translation to the next.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
+use super::question::Topic;
 use super::{Changes, Inputs, Question};
 
 /// Results by key, each kept until an answer changes that it is made of.
 #[derive(Debug)]
-pub(crate) struct Memo<K, V>(BTreeMap<K, (Vec<Question>, V)>);
+pub(crate) struct Memo<K, V> {
+    results: BTreeMap<Arc<K>, (Vec<Question>, V)>,
+    /// The keys of results by what they depend on. No entry has `None`, which is where those of a topic begin.
+    dependents: BTreeSet<(Topic, Option<Arc<K>>)>,
+}
 
 /// What a refresh has changed.
 #[derive(Debug)]
@@ -17,9 +23,16 @@ pub(crate) struct Refreshed<K, V> {
     pub(crate) made: Vec<K>,
 }
 
+impl<K, V> Refreshed<K, V> {
+    /// Returns the keys of all results that came, went or were made anew. Some come twice.
+    pub(crate) fn keys(&self) -> impl Iterator<Item = &K> {
+        self.outdated.iter().map(|(key, _)| key).chain(&self.made)
+    }
+}
+
 impl<K, V> Default for Memo<K, V> {
     fn default() -> Self {
-        Self(BTreeMap::new())
+        Self { results: BTreeMap::new(), dependents: BTreeSet::new() }
     }
 }
 
@@ -33,16 +46,18 @@ impl<K: Clone + Ord, V> Memo<K, V> {
         changed: impl Iterator<Item = K>,
         make: impl Fn(&K) -> Option<V>,
     ) -> Refreshed<K, V> {
-        let is_outdated = |_: &K, (asked, _): &mut (Vec<Question>, V)| changes.invalidate(asked, inputs);
-        let outdated = self.0.extract_if(.., is_outdated).map(|(key, (_, result))| (key, result));
+        let outdated: Vec<K> = self.outdated(inputs, changes).cloned().collect();
+        let outdated = outdated.into_iter().filter_map(|key| self.remove(&key).map(|result| (key, result)));
         let outdated: Vec<(K, V)> = outdated.collect();
         let mut made = Vec::new();
         for key in outdated.iter().map(|(key, _)| key.clone()).chain(changed) {
-            if !self.0.contains_key(&key)
+            if !self.results.contains_key(&key)
                 && let (Some(result), asked) = inputs.record(|| make(&key))
             {
                 made.push(key.clone());
-                self.0.insert(key, (asked, result));
+                let key = Arc::new(key);
+                self.dependents.extend(asked.iter().map(|question| (question.topic(), Some(key.clone()))));
+                self.results.insert(key, (asked, result));
             }
         }
         Refreshed { outdated, made }
@@ -50,28 +65,45 @@ impl<K: Clone + Ord, V> Memo<K, V> {
 
     /// Returns whether a refresh would make any result anew.
     pub(crate) fn is_outdated(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
-        self.0.values().any(|(asked, _)| changes.invalidate(asked, inputs))
+        self.outdated(inputs, changes).next().is_some()
     }
 
-    /// Keeps the results of these keys alone.
-    pub(crate) fn retain(&mut self, is_needed: impl Fn(&K) -> bool) {
-        self.0.retain(|key, _| is_needed(key));
+    /// Returns the keys of the results that changes invalidate, without a look at those that depend on other things.
+    fn outdated(&self, inputs: &Inputs<'_>, changes: &Changes) -> impl Iterator<Item = &K> {
+        let dependents = |topic: Topic| {
+            let rest = self.dependents.range((topic, None)..);
+            rest.take_while(move |(other, _)| *other == topic).filter_map(|(_, key)| key.as_deref())
+        };
+        let concerned: BTreeSet<&K> = match changes.all {
+            true => self.results.keys().map(Arc::as_ref).collect(),
+            false => changes.topics.iter().copied().flat_map(dependents).collect(),
+        };
+        concerned.into_iter().filter(|key| changes.invalidate(&self.results[*key].0, inputs))
+    }
+
+    /// Removes a result.
+    pub(crate) fn remove(&mut self, key: &K) -> Option<V> {
+        let (key, (asked, result)) = self.results.remove_entry(key)?;
+        for question in asked {
+            self.dependents.remove(&(question.topic(), Some(key.clone())));
+        }
+        Some(result)
     }
 
     /// Returns a result. What is being made of it depends on the same answers.
     pub(crate) fn get(&self, inputs: &Inputs<'_>, key: &K) -> Option<&V> {
-        let (asked, result) = self.0.get(key)?;
+        let (asked, result) = self.results.get(key)?;
         asked.iter().for_each(|question| inputs.ask(|| question.clone()));
         Some(result)
     }
 
     /// Returns a result to those who look at all that a refresh has changed.
     pub(crate) fn peek(&self, key: &K) -> Option<&V> {
-        self.0.get(key).map(|(_, result)| result)
+        self.results.get(key).map(|(_, result)| result)
     }
 
     /// Returns all results, in the order of their keys.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
-        self.0.iter().map(|(key, (_, result))| (key, result))
+        self.results.iter().map(|(key, (_, result))| (&**key, result))
     }
 }

@@ -4,6 +4,7 @@
 mod changes;
 mod memo;
 mod parsed;
+mod question;
 mod quotas;
 mod slices;
 
@@ -18,6 +19,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 pub(crate) use memo::{Memo, Refreshed};
 use parsed::Parsed;
 use postern_config::{ObjectKey, RouteName};
+pub(crate) use question::Question;
+use question::Subject;
 use quotas::Usage;
 use serde_json::Value;
 use slices::Slices;
@@ -41,34 +44,11 @@ pub(crate) struct Inputs<'a> {
     parents: Parents,
     grants: OnceCell<Grants<'a>>,
     listener_sets: OnceCell<BTreeMap<ObjectKey, Vec<&'a ObjectKey>>>,
-    slices: OnceCell<Slices<'a>>,
+    slices: Slices,
     parsed: Parsed,
     usage: Usage,
     /// What was asked since the recording began, if one is under way.
     asked: RefCell<Option<Vec<Question>>>,
-}
-
-/// Something that a result depends on.
-#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub(crate) enum Question {
-    /// An object, by kind and name.
-    Object(&'static str, ObjectKey),
-    /// The objects of a kind in a namespace.
-    Namespace(&'static str, String),
-    /// All objects of a kind.
-    Kind(&'static str),
-    /// The ListenerSets that name a Gateway.
-    ListenerSets(ObjectKey),
-    /// The EndpointSlices of a Service.
-    EndpointSlices(ObjectKey),
-    /// The listeners of a parent.
-    Parent(ParentKey),
-    /// Whether ReferenceGrants permit a reference, and the answer.
-    Grant(Box<Reference>, bool),
-    /// What follows from an Ingress. Those who ask do not repeat everything that was asked for it: it may have thousands of hosts.
-    Ingress(ObjectKey),
-    /// Whether the workload of a Gateway exists, and the answer.
-    Workload(ObjectKey, bool),
 }
 
 impl<'a> Inputs<'a> {
@@ -82,7 +62,7 @@ impl<'a> Inputs<'a> {
             parents: Parents::new(),
             grants: OnceCell::new(),
             listener_sets: OnceCell::new(),
-            slices: OnceCell::new(),
+            slices: former.slices.clone(),
             parsed: former.take_parsed(),
             usage: former.take_usage(),
             asked: RefCell::new(None),
@@ -96,13 +76,13 @@ impl<'a> Inputs<'a> {
 
     /// Returns what stages see of an object.
     pub(crate) fn get<K: Input>(&self, key: &ObjectKey) -> Option<&'a K::Content> {
-        self.ask(|| Question::Object(K::KIND, key.clone()));
+        self.read(Subject::Object(K::KIND, key));
         objects::<K>(self.objects).get(key).map(|object| object.content())
     }
 
     /// Returns an object whole. Its status is not to be read: a change of it is no change.
     pub(crate) fn object<K: Input>(&self, key: &ObjectKey) -> Option<&'a Arc<K>> {
-        self.ask(|| Question::Object(K::KIND, key.clone()));
+        self.read(Subject::Object(K::KIND, key));
         objects::<K>(self.objects).get(key)
     }
 
@@ -122,33 +102,33 @@ impl<'a> Inputs<'a> {
 
     /// Returns all objects of a kind. Their statuses are not to be read: a change of them is no change.
     pub(crate) fn all<K: Input>(&self) -> &'a Objects<K> {
-        self.ask(|| Question::Kind(K::KIND));
+        self.read(Subject::Kind(K::KIND));
         objects::<K>(self.objects)
     }
 
     /// Returns a route of any kind.
     pub(crate) fn route(&self, name: &RouteName) -> Option<AnyRoute<'a>> {
-        self.ask(|| Question::Object(name.kind.as_str(), name.key.clone()));
+        self.read(Subject::Object(name.kind.as_str(), &name.key));
         self.objects.route(name)
     }
 
     /// Returns the listeners of a parent of ours.
     pub(crate) fn parent(&self, key: &ParentKey) -> Option<&[Arc<ParentListener>]> {
-        self.ask(|| Question::Parent(key.clone()));
+        self.read(Subject::Parent(key));
         self.parents.get(key).map(Vec::as_slice)
     }
 
     /// Returns the ListenerSets that name a Gateway as their parent, in the order of precedence: the oldest first, then by name.
     pub(crate) fn listener_sets(&self, gateway: &ObjectKey) -> &[&'a ObjectKey] {
-        self.ask(|| Question::ListenerSets(gateway.clone()));
+        self.read(Subject::ListenerSets(gateway));
         let all = self.listener_sets.get_or_init(|| by_gateway(&self.objects.listener_sets));
         all.get(gateway).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the EndpointSlices of a Service.
-    pub(crate) fn endpoint_slices<'s>(&'s self, service: &'s ObjectKey) -> &'s [&'s EndpointSlice] {
-        self.ask(|| Question::EndpointSlices(service.clone()));
-        self.slices.get_or_init(|| Slices::new(&self.objects.endpoint_slices)).of(service)
+    pub(crate) fn endpoint_slices(&self, service: &ObjectKey) -> impl Iterator<Item = &EndpointSlice> {
+        self.read(Subject::EndpointSlices(service));
+        self.slices.of(service).filter_map(|key| self.objects.endpoint_slices.get(&key)).map(Arc::as_ref)
     }
 
     /// Refuses a listener of a Gateway or ListenerSet, by its `place` there, or a route, whose place is 0, that is beyond a quota of its
@@ -159,12 +139,12 @@ impl<'a> Inputs<'a> {
 
     /// Records that a result depends on the objects of a kind in a namespace, which somebody else has read for it.
     pub(crate) fn depend_on<K: Input>(&self, namespace: &str) {
-        self.ask(|| Question::Namespace(K::KIND, namespace.into()));
+        self.read(Subject::Namespace(K::KIND, namespace));
     }
 
     /// Records that a result depends on what follows from an Ingress.
     pub(crate) fn depend_on_ingress(&self, key: &ObjectKey) {
-        self.ask(|| Question::Ingress(key.clone()));
+        self.read(Subject::Ingress(key));
     }
 
     /// Returns all objects of a kind in a namespace. Their statuses are not to be read, either.
@@ -211,7 +191,7 @@ impl<'a> Inputs<'a> {
     /// Returns whether the workload of a Gateway exists on the cluster.
     pub(crate) fn has_workload(&self, gateway: &ObjectKey) -> bool {
         let has_workload = self.observes_workload(gateway);
-        self.ask(|| Question::Workload(gateway.clone(), has_workload));
+        self.ask(|| Question::Workload(Box::new(gateway.clone()), has_workload));
         has_workload
     }
 
@@ -233,6 +213,10 @@ impl<'a> Inputs<'a> {
         }
         asked.shrink_to_fit();
         (result, asked)
+    }
+
+    fn read(&self, subject: Subject<'_>) {
+        self.ask(|| Question::About(subject.topic()));
     }
 
     fn ask(&self, question: impl FnOnce() -> Question) {
@@ -261,7 +245,7 @@ fn objects<K: Input>(objects: &ObjectSet) -> &Objects<K> {
 }
 
 /// A kind that stages can read. The table of kinds makes all of them so, and has changes of all of them looked for.
-pub(crate) trait Input: Readable {
+pub(crate) trait Input: Readable + PartialEq {
     /// As in `kind:`
     const KIND: &'static str;
     /// Whether an operator watches the kind.

@@ -80,7 +80,9 @@ impl Usage {
             let beyond = exceeded(&of.amounts, &limits).map(|_| beyond(new, namespace, &limits));
             let before = std::mem::replace(&mut of.beyond, beyond.unwrap_or_default());
             let listed = before.keys().chain(of.beyond.keys());
-            changes.add(listed.filter(|object| before.get(*object) != of.beyond.get(*object)));
+            for (kind, key) in listed.filter(|object| before.get(*object) != of.beyond.get(*object)) {
+                changes.add(kind, key);
+            }
         }
         self.namespaces.retain(|_, of| of.amounts != Amounts::default());
     }

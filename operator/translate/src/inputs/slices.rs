@@ -1,8 +1,6 @@
 //! EndpointSlices by the Service that they are for.
 
-use std::collections::BTreeMap;
-
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, SharedMap};
 
 use crate::api::EndpointSlice;
 use crate::kinds::Objects;
@@ -10,28 +8,31 @@ use crate::kinds::Objects;
 /// The label by which an EndpointSlice names its Service.
 const SERVICE_NAME_LABEL: &str = "kubernetes.io/service-name";
 
-/// EndpointSlices by namespace and name of their Service.
-pub(super) struct Slices<'a>(BTreeMap<(&'a str, &'a str), Vec<&'a EndpointSlice>>);
+/// The names of all EndpointSlices, each after that of its Service.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Slices(SharedMap<(ObjectKey, String), ()>);
 
-impl<'a> Slices<'a> {
-    /// Sorts all EndpointSlices by Service.
-    pub(super) fn new(all: &'a Objects<EndpointSlice>) -> Self {
-        let mut slices: BTreeMap<(&'a str, &'a str), Vec<&'a EndpointSlice>> = BTreeMap::new();
-        for (key, slice) in all {
-            if let Some(service) = service_name(slice) {
-                slices.entry((&key.namespace, service)).or_default().push(slice);
+impl Slices {
+    /// Follows the changes between two states. Returns the Services that changed EndpointSlices are for, or were before.
+    pub(super) fn refresh(&mut self, [old, new]: [&Objects<EndpointSlice>; 2]) -> Vec<ObjectKey> {
+        let mut services = Vec::new();
+        for change in old.changes(new) {
+            for (slice, entry) in [(change.old, None), (change.new, Some(()))] {
+                let name = slice.and_then(|slice| slice.metadata.labels.as_ref()?.get(SERVICE_NAME_LABEL));
+                let Some(service) = name.map(|name| ObjectKey::new(&change.key.namespace, name)) else {
+                    continue;
+                };
+                self.0.set(&(service.clone(), change.key.name.clone()), entry);
+                services.push(service);
             }
         }
-        Self(slices)
+        services
     }
 
-    /// Returns those of a Service.
-    pub(super) fn of<'s>(&'s self, service: &'s ObjectKey) -> &'s [&'s EndpointSlice] {
-        self.0.get(&(service.namespace.as_str(), service.name.as_str())).map_or(&[], Vec::as_slice)
+    /// Returns the names of those of a Service.
+    pub(super) fn of(&self, service: &ObjectKey) -> impl Iterator<Item = ObjectKey> {
+        let rest = self.0.range((service.clone(), String::new())..).map(|(names, ())| names);
+        rest.take_while(move |(other, _)| other == service)
+            .map(|(_, name)| ObjectKey::new(&service.namespace, name))
     }
-}
-
-/// Returns the name of the Service that an EndpointSlice is for, in the same namespace.
-pub(super) fn service_name(slice: &EndpointSlice) -> Option<&str> {
-    slice.metadata.labels.as_ref()?.get(SERVICE_NAME_LABEL).map(String::as_str)
 }

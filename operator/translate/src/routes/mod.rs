@@ -46,17 +46,25 @@ pub(crate) enum ServedRoute {
     Layer4(Arc<Layer4Route>),
 }
 
-impl ServedRules {
-    /// Returns the backends that they need. Some may be there twice.
-    pub(crate) fn backends(&self) -> Box<dyn Iterator<Item = &BackendKey> + '_> {
+impl ServedRoute {
+    /// Returns the backends that it needs. Some may be there twice.
+    pub(crate) fn backends(&self) -> Vec<&BackendKey> {
         match self {
-            Self::Http(rules) => Box::new(rules.iter().flat_map(RouteRule::backends)),
-            Self::Layer4(backends) => {
-                Box::new(backends.iter().filter_map(|backend| backend.target.backend()))
-            }
+            Self::Http(route) => route.rules.iter().flat_map(RouteRule::backends).collect(),
+            Self::Layer4(route) => route.backends().collect(),
         }
     }
 
+    /// Returns the route if it carries HTTP.
+    pub(crate) fn http(&self) -> Option<&Arc<Route>> {
+        match self {
+            Self::Http(route) => Some(route),
+            Self::Layer4(_) => None,
+        }
+    }
+}
+
+impl ServedRules {
     /// Returns the route that has these rules.
     pub(crate) fn route(self, created: i64, attachments: Vec<Attachment>) -> ServedRoute {
         match self {

@@ -110,8 +110,7 @@ impl World {
                 },
             });
             let account = serde_json::from_value(account).expect("a ServiceAccount");
-            Arc::make_mut(&mut cluster.managed)
-                .insert(("ServiceAccount", ObjectKey::new(namespace, name)), Arc::new(account));
+            cluster.managed.insert(("ServiceAccount", ObjectKey::new(namespace, name)), Arc::new(account));
         }
         let current = DesiredState { cluster: Arc::new(cluster), translation: Arc::new(translation) };
         self.current.send_replace(Some(Arc::new(current)));
@@ -207,7 +206,7 @@ pub struct Client {
 impl Client {
     /// Subscribes without holding anything.
     pub async fn new(world: &World, token: &str) -> Self {
-        let client = Self::subscribe(world, token, &ClientState::default(), &Inventory::new()).await;
+        let client = Self::subscribe(world, token, &ClientState::default(), &Inventory::default()).await;
         client.expect("a stream")
     }
 

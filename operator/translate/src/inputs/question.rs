@@ -1,0 +1,62 @@
+//! What a result depends on.
+
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+
+use postern_config::ObjectKey;
+
+use crate::api::{Kind, ReferenceGrantSpec};
+use crate::grants::Reference;
+use crate::parents::ParentKey;
+
+/// Something that stages read, and that can change.
+#[derive(Clone, Copy, Hash)]
+pub(super) enum Subject<'a> {
+    /// An object, by kind and name.
+    Object(&'static str, &'a ObjectKey),
+    /// The objects of a kind in a namespace.
+    Namespace(&'static str, &'a str),
+    /// All objects of a kind.
+    Kind(&'static str),
+    /// The ListenerSets that name a Gateway.
+    ListenerSets(&'a ObjectKey),
+    /// The EndpointSlices of a Service.
+    EndpointSlices(&'a ObjectKey),
+    /// The listeners of a parent.
+    Parent(&'a ParentKey),
+    /// What follows from an Ingress. Those who ask do not repeat everything that was asked for it: it may have thousands of hosts.
+    Ingress(&'a ObjectKey),
+    /// Which workloads exist.
+    Workloads,
+}
+
+/// The hash of a [`Subject`], which takes a fraction of its memory. Where two have the same, a result is made anew without need.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(crate) struct Topic(u64);
+
+/// Something that a result depends on.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(crate) enum Question {
+    /// Anything about a subject: each change of it is another answer.
+    About(Topic),
+    /// Whether ReferenceGrants permit a reference, and the answer.
+    Grant(Box<Reference>, bool),
+    /// Whether the workload of a Gateway exists, and the answer.
+    Workload(Box<ObjectKey>, bool),
+}
+
+impl Subject<'_> {
+    pub(super) fn topic(self) -> Topic {
+        Topic(BuildHasherDefault::<DefaultHasher>::new().hash_one(self))
+    }
+}
+
+impl Question {
+    /// Returns what has to change before the answer can.
+    pub(super) fn topic(&self) -> Topic {
+        match self {
+            Self::About(topic) => *topic,
+            Self::Grant(..) => Subject::Kind(ReferenceGrantSpec::KIND).topic(),
+            Self::Workload(..) => Subject::Workloads.topic(),
+        }
+    }
+}

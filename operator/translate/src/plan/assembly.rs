@@ -1,0 +1,155 @@
+//! The configuration of one Gateway, with what it takes to exchange single parts of it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_config::{BackendKey, Config, Delta, Filter, ListenerName, Resource, ResourceKey, RouteName};
+
+use crate::gateways::OurGateway;
+use crate::host_listeners;
+use crate::route_result::RouteResults;
+use crate::routes::ServedRoute;
+use crate::served_backends::ServedBackends;
+
+/// The configuration of a Gateway. Changes mark what follows from them as [`Outdated`], and [`Self::finish`] makes that anew.
+#[derive(Debug, Default)]
+pub(super) struct Assembly {
+    config: Config,
+    /// What the Gateway has whatever its routes are.
+    base: Arc<Config>,
+    /// How many references there are to each backend.
+    backends: BTreeMap<BackendKey, usize>,
+    /// The routes of each listener that a host has to itself, in order.
+    host_listeners: BTreeMap<ListenerName, Vec<RouteName>>,
+    /// The certificates and authorities that those listeners and backends bring along.
+    credentials: BTreeMap<ResourceKey, Vec<Resource>>,
+    outdated: Outdated,
+}
+
+#[derive(Debug, Default)]
+struct Outdated {
+    backends: BTreeSet<BackendKey>,
+    host_listeners: BTreeSet<ListenerName>,
+    credentials: bool,
+}
+
+impl Assembly {
+    /// Replaces what the Gateway has whatever its routes are.
+    pub(super) fn set_base(&mut self, base: Arc<Config>) {
+        let before = std::mem::replace(&mut self.base, base.clone());
+        self.refer(own_backends(&before), own_backends(&base));
+        let Config { routes, layer4_routes, backends, .. } = std::mem::take(&mut self.config);
+        self.config = Config { routes, layer4_routes, backends, ..Config::clone(&base) };
+        // Backends have the client certificate of the Gateway.
+        self.outdated.backends.extend(self.backends.keys().cloned());
+        self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
+        self.outdated.credentials = true;
+    }
+
+    /// Replaces a route, or removes it.
+    pub(super) fn set_route(&mut self, name: &RouteName, route: Option<&ServedRoute>) {
+        let Config { routes, layer4_routes, .. } = &mut self.config;
+        let before = match route {
+            Some(ServedRoute::Http(route)) => {
+                routes.insert(name.clone(), route.clone()).map(ServedRoute::Http)
+            }
+            Some(ServedRoute::Layer4(route)) => {
+                layer4_routes.insert(name.clone(), route.clone()).map(ServedRoute::Layer4)
+            }
+            None => routes
+                .remove(name)
+                .map(ServedRoute::Http)
+                .or_else(|| layer4_routes.remove(name).map(ServedRoute::Layer4)),
+        };
+        let [old, new] =
+            [before.as_ref(), route].map(|route| route.map(ServedRoute::backends).unwrap_or_default());
+        self.refer(old, new);
+        for (route, is_new) in [(before.as_ref(), false), (route, true)] {
+            for listener in
+                route.and_then(ServedRoute::http).into_iter().flat_map(|it| host_listeners::of_route(it))
+            {
+                let names = self.host_listeners.entry(listener.clone()).or_default();
+                match names.binary_search(name) {
+                    Ok(place) if !is_new => _ = names.remove(place),
+                    Err(place) if is_new => names.insert(place, name.clone()),
+                    _ => {}
+                }
+                self.outdated.host_listeners.insert(listener.clone());
+            }
+        }
+    }
+
+    /// Counts other references to backends in place of some.
+    fn refer(&mut self, old: Vec<&BackendKey>, new: Vec<&BackendKey>) {
+        self.outdated.backends.extend(old.iter().chain(&new).copied().cloned());
+        new.into_iter().for_each(|key| *self.backends.entry(key.clone()).or_default() += 1);
+        for key in old {
+            match self.backends.get_mut(key) {
+                Some(count) if *count > 1 => *count -= 1,
+                _ => _ = self.backends.remove(key),
+            }
+        }
+    }
+
+    /// Returns the backends that may have got their first reference or lost their last one, each with whether it has any.
+    pub(super) fn outdated_backends(&self) -> impl Iterator<Item = (&BackendKey, bool)> {
+        self.outdated.backends.iter().map(|key| (key, self.backends.contains_key(key)))
+    }
+
+    /// Says that a backend is not what it was.
+    pub(super) fn touch_backend(&mut self, key: &BackendKey) {
+        self.outdated.backends.insert(key.clone());
+    }
+
+    /// Brings everything up to date, and returns the configuration.
+    pub(super) fn finish(
+        &mut self,
+        gateway: &OurGateway,
+        routes: &RouteResults,
+        backends: &ServedBackends,
+    ) -> Config {
+        for key in std::mem::take(&mut self.outdated.backends) {
+            let backend = backends.peek(&key).filter(|_| self.backends.contains_key(&key));
+            let (backend, credentials) =
+                backend.map(|it| it.at_gateway(&key, gateway.client_certificate.as_ref())).unzip();
+            self.config.backends.set(&key, backend);
+            self.set_credentials(ResourceKey::Backend(key), credentials);
+        }
+        for name in std::mem::take(&mut self.outdated.host_listeners) {
+            if self.host_listeners.get(&name).is_some_and(Vec::is_empty) {
+                self.host_listeners.remove(&name);
+            }
+            let listener = self.host_listeners.get(&name).and_then(|names| {
+                let offered = names.iter().filter_map(|name| routes.peek(name)?.certificate.as_ref());
+                host_listeners::listener(&self.base, &name, offered)
+            });
+            let (listener, credentials) = listener.unzip();
+            self.config.listeners.set(&name, listener);
+            self.set_credentials(ResourceKey::Listener(name), credentials);
+        }
+        if std::mem::take(&mut self.outdated.credentials) {
+            self.config.certificates = self.base.certificates.clone();
+            self.config.authorities = self.base.authorities.clone();
+            self.config.apply(Delta {
+                set: self.credentials.values().flatten().cloned().collect(),
+                removed: Vec::new(),
+            });
+        }
+        self.config.clone()
+    }
+
+    fn set_credentials(&mut self, user: ResourceKey, credentials: Option<Vec<Resource>>) {
+        let credentials = credentials.filter(|all| !all.is_empty());
+        self.outdated.credentials |= self.credentials.remove(&user) != credentials;
+        self.credentials.extend(credentials.map(|all| (user, all)));
+    }
+}
+
+/// Returns the backends that a Gateway needs whatever its routes are: those of its listeners' filters, and the collector of traces.
+fn own_backends(config: &Config) -> Vec<&BackendKey> {
+    let filters = config.listeners.values().flat_map(|listener| &listener.filters);
+    filters
+        .filter_map(Filter::backend)
+        .chain(config.tracing.values().map(|tracing| &tracing.collector))
+        .collect()
+}

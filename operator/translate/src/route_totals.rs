@@ -1,0 +1,99 @@
+//! What all routes come to: their statuses, their remarks, and how many each listener has. It follows the routes that change.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use postern_config::{ObjectKey, RouteName, SharedMap};
+
+use crate::api::RouteStatus;
+use crate::ingresses::ingress_of;
+use crate::inputs::{Inputs, Refreshed};
+use crate::owners::Owners;
+use crate::parents::{ListenerKey, ParentKey};
+use crate::route_result::{RouteResult, RouteResults};
+use crate::snapshot::Observed;
+use crate::status;
+use crate::translation::Note;
+
+/// The totals as if no route lost a host or were refused by data planes. Few are, and those are looked at each time.
+#[derive(Debug, Default)]
+pub(crate) struct RouteTotals {
+    statuses: SharedMap<RouteName, Arc<RouteStatus>>,
+    notes: SharedMap<RouteName, Vec<Note>>,
+    attached: SharedMap<ListenerKey, i32>,
+}
+
+impl RouteTotals {
+    /// Follows a refresh of the routes.
+    pub(crate) fn refresh(&mut self, refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) {
+        let before = refreshed.outdated.iter().map(|(_, result)| (result, -1));
+        let now = refreshed.made.iter().filter_map(|name| Some((routes.peek(name)?, 1)));
+        for (result, more) in before.chain(now) {
+            for listener in &result.attached_listeners {
+                let count = self.attached.get(&listener.key).unwrap_or(&0) + more;
+                self.attached.set(&listener.key, (count > 0).then_some(count));
+            }
+        }
+        for name in refreshed.keys() {
+            let result = routes.peek(name);
+            match result.and_then(|it| it.status.clone()).filter(|_| ingress_of(&name.key).is_none()) {
+                // Replace an equal one, too, which would be a second copy.
+                Some(status) => self.statuses.insert(name.clone(), status),
+                None => self.statuses.remove(name),
+            };
+            self.notes.set(name, result.map(|it| it.notes.clone()).filter(|notes| !notes.is_empty()));
+        }
+    }
+
+    /// Returns the remarks about all routes.
+    pub(crate) fn notes(&self) -> impl Iterator<Item = &Note> {
+        self.notes.values().flatten()
+    }
+
+    /// Returns the `attachedRoutes` of listeners.
+    pub(crate) fn attached(&self, routes: &RouteResults, owners: &Owners) -> BTreeMap<&ListenerKey, i32> {
+        let mut attached: BTreeMap<_, _> = self.attached.iter().map(|(key, count)| (key, *count)).collect();
+        for (gateway, name, _) in owners.losses().filter(|(.., loss)| loss.is_total()) {
+            let listeners = routes.peek(name).into_iter().flat_map(|result| &result.attached_listeners);
+            for listener in listeners.filter(|listener| listener.gateway == *gateway) {
+                attached.get_mut::<ListenerKey>(&listener.key).into_iter().for_each(|count| *count -= 1);
+            }
+        }
+        attached
+    }
+
+    /// Returns the statuses, with the hosts that routes have lost and what data planes refuse of them.
+    pub(crate) fn statuses(
+        &self,
+        inputs: &Inputs<'_>,
+        observed: &Observed,
+        owners: &Owners,
+    ) -> SharedMap<RouteName, Arc<RouteStatus>> {
+        let mut routes = self.statuses.clone();
+        let leads_to = |parent: &ParentKey, gateway: &ObjectKey| {
+            let mut listeners = inputs.parent(parent).into_iter().flatten();
+            listeners.any(|listener| listener.gateway == *gateway)
+        };
+        for (gateway, name, loss) in owners.losses() {
+            if let (Some(status), Some(route)) = (routes.get_mut(name), inputs.route(name)) {
+                let (status, is_total) = (Arc::make_mut(status), loss.is_total());
+                status::take_hosts(status, &route, &loss.refusals, is_total, |parent| {
+                    leads_to(parent, gateway)
+                });
+            }
+        }
+        if let Observed::Known(gateways) = observed {
+            let refused = gateways.iter().flat_map(|(gateway, observed)| {
+                observed.refused_routes.iter().map(move |(name, why)| (gateway, name, why))
+            });
+            for (gateway, name, why) in refused {
+                if let (Some(status), Some(route)) = (routes.get_mut(name), inputs.route(name)) {
+                    status::refuse_route(Arc::make_mut(status), &route, why, |parent| {
+                        leads_to(parent, gateway)
+                    });
+                }
+            }
+        }
+        routes
+    }
+}
