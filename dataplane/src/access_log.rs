@@ -4,26 +4,34 @@
 //! Never blocks a request. Each worker buffers lines and hands full buffers to a writer thread, which gives them back. If that
 //! cannot keep up, buffers are dropped and their lines counted.
 
+mod filter;
 mod json;
 mod lines;
+mod reshape;
 
 use std::cell::RefCell;
 use std::fmt;
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::sync::mpsc::{Receiver, Sender, channel, sync_channel};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use arc_swap::ArcSwapOption;
+use opentelemetry_proto::tonic::logs::v1::LogRecord;
+use postern_config::AccessLogSettings;
+
+use self::filter::Outcome;
 pub(crate) use self::lines::CommonFields;
 use self::lines::Lines;
 use crate::metrics::Metrics;
+use crate::otlp;
 use crate::report::{ConnectionReport, Report};
 
 /// The destination of the access log.
 #[derive(Default)]
 pub enum AccessLogOutput {
-    /// No access log.
+    /// Nowhere but to the collector that a configuration may name.
     #[default]
     Off,
     /// Standard output.
@@ -34,16 +42,17 @@ pub enum AccessLogOutput {
 
 /// The access log of a plane.
 pub(crate) struct AccessLog {
-    to: Option<Sender<Vec<u8>>>,
+    to: Sender<Vec<u8>>,
+    has_output: bool,
     queue: Arc<Queue>,
-    /// Closed when the writer thread has ended.
-    written: Option<Mutex<Receiver<()>>>,
     metrics: Metrics,
 }
 
 /// What the workers share with the writer thread, beside the channel to it.
-#[derive(Default)]
 struct Queue {
+    settings: ArcSwapOption<AccessLogSettings>,
+    /// Takes lines for a collector.
+    records: Arc<otlp::Queue<LogRecord>>,
     /// The size of all buffers that wait for the writer, or are being written.
     size: AtomicUsize,
     /// Buffers that were written, for the next lines. Their memory is there already.
@@ -61,7 +70,7 @@ const MAX_SPARE: usize = 4;
 pub(crate) const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long shutdown waits for the last lines to be written.
-const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 thread_local! {
     static LINES: RefCell<Lines> = RefCell::default();
@@ -78,37 +87,62 @@ impl fmt::Debug for AccessLogOutput {
 }
 
 impl AccessLog {
-    /// Starts the writer thread, if there is a destination.
+    /// Starts the writer thread.
     pub(crate) fn start(to: AccessLogOutput, metrics: Metrics) -> io::Result<Self> {
-        let queue = Arc::<Queue>::default();
+        let counts = metrics.clone();
+        let queue = Arc::new(Queue {
+            settings: ArcSwapOption::empty(),
+            records: otlp::Queue::new(move |count| counts.log_lines_dropped(count as u64)),
+            size: AtomicUsize::new(0),
+            spare: Mutex::default(),
+        });
+        let has_output = !matches!(to, AccessLogOutput::Off);
         let writer: Box<dyn Write + Send> = match to {
-            AccessLogOutput::Off => return Ok(Self { to: None, queue, written: None, metrics }),
+            AccessLogOutput::Off => Box::new(io::sink()),
             AccessLogOutput::Stdout => Box::new(io::stdout()),
             AccessLogOutput::Writer(writer) => writer,
         };
-        let (to, from) = channel();
-        let thread = std::thread::Builder::new().name("postern-access-log".into());
-        let (done, written) = sync_channel(0);
-        let of_thread = Arc::clone(&queue);
-        thread.spawn(move || {
-            of_thread.write_all(writer, &from);
-            drop(done);
-        })?;
-        Ok(Self { to: Some(to), queue, written: Some(Mutex::new(written)), metrics })
+        let ((to, from), of_thread) = (channel(), Arc::clone(&queue));
+        std::thread::Builder::new()
+            .name("postern-access-log".into())
+            .spawn(move || of_thread.write_all(writer, &from))?;
+        Ok(Self { to, has_output, queue, metrics })
+    }
+
+    /// Replaces the settings.
+    pub(crate) fn configure(&self, settings: Option<Arc<AccessLogSettings>>) {
+        self.queue.settings.store(settings);
+    }
+
+    /// Returns the lines that are meant for a collector.
+    pub(crate) fn records(&self) -> &Arc<otlp::Queue<LogRecord>> {
+        &self.queue.records
+    }
+
+    /// Waits for the queued lines to be written, but not for a writer that is stuck.
+    pub(crate) fn await_writer(&self) {
+        let began = Instant::now();
+        while self.queue.size.load(Relaxed) > 0 && began.elapsed() < SHUTDOWN_TIMEOUT {
+            std::thread::sleep(Duration::from_millis(1));
+        }
     }
 
     /// Adds the line of a request.
     pub(crate) fn write(&self, report: &Report<'_>) {
-        self.add(|lines| lines.add(report));
+        self.add(|| report.into(), |lines| lines.add(report));
     }
 
     /// Adds the line of a connection that was forwarded as it is.
     pub(crate) fn write_connection(&self, report: &ConnectionReport<'_>) {
-        self.add(|lines| lines.add_connection(report));
+        self.add(|| report.into(), |lines| lines.add_connection(report));
     }
 
-    fn add(&self, line: impl FnOnce(&mut Lines)) {
-        if self.to.is_none() {
+    fn add<'a>(&self, outcome: impl FnOnce() -> Outcome<'a>, line: impl FnOnce(&mut Lines)) {
+        let is_wanted = match &*self.queue.settings.load() {
+            Some(settings) => (self.has_output || settings.export.is_some()) && outcome().passes(settings),
+            None => self.has_output,
+        };
+        if !is_wanted {
             return;
         }
         let full = LINES.with_borrow_mut(|lines| {
@@ -122,7 +156,6 @@ impl AccessLog {
 
     /// Hands the buffered lines of this thread to the writer.
     pub(crate) fn flush(&self) {
-        let Some(to) = &self.to else { return };
         let (text, count) = LINES.with_borrow_mut(|lines| {
             if lines.count == 0 {
                 return Default::default();
@@ -135,7 +168,7 @@ impl AccessLog {
         }
         let size = text.len();
         let is_full = self.queue.size.fetch_add(size, Relaxed) + size > MAX_QUEUE_SIZE;
-        if is_full || to.send(text).is_err() {
+        if is_full || self.to.send(text).is_err() {
             self.queue.size.fetch_sub(size, Relaxed);
             self.metrics.log_lines_dropped(count);
         }
@@ -150,8 +183,12 @@ impl Queue {
     /// Writes all buffers of the channel until it closes.
     fn write_all(&self, mut writer: Box<dyn Write + Send>, from: &Receiver<Vec<u8>>) {
         for mut text in from {
+            let reshaped =
+                self.settings.load_full().and_then(|it| reshape::reshape(&text, &it, &self.records));
             // A broken destination must not affect traffic.
-            if let Err(error) = writer.write_all(&text).and_then(|()| writer.flush()) {
+            if let Err(error) =
+                writer.write_all(reshaped.as_ref().unwrap_or(&text)).and_then(|()| writer.flush())
+            {
                 tracing::warn!(%error, "cannot write the access log");
             }
             self.size.fetch_sub(text.len(), Relaxed);
@@ -167,13 +204,7 @@ impl Queue {
 }
 
 impl Drop for AccessLog {
-    /// Waits for the queued lines to be written, but not for a writer that is stuck.
     fn drop(&mut self) {
-        self.to = None;
-        if let Some(written) = self.written.take() {
-            let written = written.into_inner().unwrap_or_else(PoisonError::into_inner);
-            // Nothing is ever sent: this returns when the thread has ended, or on timeout.
-            let _ = written.recv_timeout(SHUTDOWN_TIMEOUT);
-        }
+        self.await_writer();
     }
 }

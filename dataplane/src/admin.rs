@@ -1,5 +1,6 @@
-//! The admin endpoints: health probes and metrics. They never expose the configuration.
+//! The admin endpoints: health probes and metrics, and for those inside of the pod pages for debugging.
 
+mod debug;
 mod scrapes;
 
 use std::convert::Infallible;
@@ -20,6 +21,7 @@ use tokio::task::AbortHandle;
 
 use self::scrapes::Scrapes;
 use crate::Plane;
+use crate::metrics::Format;
 
 /// Whether the data plane should get new connections.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -92,6 +94,7 @@ async fn serve(
     readiness: watch::Receiver<Readiness>,
     scrapes: Scrapes,
 ) {
+    let is_local = debug::is_local(&stream);
     let service = service_fn(|request: Request<Incoming>| {
         let (plane, readiness, scrapes) = (&plane, readiness.clone(), &scrapes);
         async move {
@@ -99,7 +102,7 @@ async fn serve(
                 READY => await_readiness(readiness).await,
                 _ => *readiness.borrow(),
             };
-            Ok::<_, Infallible>(respond(&request, plane, readiness, scrapes).await)
+            Ok::<_, Infallible>(respond(&request.map(drop), plane, readiness, scrapes, is_local).await)
         }
     });
     let mut server = hyper::server::conn::http1::Builder::new();
@@ -118,15 +121,22 @@ async fn await_readiness(mut readiness: watch::Receiver<Readiness>) -> Readiness
     }
 }
 
+/// Returns Protobuf if there are native histograms and the scraper takes it.
+fn format(request: &Request<()>, plane: &Weak<Plane>) -> Format {
+    let accepted = request.headers().get(header::ACCEPT).and_then(|value| value.to_str().ok());
+    let is_wanted = accepted.is_some_and(|types| types.contains("io.prometheus.client.MetricFamily"))
+        && plane.upgrade().is_some_and(|plane| plane.shared.metrics.settings().native_histograms);
+    if is_wanted { Format::Protobuf } else { Format::Text }
+}
+
 async fn respond(
-    request: &Request<Incoming>,
+    request: &Request<()>,
     plane: &Weak<Plane>,
     readiness: Readiness,
     scrapes: &Scrapes,
+    is_local: bool,
 ) -> Response<Full<Bytes>> {
     const TEXT: &str = "text/plain; charset=utf-8";
-    /// OpenMetrics 1.0.0, section "Content type".
-    const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
     let is_read = matches!(*request.method(), Method::GET | Method::HEAD);
     let text = |status, text: &'static str| (status, TEXT, Bytes::from_static(text.as_bytes()));
     let (status, kind, body) = match (is_read, request.uri().path()) {
@@ -138,7 +148,16 @@ async fn respond(
             Readiness::Leaving => text(StatusCode::SERVICE_UNAVAILABLE, "ending\n"),
         },
         (true, "/healthz/live") => text(StatusCode::OK, "live\n"),
-        (true, "/metrics") => (StatusCode::OK, OPENMETRICS, scrapes.metrics(plane).await),
+        (true, "/metrics") => {
+            let format = format(request, plane);
+            (StatusCode::OK, format.content_type(), scrapes.metrics(plane, format).await)
+        }
+        (true, path) if path.starts_with("/debug/") && !is_local => {
+            text(StatusCode::FORBIDDEN, "only on the loopback interface: use kubectl port-forward\n")
+        }
+        (true, path) if let Some(page) = debug::page(path, plane).await => {
+            (StatusCode::OK, "application/json", page)
+        }
         (true, _) => text(StatusCode::NOT_FOUND, "not found\n"),
         (false, _) => text(StatusCode::METHOD_NOT_ALLOWED, "only GET\n"),
     };
@@ -151,11 +170,14 @@ async fn respond(
 #[cfg(test)]
 mod tests {
     use std::net::Ipv4Addr;
+    use std::sync::Arc;
 
+    use serde_json::json;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpStream;
 
     use super::*;
+    use crate::Settings;
 
     async fn get(address: SocketAddr, path: &str) -> String {
         let mut stream = TcpStream::connect(address).await.expect("it listens");
@@ -177,6 +199,40 @@ mod tests {
         assert!(probe.await.expect("a probe").starts_with("HTTP/1.1 200 "));
         readiness.send_replace(Readiness::Leaving);
         assert!(get(address, READY).await.starts_with("HTTP/1.1 503 "));
+    }
+
+    #[tokio::test]
+    async fn debug_pages_have_no_secrets() {
+        let otlp = json!({ "headers": { "authorization": "canary" } });
+        let config = json!({
+            "certificates": { "shop/tls": { "chain": "chain", "key": "canary" } },
+            "accessLog": { "requests": { "export": { "gateway": "shop/web", "collector": "shop/logs:1", "otlp": otlp } } },
+            "tracing": { "requests": { "gateway": "shop/web", "collector": "shop/spans:1", "otlp": otlp,
+                "numerator": 1, "denominator": 1, "propagation": ["w3c"] } },
+        });
+        let config: postern_config::Config = serde_json::from_value(config).expect("a configuration");
+        assert!(!format!("{config:?}").contains("canary"));
+        let plane = Arc::new(Plane::start(Settings { workers: 1, ..Settings::default() }).expect("threads"));
+        plane.apply(Arc::new(config)).await;
+        let (_readiness, ready) = watch::channel(Readiness::Ready);
+        let address =
+            start((Ipv4Addr::LOCALHOST, 0).into(), Arc::downgrade(&plane), ready).await.expect("a port");
+        for (page, expected) in [
+            ("config", "authorization"),
+            ("connections", "oldest"),
+            ("tasks", "workers"),
+            ("memory", "kibibytes"),
+        ] {
+            let answer = get(address, &format!("/debug/{page}")).await;
+            assert!(answer.contains(expected) && !answer.contains("canary"), "{answer}");
+        }
+    }
+
+    #[tokio::test]
+    async fn debug_pages_are_forbidden_outside_of_the_pod() {
+        let request = Request::get("/debug/config").body(()).expect("a request");
+        let response = respond(&request, &Weak::new(), Readiness::Ready, &Scrapes::default(), false).await;
+        assert_eq!(response.status(), StatusCode::FORBIDDEN);
     }
 
     /// Linux has all of 127.0.0.0/8.

@@ -24,6 +24,7 @@ use crate::http::filters::Filters;
 use crate::http::session::Persistence;
 use crate::listen::{Carries, ServerConfigs, TlsPort};
 use crate::metrics::Served;
+use crate::otlp::Destination;
 use crate::resolver::HostAddresses;
 use crate::session::SessionKeys;
 use crate::state::{
@@ -33,7 +34,8 @@ use crate::traces::Tracer;
 
 /// Compiles successive configurations, reusing what did not change.
 pub(crate) struct Compiler {
-    config: Arc<Config>,
+    /// The latest configuration.
+    pub(crate) config: Arc<Config>,
     table: Arc<RouteTable<Arc<Action>>>,
     listener_filters: Arc<ListenerFilters>,
     layer4: Arc<Layer4Table<Arc<Forwarding>>>,
@@ -98,6 +100,14 @@ impl Compiler {
             };
         }
         let tracer = Tracer::compile(config, |key| self.backends.index(key));
+        let log_destination = config.access_log.values().find_map(|it| it.export.as_ref()).map(|it| {
+            Destination::new(
+                config,
+                it.gateway.clone(),
+                (&it.collector, self.backends.index(&it.collector)),
+                &it.otlp,
+            )
+        });
         let state = State {
             table: Arc::clone(&self.table),
             listener_filters: Arc::clone(&self.listener_filters),
@@ -108,6 +118,7 @@ impl Compiler {
             addresses: self.backends.addresses.clone(),
             session_keys: Arc::clone(&self.session_keys),
             tracer,
+            log_destination,
         };
         (state, self.credentials.refused())
     }

@@ -90,10 +90,7 @@ impl Journal {
 
 /// Returns whether a secret is replaced or removed, which must not stay in an earlier line.
 fn drops_secret(old: &Inventory, new: &Inventory) -> bool {
-    let is_secret = |key: &ResourceKey| {
-        matches!(key, ResourceKey::Certificate(_) | ResourceKey::SessionKey(_) | ResourceKey::Tracing(_))
-    };
-    old.changes(new).any(|change| change.old.is_some() && is_secret(change.key))
+    old.changes(new).any(|change| change.old.is_some() && change.key.is_secret())
 }
 
 /// Returns the line that leads from the resources `before` to a configuration.

@@ -21,6 +21,7 @@ mod listen;
 mod log_level;
 mod log_limit;
 mod metrics;
+mod otlp;
 mod overload;
 mod report;
 mod resolver;
@@ -47,18 +48,20 @@ pub use channel::{Channel, ChannelError};
 pub use credentials::check_certificate;
 pub use listen::Binds;
 pub use log_level::{LogHandle, log_filter};
+pub use metrics::ProcessStats;
+pub use otlp::Exporter;
 pub use overload::own_cgroups;
 use postern_config::{CertificateKey, Config, Port};
 pub use settings::{Dns, Limits, ProxyProtocolPorts, Settings};
 pub use subscribe::Subscriber;
-pub use traces::{Exporter, Span, SpanQueue};
+pub use traces::{Span, SpanQueue};
 
 use crate::access_log::AccessLog;
 use crate::backend::ConnectionBudget;
 use crate::compile::Compiler;
 use crate::limits::Connections;
 use crate::listen::Ports;
-use crate::metrics::Metrics;
+use crate::metrics::{Format, Metrics};
 use crate::overload::Overload;
 use crate::resolver::{HostAddresses, HostResolver};
 use crate::retire::Reclaimer;
@@ -107,8 +110,15 @@ struct Control {
     workers: Workers,
     /// Started with the first external hostname.
     resolver: Option<HostResolver>,
-    /// Started when traces are first wanted. After the workers, whose last spans it sends.
-    exporter: Option<Exporter>,
+    /// After the workers, whose last records they send.
+    exporters: Exporters,
+}
+
+/// The exporters, each started when it is first wanted.
+#[derive(Default)]
+struct Exporters {
+    spans: Option<Exporter>,
+    logs: Option<Exporter>,
 }
 
 /// Installs ring as the process-wide crypto provider. Call it once, first thing in `main`.
@@ -162,7 +172,7 @@ impl Plane {
             reclaimer,
             workers,
             resolver: None,
-            exporter: None,
+            exporters: Exporters::default(),
         };
         Ok(Self { shared, control: Arc::new(tokio::sync::Mutex::new(control)) })
     }
@@ -175,13 +185,11 @@ impl Plane {
     pub async fn apply(&self, config: Arc<Config>) -> Applied {
         let mut control = self.control.lock().await;
         let hosts = self.resolve_hosts(&mut control, &config).await;
-        if control.exporter.is_none() && !config.tracing.is_empty() {
-            let started = Exporter::of_gateway(&self.shared);
-            let failed = |error: &io::Error| tracing::error!(%error, "cannot send spans");
-            control.exporter = started.inspect_err(failed).ok();
-        }
-        let Control { binds, ports, compiler, reclaimer, workers, .. } = &mut *control;
+        let Control { binds, ports, compiler, reclaimer, workers, exporters, .. } = &mut *control;
         let (state, refused) = compiler.compile(&config, hosts);
+        exporters.start(&state, &self.shared);
+        self.shared.access_log.configure(config.access_log.values().next().cloned());
+        self.shared.metrics.configure(config.metrics.values().next().map(|it| **it).unwrap_or_default());
         self.shared.metrics.keep_only(compiler.served());
         let wanted = state.ports();
         // Connections still queued on a port that closes are accepted under the routes they were made for.
@@ -221,7 +229,7 @@ impl Plane {
 
     /// Returns the metrics in OpenMetrics text format.
     pub fn metrics(&self) -> String {
-        self.shared.metrics.encode()
+        String::from_utf8(self.shared.metrics.encode(Format::Text)).expect("the format is text")
     }
 
     /// Returns the number of open client connections.
@@ -241,7 +249,7 @@ impl Plane {
     pub async fn drain(self, timeout: Duration) {
         let mut control = self.control.lock().await;
         let (mut ports, workers) = (std::mem::take(&mut control.ports), std::mem::take(&mut control.workers));
-        let exporter = control.exporter.take();
+        let exporters = std::mem::take(&mut control.exporters);
         drop(control);
         ports.close_all(&workers, timeout).await;
         // Connections watch the deadline themselves; the extra time lets them close cleanly.
@@ -256,9 +264,23 @@ impl Plane {
         // Joining threads blocks, so it must not happen on the caller's runtime.
         let _ = tokio::task::spawn_blocking(move || {
             drop(workers);
-            drop(exporter);
+            self.shared.access_log.await_writer();
+            drop(exporters);
         })
         .await;
+    }
+}
+
+impl Exporters {
+    /// Starts those that a state needs.
+    fn start(&mut self, state: &State, shared: &Arc<Shared>) {
+        let failed = |error: &io::Error| tracing::error!(%error, "cannot send anything to the collector");
+        if self.spans.is_none() && state.tracer.is_some() {
+            self.spans = Exporter::of_gateway(shared, &shared.spans).inspect_err(failed).ok();
+        }
+        if self.logs.is_none() && state.log_destination.is_some() {
+            self.logs = Exporter::of_gateway(shared, shared.access_log.records()).inspect_err(failed).ok();
+        }
     }
 }
 

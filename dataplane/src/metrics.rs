@@ -5,7 +5,11 @@
 //! Gateway cannot fill the memory; requests beyond the limit count as `overflow`.
 
 mod encode;
+mod exposition;
+mod histogram;
 mod layer4;
+mod process;
+mod protobuf;
 mod tally;
 
 use std::cell::RefCell;
@@ -15,8 +19,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use http::{Method, Version};
-use postern_config::SharedMap;
+use postern_config::{MetricsSettings, SharedMap};
+use tokio::runtime::{Handle, RuntimeMetrics};
 
+pub(crate) use self::exposition::Format;
+use self::histogram::Histogram;
+pub use self::process::ProcessStats;
 use self::tally::Tally;
 use crate::limits::Connections;
 use crate::overload::Overload;
@@ -34,6 +42,9 @@ struct Counts {
     shards: Mutex<Vec<Arc<Mutex<Shard>>>>,
     total: Mutex<Total>,
     served: Mutex<Served>,
+    settings: Mutex<MetricsSettings>,
+    /// Those of the workers.
+    runtimes: Mutex<Vec<RuntimeMetrics>>,
     handshakes_failed: AtomicU64,
     connects_failed: AtomicU64,
     endpoint_handshakes_failed: AtomicU64,
@@ -71,7 +82,7 @@ struct Total {
 }
 
 /// The labels of a series of requests.
-#[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
+#[derive(Clone, Copy, Debug, Default, Eq, Hash, Ord, PartialEq, PartialOrd)]
 struct Key {
     rule: u32,
     status: u16,
@@ -97,15 +108,7 @@ struct BackendSeries {
     retries: u64,
 }
 
-#[derive(Default)]
-struct Histogram {
-    seconds: f64,
-    counts: [u64; BOUNDS.len() + 1],
-}
-
-/// The bucket boundaries that OpenTelemetry recommends for HTTP durations, in seconds.
-const BOUNDS: [f64; 14] = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1.0, 2.5, 5.0, 7.5, 10.0];
-/// The limit on series.
+/// The limit on series, unless the configuration has another.
 const MAX_SERIES: usize = 10_000;
 /// Pseudo rules: requests that matched no rule, and requests beyond the limit on series.
 const NO_RULE: u32 = 0;
@@ -132,6 +135,8 @@ impl Metrics {
             shards: Mutex::default(),
             total: Mutex::default(),
             served: Mutex::default(),
+            settings: Mutex::default(),
+            runtimes: Mutex::default(),
             handshakes_failed: AtomicU64::new(0),
             connects_failed: AtomicU64::new(0),
             endpoint_handshakes_failed: AtomicU64::new(0),
@@ -144,10 +149,32 @@ impl Metrics {
         }))
     }
 
-    /// Gives the current thread a shard of its own.
+    /// Replaces the settings. If they are others, series with labels begin anew, so that all buckets of a histogram agree.
+    pub(crate) fn configure(&self, settings: MetricsSettings) {
+        if std::mem::replace(&mut *lock(&self.0.settings), settings) != settings {
+            let empty = || Tally { settings, ..Tally::default() };
+            let mut total = lock(&self.0.total);
+            *total = Total { tally: empty(), spare: empty() };
+            lock(&self.0.shards).iter().for_each(|shard| lock(shard).tally = empty());
+        }
+    }
+
+    /// Returns the settings.
+    pub(crate) fn settings(&self) -> MetricsSettings {
+        *lock(&self.0.settings)
+    }
+
+    /// Returns the metrics of the runtime of each worker.
+    pub(crate) fn runtimes(&self) -> Vec<RuntimeMetrics> {
+        lock(&self.0.runtimes).clone()
+    }
+
+    /// Gives the current worker a shard of its own.
     pub(crate) fn register_thread(&self) {
-        let shard = Arc::<Mutex<Shard>>::default();
-        lock(&self.0.shards).push(Arc::clone(&shard));
+        lock(&self.0.runtimes).push(Handle::current().metrics());
+        let (shard, mut shards) = (Arc::<Mutex<Shard>>::default(), lock(&self.0.shards));
+        lock(&shard).tally.settings = self.settings();
+        shards.push(Arc::clone(&shard));
         SHARD.set(Some(shard));
     }
 
@@ -189,7 +216,10 @@ impl Metrics {
 
     /// Counts the response to a request that a filter has sent to a backend, and the time that it took.
     pub(crate) fn callout(&self, backend: &str, duration: Duration) {
-        update(|shard| shard.tally.update_backend(backend, |series| series.first_byte.observe(duration)));
+        update(|Shard { tally, .. }| {
+            let settings = tally.settings;
+            tally.update_backend(backend, |series| series.first_byte.observe(duration, None, settings));
+        });
     }
 
     /// Counts a failed connection to an endpoint.
@@ -274,9 +304,9 @@ impl Series {
 }
 
 impl BackendSeries {
-    fn record(&mut self, report: &Report<'_>) {
+    fn record(&mut self, report: &Report<'_>, settings: MetricsSettings) {
         if let Some(first_byte) = report.times.first_byte {
-            self.first_byte.observe(first_byte);
+            self.first_byte.observe(first_byte, report.sampled_trace(), settings);
         }
         self.retries += u64::from(report.tries.saturating_sub(1));
     }
@@ -284,19 +314,6 @@ impl BackendSeries {
     fn add(&mut self, other: &Self) {
         self.first_byte.add(&other.first_byte);
         self.retries += other.retries;
-    }
-}
-
-impl Histogram {
-    fn observe(&mut self, duration: Duration) {
-        let seconds = duration.as_secs_f64();
-        self.seconds += seconds;
-        self.counts[BOUNDS.partition_point(|bound| *bound < seconds)] += 1;
-    }
-
-    fn add(&mut self, other: &Self) {
-        self.seconds += other.seconds;
-        self.counts.iter_mut().zip(&other.counts).for_each(|(count, more)| *count += more);
     }
 }
 

@@ -22,6 +22,8 @@ pub(crate) struct Report<'a> {
     pub(crate) path: &'a str,
     /// The response status; 0 if the client left before there was one.
     pub(crate) status: u16,
+    /// The status of a gRPC call, if it has ended with one: `OK`, `UNAVAILABLE`, and so on.
+    pub(crate) grpc_status: Option<&'static str>,
     /// Why the response is our own, or why the exchange was aborted: `no_route`, `connect`, `timeout`, and so
     /// on.
     pub(crate) reason: Option<&'static str>,
@@ -42,6 +44,8 @@ pub(crate) struct Report<'a> {
     pub(crate) times: Times,
     /// The trace that the request belongs to, if requests are traced.
     pub(crate) trace_id: Option<TraceId>,
+    /// Whether a collector gets that trace.
+    pub(crate) is_sampled: bool,
 }
 
 /// A finished connection or UDP session that was forwarded as it is. Passed to [`crate::Shared::report_connection`].
@@ -82,6 +86,13 @@ pub(crate) struct Times {
     pub(crate) connect: Option<Duration>,
     /// From the end of the request head to the head of the backend's response.
     pub(crate) first_byte: Option<Duration>,
+}
+
+impl Report<'_> {
+    /// Returns the trace of the request, if a collector gets it.
+    pub(crate) fn sampled_trace(&self) -> Option<TraceId> {
+        self.trace_id.filter(|_| self.is_sampled)
+    }
 }
 
 impl crate::Shared {

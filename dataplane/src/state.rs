@@ -13,6 +13,7 @@ use crate::backend::{Backend, TlsId, Weighted};
 use crate::http::filters::Filters;
 use crate::http::session::Persistence;
 use crate::listen::{Inbound, ListenerTls, TlsPort};
+use crate::otlp::Destination;
 use crate::session::SessionKeys;
 use crate::traces::Tracer;
 
@@ -33,6 +34,8 @@ pub(crate) struct State {
     pub(crate) session_keys: Arc<SessionKeys>,
     /// Traces requests, if the configuration wants that.
     pub(crate) tracer: Option<Arc<Tracer>>,
+    /// Who gets the access log by OTLP, if anybody.
+    pub(crate) log_destination: Option<Destination>,
 }
 
 /// The addresses of endpoints, each with the TLS settings of backends that it serves, and how many these are.
@@ -138,6 +141,7 @@ impl State {
             addresses: Addresses::default(),
             session_keys: Arc::default(),
             tracer: None,
+            log_destination: None,
         }
     }
 

@@ -226,6 +226,8 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::Authority(..)
         | Resource::SessionKey(..)
         | Resource::Tracing(..)
+        | Resource::AccessLog(..)
+        | Resource::Metrics(..)
         | Resource::LogLevel(..) => Ok(()),
     }
 }

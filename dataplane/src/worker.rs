@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use postern_config::{Port, Transport};
 use socket2::Socket;
@@ -36,12 +36,23 @@ pub(crate) struct WorkerHandle {
     commands: mpsc::UnboundedSender<Command>,
     /// Connections it serves, and those handed over to it that it has not picked up yet.
     load: AtomicUsize,
-    /// Tasks of its connections, each with the drain of its port. Locked twice per connection, never per
-    /// request.
-    tasks: Mutex<HashMap<u64, (Drain, task::AbortHandle), foldhash::fast::RandomState>>,
+    /// Tasks of its connections. Locked twice per connection, never per request.
+    tasks: Mutex<HashMap<u64, ConnectionTask, foldhash::fast::RandomState>>,
     next_id: AtomicU64,
     /// Tells the tasks of UDP ports that another configuration is in force.
     new_config: Notify,
+}
+
+/// The task that serves a connection.
+#[derive(Clone)]
+pub(crate) struct ConnectionTask {
+    pub(crate) peer: SocketAddr,
+    /// The listener port.
+    pub(crate) port: u16,
+    pub(crate) since: Instant,
+    /// That of its port.
+    drain: Drain,
+    task: task::AbortHandle,
 }
 
 /// A command to a worker.
@@ -96,6 +107,11 @@ impl Workers {
         self.handles.len()
     }
 
+    /// Returns the open connections of clients.
+    pub(crate) fn connections(&self) -> Vec<ConnectionTask> {
+        self.handles.iter().flat_map(|worker| Vec::from_iter(worker.tasks().values().cloned())).collect()
+    }
+
     /// Makes every worker serve one of the sockets.
     pub(crate) fn listen(&self, port: Port, sockets: Vec<Socket>, drainer: &Drainer) {
         for (worker, socket) in self.handles.iter().zip(sockets) {
@@ -146,13 +162,13 @@ impl WorkerHandle {
         let _ = self.commands.send(command);
     }
 
-    fn tasks(&self) -> MutexGuard<'_, HashMap<u64, (Drain, task::AbortHandle), foldhash::fast::RandomState>> {
+    fn tasks(&self) -> MutexGuard<'_, HashMap<u64, ConnectionTask, foldhash::fast::RandomState>> {
         self.tasks.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Aborts the remaining connections of a drain.
     fn abort_connections(&self, drain: &Drain) {
-        let left = |(other, task): &(Drain, task::AbortHandle)| other.is_same(drain).then(|| task.clone());
+        let left = |it: &ConnectionTask| it.drain.is_same(drain).then(|| it.task.clone());
         // Collected first: a task that ends removes itself from the map.
         let left: Vec<_> = self.tasks().values().filter_map(left).collect();
         left.iter().for_each(task::AbortHandle::abort);
@@ -221,7 +237,16 @@ impl WorkerContext {
             drop(guard);
         });
         // The task runs on this thread, so it cannot have ended yet.
-        self.handle().tasks().insert(id, (own, task.abort_handle()));
+        self.handle().tasks().insert(
+            id,
+            ConnectionTask {
+                peer: client,
+                port,
+                since: Instant::now(),
+                drain: own,
+                task: task.abort_handle(),
+            },
+        );
     }
 }
 

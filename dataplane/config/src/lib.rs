@@ -14,6 +14,7 @@ mod log_level;
 mod milliseconds;
 mod name;
 mod port;
+mod redact;
 mod refusal;
 mod resource;
 mod retry;
@@ -21,6 +22,7 @@ mod route;
 pub mod routing;
 mod session;
 mod shared_map;
+mod telemetry;
 mod tls;
 mod tracing;
 mod version;
@@ -49,8 +51,9 @@ pub use route::{
 use serde::{Deserialize, Serialize};
 pub use session::{SecretKey, SessionKey, SessionKeyName, SessionPersistence, SessionToken};
 pub use shared_map::{Change, SharedMap};
+pub use telemetry::{ACCESS_LOG_FIELDS, AccessLogSettings, LogExport, MetricsSettings, Otlp, SamplingRate};
 pub use tls::{Authority, AuthorityKey, BackendTls, ClientValidation, SubjectAltName};
-pub use tracing::{TraceFormat, Tracing, TracingName};
+pub use tracing::{AttributeSource, TraceFormat, Tracing, TracingName};
 pub use version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 
 /// The configuration of one Gateway, as keyed resources.
@@ -82,4 +85,18 @@ pub struct Config {
     /// The level of the data plane's own log. There is one entry at most.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub log_level: SharedMap<String, Arc<LogLevel>>,
+    /// The settings of the access log. There is one entry at most.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub access_log: SharedMap<String, Arc<AccessLogSettings>>,
+    /// The settings of metrics. There is one entry at most.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub metrics: SharedMap<String, Arc<MetricsSettings>>,
+}
+
+impl Config {
+    /// Returns the backends that get spans or the access log.
+    pub fn collectors(&self) -> impl Iterator<Item = &BackendKey> {
+        let of_logs = self.access_log.values().filter_map(|it| Some(&it.export.as_ref()?.collector));
+        self.tracing.values().map(|it| &it.collector).chain(of_logs)
+    }
 }

@@ -59,7 +59,12 @@ impl Refusal {
                 (describe(error), Some(Resource::Authority(key.clone(), Arc::default())))
             }
             // No request depends on them.
-            ResourceKey::Tracing(_) | ResourceKey::LogLevel(_) | ResourceKey::Unknown(_) => {
+            ResourceKey::Tracing(_) | ResourceKey::AccessLog(_) => {
+                // Other messages may quote a header for the collector.
+                let message = Some(describe(error)).filter(|message| message.starts_with("unknown field"));
+                (message.unwrap_or_else(|| "the settings cannot be parsed".into()), None)
+            }
+            ResourceKey::Metrics(_) | ResourceKey::LogLevel(_) | ResourceKey::Unknown(_) => {
                 (describe(error), None)
             }
         };
@@ -100,7 +105,11 @@ impl Resource {
             }
             Self::Authority(key, _) => Self::Authority(key.clone(), Arc::default()),
             // They claim nothing, and are never large.
-            Self::SessionKey(..) | Self::Tracing(..) | Self::LogLevel(..) => self.clone(),
+            Self::SessionKey(..)
+            | Self::Tracing(..)
+            | Self::LogLevel(..)
+            | Self::AccessLog(..)
+            | Self::Metrics(..) => self.clone(),
         }
     }
 }

@@ -9,8 +9,9 @@ use serde::de::Error;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Authority, AuthorityKey, Backend, BackendKey, Certificate, CertificateKey, Config, Layer4Route, Listener,
-    ListenerName, LogLevel, Route, RouteName, SessionKey, SessionKeyName, SharedMap, Tracing, TracingName,
+    AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, Certificate, CertificateKey, Config,
+    Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, Route, RouteName, SessionKey,
+    SessionKeyName, SharedMap, Tracing, TracingName,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -132,6 +133,8 @@ resources! {
     "session-key" => SessionKey(SessionKeyName, SessionKey) in session_keys,
     "tracing" => Tracing(TracingName, Tracing) in tracing,
     "log-level" => LogLevel(String, LogLevel) in log_level,
+    "access-log" => AccessLog(String, AccessLogSettings) in access_log,
+    "metrics" => Metrics(String, MetricsSettings) in metrics,
 }
 
 impl Delta {

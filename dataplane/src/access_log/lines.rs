@@ -8,6 +8,7 @@ use super::json::{address, digits, key, number, seconds, text};
 use crate::metrics::version;
 use crate::report::{ConnectionReport, Report};
 use crate::state::RuleName;
+use crate::traces::hexadecimal;
 
 /// Lines that wait for the writer.
 #[derive(Default)]
@@ -45,6 +46,9 @@ impl Lines {
         text(out, key!("url.path"), report.path);
         text(out, key!("network.protocol.version"), version(report.version));
         number(out, key!("http.response.status_code"), report.status.into());
+        if let Some(status) = report.grpc_status {
+            text(out, key!("rpc.response.status_code"), status);
+        }
         if let Some(reason) = report.reason {
             text(out, key!("reason"), reason);
         }
@@ -60,7 +64,10 @@ impl Lines {
         number(out, key!("http.request.body.size"), report.request_bytes);
         number(out, key!("http.response.body.size"), report.response_bytes);
         if let Some(id) = report.trace_id {
-            text(out, key!("trace_id"), &id.to_string());
+            let mut quoted = [b'"'; 34];
+            hexadecimal(&id.to_bytes(), &mut quoted[1..]);
+            out.extend_from_slice(key!("trace_id"));
+            out.extend_from_slice(&quoted);
         }
         if let Some(connect) = report.times.connect {
             seconds(out, key!("duration.connect"), connect);

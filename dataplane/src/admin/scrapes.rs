@@ -9,10 +9,11 @@ use tokio::task::spawn_blocking;
 
 use super::MAX_AGE;
 use crate::Plane;
+use crate::metrics::Format;
 
-/// Makes the text for scrapes, one at a time.
+/// Makes the text for scrapes, one at a time in each format.
 #[derive(Clone, Default)]
-pub(super) struct Scrapes(Arc<Mutex<Option<Text>>>);
+pub(super) struct Scrapes([Arc<Mutex<Option<Text>>>; 2]);
 
 struct Text {
     bytes: Bytes,
@@ -26,8 +27,8 @@ const REUSE: u32 = 10;
 
 impl Scrapes {
     /// Returns the metrics of a plane; nothing if it is gone.
-    pub(super) async fn metrics(&self, plane: &Weak<Plane>) -> Bytes {
-        let mut last = Arc::clone(&self.0).lock_owned().await;
+    pub(super) async fn metrics(&self, plane: &Weak<Plane>, format: Format) -> Bytes {
+        let mut last = Arc::clone(&self.0[format as usize]).lock_owned().await;
         if let Some(text) = last.as_ref().filter(|text| text.is_current()) {
             return text.bytes.clone();
         }
@@ -36,7 +37,8 @@ impl Scrapes {
         // On a thread of its own, so that probes are answered meanwhile. It has the lock, since whoever asks may leave.
         let made = spawn_blocking(move || {
             let made = Instant::now();
-            let text = plane.upgrade().map_or_else(|| "# EOF\n".to_owned(), |plane| plane.metrics());
+            let text =
+                plane.upgrade().map_or_else(|| "# EOF\n".into(), |plane| plane.shared.metrics.encode(format));
             let bytes = Bytes::from(text);
             *last = Some(Text { bytes: bytes.clone(), made, cost: made.elapsed() });
             bytes
@@ -65,9 +67,9 @@ mod tests {
         let plane = Plane::start(Settings { workers: 1, ..Settings::default() }).expect("threads");
         let plane = Arc::new(plane);
         let (scrapes, weak) = (Scrapes::default(), Arc::downgrade(&plane));
-        let first = scrapes.metrics(&weak).await;
+        let first = scrapes.metrics(&weak, Format::Text).await;
         assert!(first.ends_with(b"# EOF\n") && first.len() > 100, "{first:?}");
-        let others = futures::future::join_all((0..100).map(|_| scrapes.metrics(&weak))).await;
+        let others = futures::future::join_all((0..100).map(|_| scrapes.metrics(&weak, Format::Text))).await;
         assert!(others.iter().all(|other| other.as_ptr() == first.as_ptr()));
     }
 }

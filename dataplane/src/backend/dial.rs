@@ -137,16 +137,16 @@ pub(crate) async fn connect_layer4(
     dialed.inspect_err(|error| record_failure(backend, endpoint, error, shared))
 }
 
-/// Connects to an endpoint of a backend for a client that speaks HTTP/2 by itself.
+/// Connects to an endpoint of a backend for a client that speaks HTTP by itself.
 ///
 /// Records a failure.
-pub(crate) async fn connect_http2(
+pub(crate) async fn connect_unpooled(
     backend: &Backend,
     endpoint: &Endpoint,
+    protocol: AppProtocol,
     shared: &Shared,
-) -> Result<Http2Conn, DialError> {
-    let dialed = dial(endpoint.address, Some(AppProtocol::H2c), backend.tls.as_deref(), None, shared).await;
-    let dialed = dialed.map(Http2Conn::to_endpoint);
+) -> Result<Conn, DialError> {
+    let dialed = dial(endpoint.address, Some(protocol), backend.tls.as_deref(), None, shared).await;
     dialed.inspect_err(|error| record_failure(backend, endpoint, error, shared))
 }
 

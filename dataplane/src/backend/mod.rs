@@ -15,7 +15,7 @@ pub(crate) use balance::{Backend, Endpoint, InFlight, Weighted, milliseconds};
 pub(crate) use budget::ConnectionBudget;
 pub(crate) use connects::Connects;
 pub(crate) use dial::{
-    Connection, DialError, connect, connect_http2, connect_layer4, connection_window, record_failure,
+    Connection, DialError, connect, connect_layer4, connect_unpooled, connection_window, record_failure,
 };
 pub(crate) use keep_alive::KeepAlive;
 pub(crate) use pool::{OwnConnections, PoolKey, check_in, clear, close_unused, sweep};

@@ -45,9 +45,9 @@ pub(super) struct ResponseProgress {
     pub(super) first_byte: Option<tokio::time::Instant>,
     /// Body bytes passed on to the client.
     pub(super) bytes: u64,
-    /// Whether the request is a gRPC call whose status is wanted.
+    /// Whether the request is a gRPC call.
     pub(super) is_grpc: bool,
-    /// That status, once it is known.
+    /// Its status, once it is known.
     pub(super) grpc_status: Option<u8>,
 }
 

@@ -121,6 +121,7 @@ async fn serve(
     deadlines.start(began, None, context.limits().idle);
     deadlines.require_bytes(context.limits().idle_bytes);
     let mut record = RequestRecord { upload: Upload::new(downstream.has_body()), ..RequestRecord::default() };
+    record.progress.is_grpc = local_reply::is_grpc(&downstream.request().headers);
     let mut filters = PassedFilters::default();
     let routed = route(downstream, context, deadlines, timer.as_mut(), &mut filters, &mut record).await;
     let (matched, state) = match routed {
@@ -171,7 +172,7 @@ async fn route(
     let mut rewrites = Rewrites::normalized(downstream.request());
     let mut state = context.inbound.shared.state.load();
     if let Some(tracer) = &state.tracer {
-        record.begin_trace(tracer, downstream.request(), &context.inbound);
+        record.trace = RequestTrace::begin(tracer, downstream.request(), &context.inbound);
     }
     if let Some((listener, found)) = listener_filters::find(downstream.request(), context, &state) {
         record.listener = Some(listener);
@@ -191,33 +192,36 @@ async fn route(
             ControlFlow::Break(reply) => return Ok(ControlFlow::Break(reply)),
         }
     }
-    let matched = select(downstream.request(), context, &state, rewrites, &mut record.trace)?;
+    let matched = select(downstream.request(), context, &state, rewrites, record)?;
     Ok(ControlFlow::Continue((matched, state)))
 }
 
 /// Selects the rule for a request.
 fn select(
-    request: &RequestHeader,
+    head: &RequestHeader,
     context: &ConnectionContext,
     state: &State,
     rewrites: Rewrites,
-    trace: &mut RequestTrace,
+    record: &mut RequestRecord,
 ) -> Result<MatchedRoute, Fault> {
-    let host = routing::host(target::authority(request));
+    let host = routing::host(target::authority(head));
     let listener = state.listener(&context.inbound, &host).map_err(|error| match error {
         NoListener::NotFound => Fault::NoRoute,
         NoListener::Misdirected => Fault::Misdirected,
     })?;
-    let target = rewrites.path_and_query(request);
+    let target = rewrites.path_and_query(head);
     let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
-    let request =
-        routing::Request { host: &host, path, query, method: &request.method, headers: &request.headers };
+    let request = routing::Request { host: &host, path, query, method: &head.method, headers: &head.headers };
     let selected = listener.select(&request).map_err(|routing::TooLong| Fault::HeadTooLarge)?;
     let selected = selected.ok_or(Fault::NoRoute)?;
     if listener.is_ambiguous(&request, selected.candidate) {
         return Err(Fault::Malformed("servers could read the path as that of another rule"));
     }
-    trace.matched(request.method, selected.candidate);
+    // The filters of a listener may have told a service about the trace already.
+    if record.listener.is_none() {
+        record.trace.resample(selected.candidate.route(), head, &context.inbound);
+    }
+    record.trace.matched(request.method, selected.candidate);
     Ok(MatchedRoute {
         listener: Arc::clone(listener.name()),
         action: Arc::clone(selected.action),

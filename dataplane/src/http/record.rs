@@ -4,18 +4,15 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use pingora::http::RequestHeader;
 use postern_config::routing;
 use tokio::time::Instant;
 
 use super::downstream::Downstream;
 use super::exchange::ResponseProgress;
-use super::spans::RequestTrace;
+use super::spans::{RequestTrace, status_name};
 use super::upload::Upload;
 use super::{ConnectionContext, Ended, MatchedRoute, target};
-use crate::listen::Inbound;
 use crate::report::{Report, Times};
-use crate::traces::Tracer;
 
 /// What the report on a request needs, collected while it is served.
 #[derive(Default)]
@@ -40,12 +37,6 @@ pub(super) struct RequestRecord {
 }
 
 impl RequestRecord {
-    /// Finds out which trace the request belongs to.
-    pub(super) fn begin_trace(&mut self, tracer: &Arc<Tracer>, request: &RequestHeader, inbound: &Inbound) {
-        self.trace = RequestTrace::begin(tracer, request, inbound);
-        self.progress.is_grpc = self.trace.is_grpc();
-    }
-
     /// Reports a request to metrics, the access log and its trace. Returns how it ended.
     pub(super) fn report(
         &mut self,
@@ -77,7 +68,9 @@ impl RequestRecord {
                 connect: self.connect,
                 first_byte: self.progress.first_byte.map(|at| at.duration_since(began)),
             },
+            grpc_status: self.progress.grpc_status.map(|status| status_name(Some(status))),
             trace_id: trace.id(),
+            is_sampled: trace.is_sampled(),
         };
         context.inbound.shared.report(&report);
         trace.end(&report, self.is_aborted, self.progress.grpc_status);

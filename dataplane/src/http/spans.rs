@@ -1,6 +1,6 @@
 //! The spans of a request and of what it causes, with the names and attributes of OpenTelemetry's semantic conventions for
 //! [HTTP](https://opentelemetry.io/docs/specs/semconv/http/http-spans/) and
-//! [gRPC](https://opentelemetry.io/docs/specs/semconv/rpc/grpc/). They have no queries and no headers, which may hold secrets.
+//! [gRPC](https://opentelemetry.io/docs/specs/semconv/rpc/grpc/). They have no queries, which may hold secrets, and no headers unless asked.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -8,8 +8,8 @@ use std::sync::Arc;
 use http::{HeaderMap, Method, StatusCode};
 use opentelemetry::trace::TraceId;
 use pingora::http::RequestHeader;
-use postern_config::PathMatch;
 use postern_config::routing::Candidate;
+use postern_config::{PathMatch, RouteName};
 
 use super::fault::Fault;
 use super::local_reply::is_grpc;
@@ -70,7 +70,18 @@ const MAX_NAME: usize = 128;
 impl RequestTrace {
     /// Finds out which trace a request belongs to.
     pub(super) fn begin(tracer: &Arc<Tracer>, request: &RequestHeader, inbound: &Inbound) -> Self {
-        let mut trace = tracer.begin(&request.headers, &inbound.shared.spans);
+        Self::of(tracer.begin(&request.headers, &inbound.shared.spans), request)
+    }
+
+    /// Decides anew if the route has a sampling rate of its own. No backend may have been told of the trace.
+    pub(super) fn resample(&mut self, route: &RouteName, request: &RequestHeader, inbound: &Inbound) {
+        let Some(traced) = &mut self.0 else { return };
+        if let Some(trace) = traced.trace.for_route(route, &request.headers, &inbound.shared.spans) {
+            *self = Self::of(trace, request);
+        }
+    }
+
+    fn of(mut trace: Trace, request: &RequestHeader) -> Self {
         if let Some(span) = &mut trace.span {
             span.rename(name(&request.method).into());
         }
@@ -83,9 +94,9 @@ impl RequestTrace {
         self.0.as_ref().map(|traced| traced.trace.id())
     }
 
-    /// Returns whether the span needs the status of a gRPC call.
-    pub(super) fn is_grpc(&self) -> bool {
-        self.0.as_ref().is_some_and(|traced| traced.is_grpc)
+    /// Returns whether the request has a span.
+    pub(super) fn is_sampled(&self) -> bool {
+        self.0.as_ref().is_some_and(|traced| traced.trace.span.is_some())
     }
 
     /// Records the match that has taken the request.
@@ -138,6 +149,9 @@ impl RequestTrace {
             (report.status >= 500).then(|| report.status.to_string())
         };
         describe_way(&mut span, report, &trace.gateway().to_string());
+        if let Some(name) = trace.span_name() {
+            span.rename(name);
+        }
         match error {
             Some(error) => span.fail(&error),
             None if is_aborted => span.fail(report.reason.unwrap_or(ABORTED)),
@@ -210,7 +224,7 @@ pub(super) fn grpc_status(headers: &HeaderMap) -> Option<u8> {
 }
 
 /// Returns the name of the status of a gRPC call; a response without one is an error.
-fn status_name(status: Option<u8>) -> &'static str {
+pub(super) fn status_name(status: Option<u8>) -> &'static str {
     status.and_then(|status| GRPC_STATUSES.get(usize::from(status))).copied().unwrap_or("UNKNOWN")
 }
 

@@ -1,86 +1,62 @@
-//! Encodes the metrics as OpenMetrics text.
+//! The names, labels and meanings of the metrics.
 
 use std::collections::HashMap;
-use std::fmt;
 use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::fast::RandomState;
-use prometheus_client::collector::Collector;
-use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric, MetricEncoder, NoLabelSet, text};
-use prometheus_client::metrics::MetricType;
-use prometheus_client::metrics::counter::ConstCounter;
-use prometheus_client::metrics::gauge::ConstGauge;
-use prometheus_client::registry::{Registry, Unit};
 
-use super::{BOUNDS, Histogram, Key, Metrics, Series, lock};
+use super::exposition::{Exposition, Format, Kind, Labels};
+use super::tally::Tally;
+use super::{Key, Metrics, ProcessStats, Series, lock};
 use crate::limits::Connections;
 
-impl Metrics {
-    /// Returns all metrics in OpenMetrics text format.
-    pub(crate) fn encode(&self) -> String {
-        let mut registry = Registry::default();
-        registry.register_collector(Box::new(self.clone()));
-        let mut text = String::new();
-        // Writing to a string does not fail.
-        let _ = text::encode(&mut text, &registry);
-        text
-    }
-}
-
-impl fmt::Debug for Metrics {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Metrics")
-    }
-}
-
-impl Collector for Metrics {
-    fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let total = self.collect();
-        let (requests, backends) = (sorted(&total.tally.requests), sorted(&total.tally.backends));
+impl Tally {
+    fn encode_requests(&self, out: &mut Exposition) {
+        let all = sorted(&self.requests);
+        let all = || all.iter().map(|(key, series)| (series.labels(key), *series));
         let help = "Duration of HTTP requests, from the end of the request head to the end of the response";
-        let mut family = encoder.encode_descriptor(
-            "http_server_request_duration",
+        out.histograms(
+            "http_server_request_duration_seconds",
             help,
-            Some(&Unit::Seconds),
-            MetricType::Histogram,
-        )?;
-        for (key, series) in &requests {
-            series.duration.encode(family.encode_family(&series.labels(key).as_slice())?)?;
-        }
-        for (name, help, value) in [
+            all().map(|(labels, it)| (labels, &it.duration)),
+        );
+        let received = all().map(|(labels, it)| (labels, it.request_bytes as f64));
+        out.numbers(
+            Kind::Counter,
+            "http_server_request_body_bytes",
+            "Bytes received in request bodies",
+            received,
+        );
+        let sent = all().map(|(labels, it)| (labels, it.response_bytes as f64));
+        out.numbers(Kind::Counter, "http_server_response_body_bytes", "Bytes sent in response bodies", sent);
+        let calls = sorted(&self.calls).into_iter().map(|(key, series)| {
+            let status = ("rpc_response_status_code", key.reason.unwrap_or_default().into());
             (
-                "http_server_request_body",
-                "Bytes received in request bodies",
-                (|s| s.request_bytes) as fn(&Series) -> u64,
-            ),
-            ("http_server_response_body", "Bytes sent in response bodies", |s| s.response_bytes),
-        ] {
-            let mut family =
-                encoder.encode_descriptor(name, help, Some(&Unit::Bytes), MetricType::Counter)?;
-            for (key, series) in &requests {
-                let labels = series.labels(key);
-                ConstCounter::new(value(series)).encode(family.encode_family(&labels.as_slice())?)?;
-            }
-        }
+                [("rpc_system_name", "grpc".into()), status]
+                    .into_iter()
+                    .chain(series.rule_labels())
+                    .collect(),
+                &series.duration,
+            )
+        });
+        out.histograms(
+            "rpc_server_call_duration_seconds",
+            "Duration of gRPC calls that ended with a status",
+            calls,
+        );
+    }
+
+    fn encode_backends(&self, out: &mut Exposition) {
+        let all = sorted(&self.backends);
+        let all = || all.iter().map(|(name, series)| (vec![("backend", name.to_string())], *series));
         let help = "Time from the request to the response head of a backend";
-        let mut family = encoder.encode_descriptor(
-            "http_client_request_duration",
+        out.histograms(
+            "http_client_request_duration_seconds",
             help,
-            Some(&Unit::Seconds),
-            MetricType::Histogram,
-        )?;
-        for &(backend, series) in &backends {
-            series.first_byte.encode(family.encode_family(&[("backend", &**backend)].as_slice())?)?;
-        }
-        let help = "Attempts after the first one of a request";
-        let mut family = encoder.encode_descriptor("postern_retries", help, None, MetricType::Counter)?;
-        for &(backend, series) in &backends {
-            let labels = [("backend", &**backend)];
-            ConstCounter::new(series.retries).encode(family.encode_family(&labels.as_slice())?)?;
-        }
-        total.tally.encode_connections(&mut encoder)?;
-        drop(total);
-        self.encode_plain(encoder)
+            all().map(|(labels, it)| (labels, &it.first_byte)),
+        );
+        let retries = all().map(|(labels, it)| (labels, it.retries as f64));
+        out.numbers(Kind::Counter, "postern_retries", "Attempts after the first one of a request", retries);
     }
 }
 
@@ -92,7 +68,37 @@ pub(super) fn sorted<K: Ord, V>(series: &HashMap<K, V, RandomState>) -> Vec<(&K,
 }
 
 impl Metrics {
-    fn encode_plain(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
+    /// Returns all metrics.
+    pub(crate) fn encode(&self, format: Format) -> Vec<u8> {
+        let (mut out, total) = (Exposition::new(format), self.collect());
+        total.tally.encode_requests(&mut out);
+        total.tally.encode_backends(&mut out);
+        total.tally.encode_connections(&mut out);
+        drop(total);
+        self.encode_plain(&mut out);
+        self.encode_process(&mut out);
+        out.finish()
+    }
+
+    fn encode_process(&self, out: &mut Exposition) {
+        let ProcessStats { cpu: (name, help, seconds), gauges } = ProcessStats::read();
+        out.number(Kind::Counter, name, help, seconds);
+        gauges.into_iter().for_each(|(name, help, value)| out.number(Kind::Gauge, name, help, value));
+        let all = self.runtimes();
+        let all =
+            || all.iter().enumerate().map(|(index, runtime)| (vec![("worker", index.to_string())], runtime));
+        let busy = all().map(|(labels, it)| (labels, it.worker_total_busy_duration(0).as_secs_f64()));
+        out.numbers(
+            Kind::Counter,
+            "postern_worker_busy_seconds",
+            "Time in which a worker has not waited",
+            busy,
+        );
+        let tasks = all().map(|(labels, it)| (labels, it.num_alive_tasks() as f64));
+        out.numbers(Kind::Gauge, "postern_worker_tasks", "Tasks of a worker", tasks);
+    }
+
+    fn encode_plain(&self, out: &mut Exposition) {
         let counts = &self.0;
         let open = |connections: &Connections| i64::try_from(connections.open()).unwrap_or(i64::MAX);
         let active: i64 = lock(&counts.shards).iter().map(|shard| lock(shard).active_requests).sum();
@@ -111,8 +117,7 @@ impl Metrics {
                 counts.overload.step().into(),
             ),
         ] {
-            let metric = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
-            ConstGauge::new(value).encode(metric)?;
+            out.number(Kind::Gauge, name, help, value as f64);
         }
         for (name, help, value) in [
             ("postern_tls_handshakes_failed", "TLS handshakes that failed", &counts.handshakes_failed),
@@ -130,8 +135,7 @@ impl Metrics {
             ),
             ("postern_spans_lost", "Spans that the collector of traces did not get", &counts.spans_lost),
         ] {
-            let metric = encoder.encode_descriptor(name, help, None, MetricType::Counter)?;
-            ConstCounter::new(value.load(Relaxed)).encode(metric)?;
+            out.number(Kind::Counter, name, help, value.load(Relaxed) as f64);
         }
         for (name, help, reasons) in [
             ("postern_connections_refused", "Client connections that were refused", &counts.refused),
@@ -142,39 +146,34 @@ impl Metrics {
                 &counts.datagrams_dropped,
             ),
         ] {
-            let mut family = encoder.encode_descriptor(name, help, None, MetricType::Counter)?;
-            let reasons = lock(reasons).clone();
-            for (reason, count) in &reasons {
-                ConstCounter::new(*count).encode(family.encode_family(&[("reason", *reason)].as_slice())?)?;
-            }
+            let reasons = lock(reasons).clone().into_iter();
+            out.numbers(
+                Kind::Counter,
+                name,
+                help,
+                reasons.map(|(reason, count)| (vec![("reason", reason.into())], count as f64)),
+            );
         }
-        Ok(())
     }
 }
 
 impl Series {
-    fn labels(&self, key: &Key) -> Vec<(&'static str, String)> {
+    fn labels(&self, key: &Key) -> Labels {
         let mut labels = vec![
             ("http_request_method", key.method.into()),
             ("http_response_status_code", key.status.to_string()),
             ("network_protocol_version", key.version.into()),
             ("url_scheme", key.scheme.into()),
         ];
-        if !self.route.is_empty() {
-            labels.push(("route", self.route.to_string()));
-            labels.push(("rule", self.rule_index.to_string()));
-        }
-        if let Some(reason) = key.reason {
-            labels.push(("error_type", reason.into()));
-        }
+        labels.extend(self.rule_labels());
+        labels.extend(key.reason.map(|reason| ("error_type", reason.into())));
         labels
     }
-}
 
-impl Histogram {
-    pub(super) fn encode(&self, mut encoder: MetricEncoder<'_>) -> fmt::Result {
-        let bounds = BOUNDS.iter().copied().chain([f64::INFINITY]);
-        let buckets: Vec<_> = bounds.zip(self.counts).collect();
-        encoder.encode_histogram::<NoLabelSet>(self.seconds, self.counts.iter().sum(), &buckets, None)
+    fn rule_labels(&self) -> Labels {
+        match self.route.is_empty() {
+            true => Labels::new(),
+            false => vec![("route", self.route.to_string()), ("rule", self.rule_index.to_string())],
+        }
     }
 }

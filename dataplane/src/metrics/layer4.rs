@@ -1,15 +1,9 @@
 //! Metrics of connections that are forwarded as they are.
 
-use std::fmt;
-
-use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric};
-use prometheus_client::metrics::MetricType;
-use prometheus_client::metrics::counter::ConstCounter;
-use prometheus_client::registry::Unit;
-
 use super::encode::sorted;
+use super::exposition::{Exposition, Kind, Labels};
 use super::tally::Tally;
-use super::{Histogram, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME};
+use super::{Histogram, NO_RULE, OVERFLOW, OVERFLOW_NAME};
 use crate::report::ConnectionReport;
 
 /// The labels of a series of connections.
@@ -30,8 +24,9 @@ pub(super) struct ConnectionSeries {
 impl Tally {
     pub(super) fn record_connection(&mut self, report: &ConnectionReport<'_>) {
         let key = ConnectionKey { rule: report.rule.map_or(NO_RULE, |rule| rule.id), reason: report.reason };
+        let settings = self.settings;
         let series = self.connection_series(key, report.rule.map_or("", |rule| &rule.route_text));
-        series.duration.observe(report.total);
+        series.duration.observe(report.total, None, settings);
         series.received += report.received;
         series.sent += report.sent;
     }
@@ -42,7 +37,7 @@ impl Tally {
         mut key: ConnectionKey,
         mut route: &str,
     ) -> &mut ConnectionSeries {
-        if self.connections.len() >= MAX_SERIES && !self.connections.contains_key(&key) {
+        if self.connections.len() >= self.max_series() && !self.connections.contains_key(&key) {
             key.rule = OVERFLOW;
             route = OVERFLOW_NAME;
         }
@@ -62,39 +57,30 @@ impl ConnectionSeries {
         self.sent += other.sent;
     }
 
-    fn labels(&self, key: &ConnectionKey) -> Vec<(&'static str, String)> {
+    fn labels(&self, key: &ConnectionKey) -> Labels {
         let route = (!self.route.is_empty()).then(|| ("route", self.route.to_string()));
         route.into_iter().chain(key.reason.map(|reason| ("error_type", reason.into()))).collect()
     }
 }
 
 impl Tally {
-    pub(super) fn encode_connections(&self, encoder: &mut DescriptorEncoder<'_>) -> fmt::Result {
+    pub(super) fn encode_connections(&self, out: &mut Exposition) {
         let all = sorted(&self.connections);
-        let mut family = encoder.encode_descriptor(
-            "postern_layer4_connection_duration",
-            "Duration of connections that are forwarded as they are",
-            Some(&Unit::Seconds),
-            MetricType::Histogram,
-        )?;
-        for (key, series) in &all {
-            series.duration.encode(family.encode_family(&series.labels(key).as_slice())?)?;
-        }
-        for (name, help, value) in [
-            (
-                "postern_layer4_received",
-                "Bytes received from clients on such connections",
-                (|series| series.received) as fn(&ConnectionSeries) -> u64,
-            ),
-            ("postern_layer4_sent", "Bytes sent to them", |series| series.sent),
-        ] {
-            let mut family =
-                encoder.encode_descriptor(name, help, Some(&Unit::Bytes), MetricType::Counter)?;
-            for (key, series) in &all {
-                let labels = series.labels(key);
-                ConstCounter::new(value(series)).encode(family.encode_family(&labels.as_slice())?)?;
-            }
-        }
-        Ok(())
+        let all = || all.iter().map(|(key, series)| (series.labels(key), *series));
+        let help = "Duration of connections that are forwarded as they are";
+        out.histograms(
+            "postern_layer4_connection_duration_seconds",
+            help,
+            all().map(|(labels, it)| (labels, &it.duration)),
+        );
+        let received = all().map(|(labels, it)| (labels, it.received as f64));
+        out.numbers(
+            Kind::Counter,
+            "postern_layer4_received_bytes",
+            "Bytes received from clients on such connections",
+            received,
+        );
+        let sent = all().map(|(labels, it)| (labels, it.sent as f64));
+        out.numbers(Kind::Counter, "postern_layer4_sent_bytes", "Bytes sent to them", sent);
     }
 }

@@ -42,7 +42,12 @@ pub(super) fn write(format: TraceFormat, context: &SpanContext, span: SpanId, re
     let (trace, sampled) = (context.trace_id(), u8::from(context.is_sampled()));
     match format {
         TraceFormat::W3c => {
-            insert(request, TRACEPARENT, format!("00-{trace}-{span}-{sampled:02x}"));
+            // Do without the formatter, which would be most of what a request costs that is not sampled.
+            let mut value = b"00-00000000000000000000000000000000-0000000000000000-00".to_vec();
+            hexadecimal(&trace.to_bytes(), &mut value[3..]);
+            hexadecimal(&span.to_bytes(), &mut value[36..]);
+            hexadecimal(&[sampled], &mut value[53..]);
+            insert(request, TRACEPARENT, value);
             match context.trace_state().header() {
                 // "Vendors MAY discard the tracestate if it is empty": the client's own may be malformed.
                 state if state.is_empty() => _ = request.remove_header(&TRACESTATE),
@@ -63,9 +68,16 @@ pub(super) fn write(format: TraceFormat, context: &SpanContext, span: SpanId, re
     }
 }
 
-fn insert(request: &mut RequestHeader, name: HeaderName, value: String) {
+/// Writes two digits for each byte to the beginning of `out`.
+pub(crate) fn hexadecimal(bytes: &[u8], out: &mut [u8]) {
+    for (byte, digits) in bytes.iter().zip(out.as_chunks_mut().0) {
+        *digits = [byte >> 4, byte & 15].map(|digit| b"0123456789abcdef"[usize::from(digit)]);
+    }
+}
+
+fn insert(request: &mut RequestHeader, name: HeaderName, value: impl Into<Vec<u8>>) {
     // Inserting fails only for characters that no value here has.
-    let _ = request.insert_header(name, value);
+    let _ = request.insert_header(name, value.into());
 }
 
 /// Returns the value of a header that is there once.

@@ -4,15 +4,17 @@ use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
 use opentelemetry::trace::{SpanContext, SpanId, TraceId, TraceState};
+use opentelemetry_proto::tonic::common::v1::KeyValue;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
-use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
 pub(super) use opentelemetry_proto::tonic::trace::v1::Span as Message;
 pub(super) use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
 use opentelemetry_proto::tonic::trace::v1::status::StatusCode;
 use opentelemetry_proto::tonic::trace::v1::{SpanFlags, Status};
+use postern_config::AttributeSource;
 
 use super::queue::SpanQueue;
 use super::{context, new_span_id};
+use crate::otlp::{attribute, with_value};
 
 /// A span that has begun. It ends when it is dropped, and so on every way out of a request.
 pub struct Span {
@@ -20,10 +22,12 @@ pub struct Span {
     trace: TraceId,
     id: SpanId,
     queue: Arc<SpanQueue>,
+    /// The attributes that the configuration asks for, with the values of headers filled in. They are added at the end.
+    pub(super) custom: Vec<(String, AttributeSource)>,
+    /// Whether its request has turned out not to be sampled.
+    pub(super) is_discarded: bool,
 }
 
-/// How much of a text is kept, in bytes: clients choose paths, and spans wait in memory.
-const MAX_TEXT: usize = 1024;
 /// The longest state of a trace that a span has. Those that are propagated may be longer.
 const MAX_STATE: usize = 512;
 
@@ -47,7 +51,14 @@ impl Span {
             attributes: Vec::with_capacity(20),
             ..Message::default()
         };
-        Self { message, trace: context.trace_id(), id: context.span_id(), queue: Arc::clone(queue) }
+        Self {
+            message,
+            trace: context.trace_id(),
+            id: context.span_id(),
+            queue: Arc::clone(queue),
+            custom: Vec::new(),
+            is_discarded: false,
+        }
     }
 
     /// Begins the first span of a new trace, about work that this process began by itself.
@@ -106,18 +117,23 @@ impl Span {
     }
 }
 
-/// Returns an attribute that is a text.
-pub(super) fn attribute(key: &str, value: &str) -> KeyValue {
-    let value = &value[..value.floor_char_boundary(MAX_TEXT)];
-    with_value(key, Value::StringValue(value.into()))
-}
-
-fn with_value(key: &str, value: Value) -> KeyValue {
-    KeyValue { key: key.into(), value: Some(AnyValue { value: Some(value) }), ..KeyValue::default() }
-}
-
 impl Drop for Span {
     fn drop(&mut self) {
+        if self.is_discarded {
+            return;
+        }
+        let attributes = &mut self.message.attributes;
+        for (key, source) in self.custom.drain(..) {
+            let found = match source {
+                AttributeSource::Literal(text) => Some(attribute(&key, &text)),
+                AttributeSource::Attribute(other) => attributes.iter().find(|it| it.key == other).cloned(),
+                AttributeSource::Header(_) => None,
+            };
+            if let Some(found) = found {
+                attributes.retain(|it| it.key != key);
+                attributes.push(KeyValue { key, ..found });
+            }
+        }
         if self.message.end_time_unix_nano == 0 {
             self.end();
         }

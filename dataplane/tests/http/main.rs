@@ -17,6 +17,7 @@ mod retry;
 mod routes;
 mod sanitize;
 mod sessions;
+mod telemetry;
 mod timeouts;
 mod traces;
 mod validation;

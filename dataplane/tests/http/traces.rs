@@ -17,7 +17,7 @@ const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
 const SPAN: &str = "00f067aa0ba902b7";
 
 /// Adds traces to a configuration.
-fn traced(mut config: Value, collector: &Collector, settings: Value) -> Value {
+pub fn traced(mut config: Value, collector: &Collector, settings: Value) -> Value {
     config["backends"]["telemetry/collector:4317"] = json!({ "endpoints": [collector.address()] });
     let mut tracing = json!({
         "gateway": "shop/web", "collector": "telemetry/collector:4317",
@@ -31,13 +31,13 @@ fn traced(mut config: Value, collector: &Collector, settings: Value) -> Value {
 }
 
 /// Starts a gateway that forwards everything to an echo backend, and traces it.
-fn echo(collector: &Collector, settings: Value) -> (Gateway, Backend) {
+pub fn echo(collector: &Collector, settings: Value) -> (Gateway, Backend) {
     let backend = Backend::echo();
     let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
     (Gateway::with(|_| (), traced(config, collector, settings)), backend)
 }
 
-fn hex(bytes: &[u8]) -> String {
+pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
@@ -56,7 +56,7 @@ fn traceparent(span: &Span) -> String {
 }
 
 #[derive(Clone, Default)]
-struct Log(Arc<Mutex<Vec<u8>>>);
+pub struct Log(pub Arc<Mutex<Vec<u8>>>);
 
 impl Write for Log {
     fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
@@ -219,6 +219,10 @@ fn grpc_call_has_spans_with_its_method_and_status() {
             assert_eq!(attribute(span, "rpc.method"), Some(format!("cafe.Menu/{method}")));
             assert_eq!(attribute(span, "rpc.response.status_code").as_deref(), Some(status));
         }
+        let series = format!(
+            "rpc_server_call_duration_seconds_count{{rpc_system_name=\"grpc\",rpc_response_status_code=\"{status}\",route="
+        );
+        assert!(gateway.metrics().contains(&series));
         // The client has asked for something that is not there: that is no error of the server.
         assert_eq!((has_failed(server), has_failed(client)), (false, is_error));
     }

@@ -60,6 +60,8 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         | ResourceKey::Backend(_)
         | ResourceKey::Certificate(_)
         | ResourceKey::Authority(_)
+        | ResourceKey::AccessLog(_)
+        | ResourceKey::Metrics(_)
         | ResourceKey::SessionKey(_)
         | ResourceKey::Tracing(_)
         | ResourceKey::LogLevel(_)

@@ -11,11 +11,14 @@ use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
 use axum::routing::get;
 use postern_config::ObjectKey;
+use postern_dataplane::ProcessStats;
 use postern_translate::Translation;
-use prometheus_client::encoding::{EncodeLabelSet, text};
-use prometheus_client::metrics::counter::Counter;
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeMetric, text};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::metrics::counter::{ConstCounter, Counter};
 use prometheus_client::metrics::family::Family;
-use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::Registry;
@@ -111,6 +114,25 @@ pub struct Write {
     pub result: &'static str,
 }
 
+/// What the process uses, read at each scrape.
+#[derive(Debug)]
+struct Process;
+
+impl Collector for Process {
+    fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> std::fmt::Result {
+        let ProcessStats { cpu: (name, help, seconds), gauges } = ProcessStats::read();
+        ConstCounter::new(seconds).encode(encoder.encode_descriptor(
+            name,
+            help,
+            None,
+            MetricType::Counter,
+        )?)?;
+        gauges.into_iter().try_for_each(|(name, help, value)| {
+            ConstGauge::new(value).encode(encoder.encode_descriptor(name, help, None, MetricType::Gauge)?)
+        })
+    }
+}
+
 impl Default for Telemetry {
     fn default() -> Self {
         let telemetry = Self {
@@ -173,6 +195,7 @@ impl Telemetry {
             "When served certificates expire, in seconds since 1970",
             self.expiries.clone(),
         );
+        it.register_collector(Box::new(Process));
         let version = Info::new(vec![("version", env!("CARGO_PKG_VERSION"))]);
         it.register("postern_build", "Version of the operator", version);
         it.register("postern_translation_panics", "Objects that made translation panic", self.panics.clone());

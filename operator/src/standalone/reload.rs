@@ -164,9 +164,10 @@ impl Reloader {
         old.routes.extend(self.statuses.routes.iter().map(|(name, status)| (name.clone(), status.clone())));
         self.statuses = stamp::stamped(translation.statuses.clone(), &old, stamp::now());
         let Some(pages) = &self.pages else { return };
-        let configs = translation.plans.iter().map(|(gateway, plan)| {
-            (gateway.to_string(), redacted(serde_json::to_value(&plan.config).expect("API types serialize")))
-        });
+        let configs = translation
+            .plans
+            .iter()
+            .map(|(gateway, plan)| (gateway.to_string(), json!(plan.config.redacted())));
         let is_ready = served.applied.values().all(|applied| applied.failed.is_empty());
         let status = stamp::list(objects, &self.statuses, |_| true);
         let shown = Pages::new(&status, &Value::Object(configs.collect()), is_ready);
@@ -284,12 +285,4 @@ fn observed(
         (gateway.clone(), observed)
     };
     served.applied.iter().map(one).collect()
-}
-
-/// Removes private keys.
-fn redacted(mut config: Value) -> Value {
-    for certificate in config["certificates"].as_object_mut().into_iter().flat_map(|all| all.values_mut()) {
-        certificate["key"] = json!("[redacted]");
-    }
-    config
 }

@@ -152,7 +152,7 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
 }
 
 /// Returns an entry of a Secret as text. Files may have it in `stringData`, which the API server would have folded into `data`.
-fn entry(secret: &Secret, name: &str) -> Result<String, String> {
+pub(crate) fn entry(secret: &Secret, name: &str) -> Result<String, String> {
     let text = secret.string_data.as_ref().and_then(|data| data.get(name)).map(String::as_bytes);
     let data = || secret.data.as_ref()?.get(name).map(|bytes| bytes.0.as_slice());
     let bytes = text.or_else(data).ok_or_else(|| format!("has no entry {name}: add it"))?;

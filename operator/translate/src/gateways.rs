@@ -33,6 +33,8 @@ pub(crate) struct OurGateway {
     pub(crate) listeners: Vec<Arc<OurListener>>,
     /// The ListenerSets that name it as their parent, in the order of precedence.
     pub(crate) listener_sets: Vec<OurListenerSet>,
+    /// What becomes of the XTelemetryPolicies that target it.
+    pub(crate) telemetry_policies: Vec<telemetry::Verdict>,
     /// What to run for it, but for routes and backends.
     pub(crate) plan: Plan,
     /// Remarks that have no place in a status.
@@ -110,16 +112,10 @@ pub(crate) fn resolve(
     let sets = inputs.listener_sets(key).iter().filter_map(|set| Some((*set, sets.get(inputs, set)?)));
     let (listeners, listener_sets) =
         listener_sets::merge(own, &sets.collect::<Vec<_>>(), is_served, refusal.as_ref());
-    let (tracing, untraced) = match telemetry::tracing(inputs, key, &parameters) {
-        Ok(tracing) => (tracing, None),
-        Err(refusal) => (None, Some(refusal)),
-    };
-    let unresolved =
-        unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(untraced);
     let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
-    config.tracing.extend(tracing.map(|tracing| ("requests".into(), Arc::new(tracing))));
-    let log_level = telemetry::log_level(&parameters);
-    config.log_level.extend(log_level.map(|level| ("data-plane".into(), Arc::new(level))));
+    let (no_collector, telemetry_policies) = telemetry::add_to(&mut config, inputs, key, &parameters);
+    let unresolved =
+        unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
     let infrastructure = inputs.settings.infrastructure.as_ref().filter(|_| refusal.is_none());
     let workload = infrastructure.map(|given| {
         let class = classes::parameters(inputs, key, spec).ok().flatten().map(|found| found.spec);
@@ -132,6 +128,7 @@ pub(crate) fn resolve(
         client_certificate,
         listeners,
         listener_sets,
+        telemetry_policies,
         plan: Plan { config: Arc::new(config), workload },
         notes,
     })

@@ -48,7 +48,10 @@ impl Reference {
     /// Returns the refusal where no grant permits the reference.
     pub(crate) fn refusal(&self) -> Refusal {
         let Self { from: (from, from_namespace), kind, target } = self;
-        let plural = if from.ends_with('s') { "" } else { "s" };
+        let (from, plural) = match from.strip_suffix("cy") {
+            Some(stem) => (stem, "cies"),
+            None => (*from, if from.ends_with('s') { "" } else { "s" }),
+        };
         Reason::RefNotPermitted.because(format!(
             "{} `{target}` is in another namespace: let a ReferenceGrant in namespace `{}` allow {from}{plural} of namespace `{from_namespace}` to refer to it",
             kind.kind, target.namespace

@@ -78,6 +78,7 @@ use crate::served_backends::Policies;
 use crate::snapshot::{Observed, Snapshot};
 pub use crate::status::CONDITION_TYPES;
 use crate::status::{GatewayStatuses, ListenerSetStatuses};
+pub use crate::telemetry::HEADERS_ENTRY;
 pub use crate::translation::{Conditions, IngressOutcome, Note, Part, Plan, Statuses, Translation, Warning};
 use crate::x_backends::{Destination, Destinations};
 
@@ -197,7 +198,8 @@ impl Translator {
         };
         plans.refresh(&inputs, &changes, (&gateways, &routes, &owners), &policies, (&changed, &touched));
         let obstacles = &snapshot.obstacles;
-        let (descendants, more) = inputs.record(|| descendants(&inputs, &policies, plans.all(), obstacles));
+        let (descendants, more) =
+            inputs.record(|| descendants(&inputs, &gateways, &policies, plans.all(), obstacles));
         asked.extend(more);
         kept.gateways.forget(of_gateways.made.iter());
         kept.routes.refresh(&of_routes, &routes);
@@ -241,12 +243,14 @@ impl Translator {
 /// Returns the statuses of policies and XBackends.
 fn descendants(
     inputs: &Inputs<'_>,
+    gateways: &Gateways,
     policies: &Policies<'_>,
     plans: &BTreeMap<ObjectKey, Plan>,
     obstacles: &BTreeMap<ObjectKey, String>,
 ) -> BTreeMap<(&'static str, ObjectKey), Arc<PolicyStatus>> {
     let mut all = status::backend_tls_policies(inputs, &policies.tls, plans);
     all.extend(status::backend_traffic_policies(inputs, &policies.traffic, plans));
+    all.extend(status::telemetry_policies(inputs, gateways));
     all.extend(status::x_backends(inputs, policies.destinations, plans, obstacles));
     all
 }

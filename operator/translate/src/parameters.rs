@@ -24,8 +24,8 @@ const INSTALL: &str = "helm install postern-crds charts/postern-crds";
 
 /// The field that has an effect also where nothing is run for a Gateway.
 const TELEMETRY: &str = "telemetry";
-/// Mappings that are one value, and replaced as a whole.
-const ATOMIC: [&str; 2] = ["backendRef", "samplingRate"];
+/// Mappings that are one value, and replaced as a whole. The headers for one collector must not reach another.
+const ATOMIC: [&str; 2] = ["provider", "samplingRate"];
 
 /// Parameters that are well-formed.
 #[derive(Debug)]
@@ -39,7 +39,18 @@ pub(crate) struct Found<'a> {
 pub(crate) struct GatewayParameters {
     pub(crate) spec: PosternParametersSpec,
     /// The namespace of the parameters that name the provider of traces.
-    pub(crate) provider_namespace: String,
+    pub(crate) tracing_namespace: String,
+    /// The same for the access log.
+    pub(crate) log_namespace: String,
+    /// The spec of those of the class.
+    class: Value,
+}
+
+impl GatewayParameters {
+    /// Returns a field of a spec that the class has locked.
+    pub(crate) fn locked(&self, spec: &Value) -> Option<&str> {
+        locked::violation(&self.class, spec)
+    }
 }
 
 /// Returns the parameters that a GatewayClass refers to.
@@ -78,15 +89,20 @@ pub(crate) fn merged(
             "`spec.{field}` of {KIND} is locked by those of the GatewayClass: remove it, so that the value of the class counts"
         )));
     }
-    let (mut merged, mut provider_namespace) = (Map::new(), String::new());
-    for Found { namespace, spec } in [class, gateway].into_iter().flatten() {
+    let [tracing_namespace, log_namespace] = ["/telemetry/tracing/provider", "/telemetry/accessLog/provider"]
+        .map(|field| {
+            let naming = gateway
+                .iter()
+                .chain(&class)
+                .find(|it| it.spec.pointer(field).is_some_and(|it| !it.is_null()));
+            naming.map(|it| it.namespace.clone()).unwrap_or_default()
+        });
+    let mut merged = Map::new();
+    for Found { spec, .. } in class.iter().chain(&gateway) {
         for (own, other) in [("replicas", "autoscaling"), ("autoscaling", "replicas")] {
             if spec.get(own).is_some_and(|value| !value.is_null()) {
                 merged.remove(other);
             }
-        }
-        if spec.pointer("/telemetry/tracing/provider/backendRef").is_some_and(|it| !it.is_null()) {
-            provider_namespace = namespace;
         }
         merge(&mut merged, spec.as_object().unwrap_or(&Map::new()));
     }
@@ -102,7 +118,8 @@ pub(crate) fn merged(
             "`spec.autoscaling` of {KIND} has a greater `minReplicas` than `maxReplicas`: change one of them"
         )));
     }
-    Ok(GatewayParameters { spec: merged, provider_namespace })
+    let class = class.map(|it| it.spec.clone()).unwrap_or_default();
+    Ok(GatewayParameters { spec: merged, tracing_namespace, log_namespace, class })
 }
 
 /// Returns whether ports require the PROXY protocol while nobody is trusted to speak it.

@@ -288,7 +288,12 @@ fn key(object: &Value) -> ObjectKey {
 
 /// The backends of the listeners' filters.
 fn of_listeners(config: &Config) -> impl Iterator<Item = &BackendKey> {
-    config.listeners.values().flat_map(|listener| &listener.filters).filter_map(Filter::backend)
+    config
+        .listeners
+        .values()
+        .flat_map(|listener| &listener.filters)
+        .filter_map(Filter::backend)
+        .chain(config.collectors())
 }
 
 /// A config without a route and the backends that only it needs.

@@ -20,7 +20,7 @@ const CORE: [(&str, &str); 5] = [
     ("Namespace", "namespaces"),
     ("ServiceAccount", "serviceaccounts"),
 ];
-const OTHERS: [(&str, &str, &str); 14] = [
+const OTHERS: [(&str, &str, &str); 15] = [
     ("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions"),
     ("apps/v1", "Deployment", "deployments"),
     ("autoscaling/v2", "HorizontalPodAutoscaler", "horizontalpodautoscalers"),
@@ -35,6 +35,7 @@ const OTHERS: [(&str, &str, &str); 14] = [
     ("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets"),
     ("postern.dev/v1alpha1", "PosternParameters", "posternparameters"),
     ("gateway.networking.x-k8s.io/v1alpha1", "XBackendTrafficPolicy", "xbackendtrafficpolicies"),
+    ("gateway.networking.x-k8s.io/v1alpha1", "XTelemetryPolicy", "xtelemetrypolicies"),
 ];
 
 /// The plurals of kinds whose objects have no generation.

@@ -5,7 +5,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectM
 use kube::api::DynamicObject;
 use postern_translate::api::{GatewaySpec, Kind, ListenerSetSpec, XBackendSpec};
 use postern_translate::workload::CA_KEY;
-use postern_translate::{AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, MAX_AUTHORITY_ENTRY, MAX_CERTIFICATE_ENTRY};
+use postern_translate::{
+    AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_CERTIFICATE_ENTRY,
+};
 use serde_json::{Map, Value};
 
 use super::WatchTarget;
@@ -80,7 +82,7 @@ fn trim_input(kind: &str, data: &mut Value) {
         "Secret" => {
             keep(data, &["data", "type"]);
             if let Some(entries) = data.get_mut("data") {
-                keep(entries, &CERTIFICATE_ENTRIES);
+                keep(entries, &[&CERTIFICATE_ENTRIES[..], &[HEADERS_ENTRY]].concat());
                 // Four characters of Base64 are three bytes.
                 truncate(entries, (MAX_CERTIFICATE_ENTRY / 3 + 1) * 4);
             }

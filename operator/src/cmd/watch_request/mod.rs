@@ -12,8 +12,8 @@ use std::cell::RefCell;
 use std::time::Duration;
 
 use kube::Client;
-use postern_config::ObjectKey;
 use postern_config::routing::RouteTable;
+use postern_config::{AccessLogSettings, ObjectKey};
 use tokio::sync::mpsc::{Receiver, channel};
 use tokio::time::{Instant, sleep};
 
@@ -53,6 +53,17 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     // Nothing may be said for a long time where there are no requests.
     let connection = args.access.connect(None)?;
     let input = live::load(&connection, Some(&args.gateway.namespace))?;
+    for (_, config) in input.plans(Some(&args.gateway))? {
+        if config
+            .access_log
+            .values()
+            .any(|it| AccessLogSettings { export: None, ..(**it).clone() } != AccessLogSettings::default())
+        {
+            output::stderr(&output::as_warning(
+                "`telemetry.accessLog` is set: only what is logged, in JSON and with the usual fields, is shown",
+            ));
+        }
+    }
     let table = RefCell::new(routes(&input, &args.gateway)?);
     let client = &connection.client;
     connection.runtime.block_on(async {

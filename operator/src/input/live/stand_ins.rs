@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use postern_config::ObjectKey;
+use postern_translate::HEADERS_ENTRY;
 use postern_translate::api::{
     Condition, ConditionStatus, Kind, Listener, ListenerStatus, ReferenceGrantSpec,
 };
@@ -32,8 +33,8 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
             "ConfigMap" => json!({ "data": { "ca.crt": pair.0 } }),
             "PosternParameters" => json!({ "spec": {} }),
             "Secret" => {
-                let data =
-                    json!({ "tls.crt": STANDARD.encode(&pair.0), "tls.key": STANDARD.encode(&pair.1) });
+                let data = json!({ "tls.crt": STANDARD.encode(&pair.0), "tls.key": STANDARD.encode(&pair.1),
+                    HEADERS_ENTRY: "" });
                 json!({ "type": "kubernetes.io/tls", "data": data })
             }
             "Service" => json!({ "spec": { "ports": Vec::from_iter(ports.iter().flat_map(service_ports)) } }),

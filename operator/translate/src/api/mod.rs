@@ -21,6 +21,7 @@ mod reference_grant;
 mod session_persistence;
 mod shared;
 mod status;
+mod telemetry_policy;
 mod x_backend;
 
 use std::collections::BTreeMap;
@@ -54,12 +55,13 @@ pub use layer4_routes::{Layer4BackendRef, Layer4RouteRule, TcpRouteSpec, TlsRout
 pub use listener_set::{ListenerSetSpec, ParentGatewayReference};
 pub(crate) use parameters::has_field as has_parameter;
 pub use parameters::{
-    AccessLog, AutoscalingParameters, DataPlaneParameters, DisruptionParameters, ExternalTrafficPolicy,
-    IpFamily, IpFamilyPolicy, LogLevel, OWN_GROUP, Parameters, ParentBasedSampling, ParentBasedSamplingMode,
-    PodParameters, PosternParameters, PosternParametersSpec, ProxyProtocolParameters, Quantity, Resources,
-    ServiceKind, ServiceParameters, TaintEffect, TelemetryParameters, Toleration, TolerationOperator,
-    TopologySpread, TracePropagation, TracingMode, TracingParameters, TracingProvider, WhenUnsatisfiable,
-    billionths, crd,
+    AccessLog, AccessLogFilter, AccessLogFormat, AccessLogParameters, AutoscalingParameters,
+    DataPlaneParameters, DisruptionParameters, ExternalTrafficPolicy, IpFamily, IpFamilyPolicy, LogLevel,
+    MetricsParameters, OWN_GROUP, OtlpProtocol, OtlpProvider, Parameters, ParentBasedSampling,
+    ParentBasedSamplingMode, PodParameters, PosternParameters, PosternParametersSpec,
+    ProxyProtocolParameters, Quantity, Resources, RouteSampling, ServiceKind, ServiceParameters, TaintEffect,
+    TelemetryParameters, Toleration, TolerationOperator, TopologySpread, TracePropagation, TracingMode,
+    TracingParameters, WhenUnsatisfiable, billionths, crd,
 };
 pub use policy::{AncestorStatus, MAX_ANCESTORS, PolicyStatus, PolicyTargetReference};
 use postern_config::RouteKind;
@@ -74,6 +76,10 @@ pub use shared::{AuthorityReference, ObjectReference, ParentReference, SecretObj
 pub use status::{
     Condition, ConditionStatus, GatewayClassStatus, GatewayStatus, GatewayStatusAddress, ListenerSetStatus,
     ListenerStatus, ParentStatus, RouteStatus, StatusEntry, SupportedFeature,
+};
+pub use telemetry_policy::{
+    AttributeSourceType, PolicyMode, PolicyParentSampling, PolicyProvider, PolicyTracing, SpanAttribute,
+    TelemetryPolicySpec,
 };
 pub use x_backend::{
     EndpointSelectorBackend, ExternalHostnameBackend, XBackendPort, XBackendProtocol, XBackendSpec,
@@ -122,6 +128,7 @@ macro_rules! kinds {
                 backend_tls_policies: BackendTlsPolicy = GROUP "BackendTLSPolicy" ["v1", "v1alpha3"] Namespaced true backend_tls_policy,
                 x_backends: XBackend = X_GROUP "XBackend" ["v1alpha1"] Namespaced true x_backend,
                 backend_traffic_policies: BackendTrafficPolicy = X_GROUP "XBackendTrafficPolicy" ["v1alpha1"] Namespaced true backend_traffic_policy,
+                telemetry_policies: TelemetryPolicy = X_GROUP "XTelemetryPolicy" ["v1alpha1"] Namespaced true telemetry_policy,
             }
             Ingress {
                 ingresses: Ingress = INGRESS_GROUP "Ingress" ["v1"] Namespaced true,
@@ -165,6 +172,8 @@ pub type UdpRoute = Object<UdpRouteSpec>;
 pub type BackendTlsPolicy = Object<BackendTlsPolicySpec>;
 /// An `XBackendTrafficPolicy`
 pub type BackendTrafficPolicy = Object<BackendTrafficPolicySpec>;
+/// An `XTelemetryPolicy`
+pub type TelemetryPolicy = Object<TelemetryPolicySpec>;
 /// An `XBackend`
 pub type XBackend = Object<XBackendSpec>;
 /// A `ReferenceGrant`

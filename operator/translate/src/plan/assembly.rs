@@ -145,11 +145,8 @@ impl Assembly {
     }
 }
 
-/// Returns the backends that a Gateway needs whatever its routes are: those of its listeners' filters, and the collector of traces.
+/// Returns the backends that a Gateway needs whatever its routes are: those of its listeners' filters, and collectors.
 fn own_backends(config: &Config) -> Vec<&BackendKey> {
     let filters = config.listeners.values().flat_map(|listener| &listener.filters);
-    filters
-        .filter_map(Filter::backend)
-        .chain(config.tracing.values().map(|tracing| &tracing.collector))
-        .collect()
+    filters.filter_map(Filter::backend).chain(config.collectors()).collect()
 }

@@ -9,8 +9,10 @@ use postern_config::{BackendKind, ObjectKey};
 use super::conditions::{ConditionType, Conditions};
 use crate::api::{
     AncestorStatus, BackendTlsPolicySpec, BackendTrafficPolicy, BackendTrafficPolicySpec, DescendantSpec,
-    GROUP, GatewaySpec, Kind, Object, ParentReference, PolicyStatus, UnknownFields, XBackend, XBackendSpec,
+    GROUP, GatewaySpec, Kind, Object, ParentReference, PolicyStatus, TelemetryPolicySpec, UnknownFields,
+    XBackend, XBackendSpec,
 };
+use crate::gateways::{self, Gateways};
 use crate::inputs::{Input, Inputs};
 use crate::policies::backend_tls::BackendTlsPolicies;
 use crate::policies::backend_traffic::{self, BackendTrafficPolicies};
@@ -59,6 +61,23 @@ pub(crate) fn backend_traffic(
         refusal: refusals.get(key),
         unresolved: None,
     })
+}
+
+/// Returns the statuses of XTelemetryPolicies. Their ancestors are the Gateways that they target.
+pub(crate) fn telemetry(inputs: &Inputs<'_>, gateways: &Gateways) -> Statuses {
+    let mut all = Statuses::new();
+    for (key, gateway) in gateways::ours(gateways) {
+        for verdict in &gateway.telemetry_policies {
+            let problems =
+                Problems { refusal: verdict.refusal.as_ref(), unresolved: verdict.unresolved.as_ref() };
+            let (controller, metadata) = (&inputs.settings.controller_name, &verdict.policy.metadata);
+            let here =
+                status(controller, metadata, &[(key, None)].into(), &problems, "the policy is honored");
+            let whole = all.entry((TelemetryPolicySpec::KIND, verdict.key.clone())).or_default();
+            Arc::make_mut(whole).ancestors.extend(here.ancestors);
+        }
+    }
+    all
 }
 
 /// Returns the statuses of XBackends. Their ancestors are the Gateways that forward to them. `obstacles` are those of the snapshot.

@@ -11,7 +11,8 @@ mod routes;
 pub(crate) use classes::status as class;
 pub use conditions::CONDITION_TYPES;
 pub(crate) use descendants::{
-    backend_tls as backend_tls_policies, backend_traffic as backend_traffic_policies, x_backends,
+    backend_tls as backend_tls_policies, backend_traffic as backend_traffic_policies,
+    telemetry as telemetry_policies, x_backends,
 };
 pub(crate) use gateways::{GatewayStatuses, refresh as refresh_gateways};
 pub(crate) use listener_sets::{ListenerSetStatuses, refresh as refresh_listener_sets};

@@ -97,6 +97,7 @@ fn parse(kind: &str, object: &Value) -> Result<Value, WrongShape> {
     let object = AnyObject::parse(group, kind, object).expect("a kind that we read")?;
     let again = match object {
         AnyObject::BackendTlsPolicy(object) => serde_json::to_value(object),
+        AnyObject::TelemetryPolicy(object) => serde_json::to_value(object),
         AnyObject::BackendTrafficPolicy(object) => serde_json::to_value(object),
         AnyObject::GatewayClass(object) => serde_json::to_value(object),
         AnyObject::Gateway(object) => serde_json::to_value(object),

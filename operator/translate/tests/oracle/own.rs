@@ -159,6 +159,13 @@ fn everything() -> Value {
             "samplingRate": { "numerator": 1, "denominator": 1000 },
             "parentBasedSampling": { "mode": "Disabled" },
             "propagation": ["W3C", "B3", "B3Multi", "Jaeger"],
-        } },
+            "routes": [{ "route": "HTTPRoute/shop/health", "samplingRate": { "numerator": 0 } }],
+        }, "accessLog": {
+            "format": "Text",
+            "fields": ["time", "route"],
+            "filter": { "statuses": ["404", "5xx"], "minMilliseconds": 20, "routes": ["HTTPRoute/shop/menu"] },
+            "samplingRate": { "numerator": 10 },
+            "provider": { "backendRef": { "name": "collector", "port": 4318 }, "protocol": "HTTP", "headersSecretName": "token" },
+        }, "metrics": { "nativeHistograms": true, "exemplars": true, "maxSeries": 500 } },
     })
 }

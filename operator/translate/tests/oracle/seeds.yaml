@@ -581,3 +581,23 @@ spec:
     - name: db
       namespace: vault
       port: 53
+---
+apiVersion: gateway.networking.x-k8s.io/v1alpha1
+kind: XTelemetryPolicy
+metadata: {name: everything, namespace: shop, creationTimestamp: "2026-01-01T00:00:00Z"}
+spec:
+  targetRefs:
+  - {group: gateway.networking.k8s.io, kind: Gateway, name: web}
+  tracing:
+    mode: Enabled
+    provider:
+      backendRef: {name: collector, port: 4317}
+      headers: [{name: X-Tenant, value: shop}, {name: x-tenant, value: second}]
+    samplingRate: {numerator: 5}
+    parentBasedSampling: {mode: Enabled, samplingRate: {numerator: 1, denominator: 2}}
+    serviceName: storefront
+    spanName: at the door
+    attributes:
+    - {name: user, sourceType: Header, headerName: X-User}
+    - {name: team, sourceType: Literal, literalValue: shop}
+    - {name: verb, sourceType: Attribute, attributeKey: http.request.method}

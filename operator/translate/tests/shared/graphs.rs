@@ -25,6 +25,7 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
         2 => tls_policy().boxed(),
         2 => traffic_policy().boxed(),
         1 => x_backend().boxed(),
+        1 => telemetry_policy().boxed(),
     ];
     let policies = prop::collection::vec((select(NAMESPACES), policies), 0..6);
     let classes = prop::collection::vec(class(), 0..3);
@@ -213,6 +214,16 @@ fn gateway_tls() -> impl Strategy<Value = Value> {
     let clients = json!({ "default": { "validation": { "caCertificateRefs": authorities("a") } },
         "perPort": [{ "port": 80, "tls": { "validation": { "caCertificateRefs": authorities("b"), "mode": "AllowInsecureFallback" } } }] });
     select(vec![Value::Null, Value::Null, json!({ "backend": certificate }), json!({ "frontend": clients })])
+}
+
+/// Traces for a Gateway, or none.
+fn telemetry_policy() -> impl Strategy<Value = Value> {
+    let enabled = json!({ "mode": "Enabled", "provider": { "backendRef": { "name": "s0", "port": 80 } } });
+    (0..2_usize, select(vec![enabled, json!({ "mode": "Disabled" }), json!({ "surprise": 1 })])).prop_map(|(gateway, tracing)| {
+        let target = json!({ "group": "gateway.networking.k8s.io", "kind": "Gateway", "name": format!("w{gateway}") });
+        json!({ "apiVersion": "gateway.networking.x-k8s.io/v1alpha1", "kind": "XTelemetryPolicy",
+            "spec": { "targetRefs": [target], "tracing": tracing } })
+    })
 }
 
 /// A limit on the retries of a Service.

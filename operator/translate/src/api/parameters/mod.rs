@@ -21,8 +21,9 @@ pub use schema::crd;
 pub(crate) use schema::has_field;
 pub use service::{ExternalTrafficPolicy, IpFamily, IpFamilyPolicy, ServiceKind, ServiceParameters};
 pub use telemetry::{
-    LogLevel, ParentBasedSampling, ParentBasedSamplingMode, TelemetryParameters, TracePropagation,
-    TracingMode, TracingParameters, TracingProvider,
+    AccessLogFilter, AccessLogFormat, AccessLogParameters, LogLevel, MetricsParameters, OtlpProtocol,
+    OtlpProvider, ParentBasedSampling, ParentBasedSamplingMode, RouteSampling, TelemetryParameters,
+    TracePropagation, TracingMode, TracingParameters,
 };
 
 /// The API group of our own kinds.

@@ -159,3 +159,9 @@ pub(super) fn fraction(_: &mut SchemaGenerator) -> Schema {
 pub(super) fn open_object(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "type": "object", "x-kubernetes-preserve-unknown-fields": true })
 }
+
+/// Keys of the access log, each once.
+pub(super) fn access_log_fields(_: &mut SchemaGenerator) -> Schema {
+    let items = json_schema!({ "type": "string", "enum": postern_config::ACCESS_LOG_FIELDS });
+    json_schema!({ "type": "array", "items": items, "x-kubernetes-list-type": "set" })
+}

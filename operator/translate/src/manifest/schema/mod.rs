@@ -26,6 +26,7 @@ mod references;
 mod rules;
 mod session;
 mod tcp_route;
+mod telemetry_policy;
 mod tls_route;
 mod x_backend;
 

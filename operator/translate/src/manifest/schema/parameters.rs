@@ -1,16 +1,19 @@
 //! The schema of `PosternParameters`. A test compares it with the CRD, which is generated from the Rust
 //! types.
 
+use postern_config::ACCESS_LOG_FIELDS;
+
 use super::super::tree::Node;
-use super::pattern::{AMOUNT, DNS_SUBDOMAIN, FIELD, LABEL_KEY, LABEL_VALUE, NETWORK};
+use super::pattern::{AMOUNT, DNS_SUBDOMAIN, FIELD, LABEL_KEY, LABEL_VALUE, NETWORK, ROUTE_NAME, STATUS};
 use super::references::{backend, fraction};
 use super::rules::{WithinField, violated, violating_items, violating_keys};
-use super::{Schema, amount, int32, list, map, object, open_object, optional, required, string, string_enum};
+use super::{
+    Schema, amount, boolean, int32, list, map, object, open_object, optional, required, string, string_enum,
+};
 use crate::parameters::is_network;
 use crate::workload::is_safe_for_pods;
 
 pub(super) fn spec() -> Schema {
-    let log_level = string_enum(&["Error", "Warn", "Info", "Debug"]);
     object([
         optional("replicas", int32().min(1).max(1000)),
         optional("autoscaling", autoscaling()),
@@ -18,7 +21,7 @@ pub(super) fn spec() -> Schema {
         optional("pod", pod()),
         optional("service", service()),
         optional("dataPlane", data_plane()),
-        optional("telemetry", object([optional("logLevel", log_level), optional("tracing", tracing())])),
+        optional("telemetry", telemetry()),
         optional("locked", list(string().max(64).pattern(&FIELD)).max(32)),
     ])
     .rule("replicas cannot be set together with autoscaling", |spec| {
@@ -120,15 +123,60 @@ fn data_plane() -> Schema {
     ])
 }
 
+fn telemetry() -> Schema {
+    let metrics = object([
+        optional("nativeHistograms", boolean()),
+        optional("exemplars", boolean()),
+        optional("maxSeries", int32().min(1).max(100_000)),
+    ]);
+    object([
+        optional("logLevel", string_enum(&["Error", "Warn", "Info", "Debug"])),
+        optional("tracing", tracing()),
+        optional("accessLog", access_log()),
+        optional("metrics", metrics),
+    ])
+}
+
+fn access_log() -> Schema {
+    let filter = object([
+        optional("statuses", list(string().pattern(&STATUS)).max(32)),
+        optional("minMilliseconds", int32().min(0)),
+        optional("routes", list(route()).max(64)),
+    ]);
+    object([
+        optional("format", string_enum(&["JSON", "Text"])),
+        optional("fields", list(string_enum(ACCESS_LOG_FIELDS)).set()),
+        optional("filter", filter),
+        optional("samplingRate", fraction()),
+        optional("provider", provider()),
+    ])
+}
+
+fn route() -> Schema {
+    string().max(600).pattern(&ROUTE_NAME)
+}
+
+fn provider() -> Schema {
+    object([
+        required("backendRef", backend()),
+        optional("protocol", string_enum(&["GRPC", "HTTP"])),
+        optional("headersSecretName", string().min(1).max(253)),
+    ])
+}
+
 fn tracing() -> Schema {
     let mode = || optional("mode", string_enum(&["Enabled", "Disabled"]));
     let format = string_enum(&["W3C", "B3", "B3Multi", "Jaeger"]);
     object([
         mode(),
-        optional("provider", object([required("backendRef", backend())])),
+        optional("provider", provider()),
         optional("samplingRate", fraction()),
         optional("parentBasedSampling", object([mode()])),
         optional("propagation", list(format).min(1).max(4)),
+        optional(
+            "routes",
+            list(object([required("route", route()), required("samplingRate", fraction())])).max(64),
+        ),
     ])
 }
 

@@ -58,8 +58,9 @@ fn rules_of_gateways() {
 #[test]
 fn each_message_of_the_schemas_has_a_case_here() {
     let mut messages = BTreeSet::new();
-    // Those of XBackends are tested by the oracle alone.
-    for info in KINDS.iter().filter(|info| info.group != OWN_GROUP && info.kind != XBackendSpec::KIND) {
+    // Those of XBackends and XTelemetryPolicies are tested by the oracle alone.
+    let others = [XBackendSpec::KIND, "XTelemetryPolicy"];
+    for info in KINDS.iter().filter(|info| info.group != OWN_GROUP && !others.contains(&info.kind)) {
         openapi(info.kind).iter().for_each(|schema| collect(schema, &mut messages));
     }
     let cases = [

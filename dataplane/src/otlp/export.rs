@@ -1,4 +1,4 @@
-//! Sends spans to a collector by OTLP, on a thread of its own: neither a slow collector nor the encoding delays anybody.
+//! Sends records to a collector by OTLP, on a thread of its own: neither a slow collector nor the encoding delays anybody.
 
 use std::io;
 use std::sync::Arc;
@@ -6,40 +6,41 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use http::Uri;
-use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
+use opentelemetry_proto::tonic::trace::v1::Span;
 use postern_config::ObjectKey;
 use tokio::runtime;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
-use tonic::Code;
 
-use super::collector::{Client, Collector, ExportError, NamedCollector, UrlCollector};
-use super::queue::{MAX_QUEUED_BUFFERS, SpanQueue};
-use super::resource_spans;
-use super::span::Message;
+use super::Queue;
+use super::client::{Client, ExportError};
+use super::collector::{Collector, Connected, NamedCollector, UrlCollector};
+use super::signal::Signal;
 use crate::Shared;
 use crate::log_limit::LogLimit;
 
-/// The thread that sends spans. Dropping this sends the last ones.
+/// The thread that sends records. Dropping this sends the last ones.
 pub struct Exporter {
     stop: Option<oneshot::Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
 
 /// What the thread works with.
-struct Export<C> {
+struct Export<C, R> {
     collector: C,
     client: Option<Client>,
-    spans: Arc<SpanQueue>,
-    queue: mpsc::Receiver<Vec<Message>>,
-    /// The spans that are being sent.
-    batch: Vec<Message>,
+    source: Arc<Queue<R>>,
+    queue: mpsc::Receiver<Vec<R>>,
+    /// The records that are being sent.
+    batch: Vec<R>,
     log_limit: LogLimit,
 }
 
-/// How long spans wait for others, so that few messages are sent.
+/// The buffers that wait for the exporter.
+const MAX_QUEUED_BUFFERS: usize = 16;
+/// How long records wait for others, so that few messages are sent.
 const INTERVAL: Duration = Duration::from_millis(500);
-/// From this many on, spans are sent at once.
+/// From this many on, records are sent at once.
 const BATCH_SIZE: usize = 512;
 /// How long the collector may take to answer.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -47,46 +48,46 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const PATIENCE: Duration = Duration::from_secs(20);
 /// The pause after a failure.
 const PAUSE: Duration = Duration::from_secs(1);
-/// How long shutdown waits for the last spans to be sent.
+/// How long shutdown waits for the last records to be sent.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Exporter {
-    /// Sends the spans of requests to the collector that the configuration names.
-    pub(crate) fn of_gateway(shared: &Arc<Shared>) -> io::Result<Self> {
-        Self::start(NamedCollector::new(Arc::clone(shared)), &shared.spans)
+    /// Sends the records of requests to the collector that the configuration names.
+    pub(crate) fn of_gateway<R: Signal>(shared: &Arc<Shared>, records: &Arc<Queue<R>>) -> io::Result<Self> {
+        Self::start(NamedCollector::new(Arc::clone(shared)), records)
     }
 
     /// Sends the spans of a service to the collector at `http://HOST:PORT`.
     ///
     /// Fails if the operating system provides no thread.
-    pub fn of_service(service: ObjectKey, url: Uri, spans: &Arc<SpanQueue>) -> io::Result<Self> {
-        Self::start(UrlCollector { url, service }, spans)
+    pub fn of_service(service: ObjectKey, url: Uri, records: &Arc<Queue<Span>>) -> io::Result<Self> {
+        Self::start(UrlCollector { url, service }, records)
     }
 
-    fn start(collector: impl Collector, spans: &Arc<SpanQueue>) -> io::Result<Self> {
+    fn start<R: Signal>(collector: impl Collector, records: &Arc<Queue<R>>) -> io::Result<Self> {
         let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
         let (stop, mut stopped) = oneshot::channel();
         let (to, queue) = mpsc::channel(MAX_QUEUED_BUFFERS);
         let mut export = Export {
             collector,
             client: None,
-            spans: Arc::clone(spans),
+            source: Arc::clone(records),
             queue,
             batch: Vec::new(),
             log_limit: LogLimit::default(),
         };
-        let thread = std::thread::Builder::new().name("postern-traces".into()).spawn(move || {
+        let thread = std::thread::Builder::new().name(format!("postern-{}", R::NAME)).spawn(move || {
             runtime.block_on(async {
                 tokio::select! {
                     () = export.run() => {}
                     _ = &mut stopped => {}
                 }
                 if timeout(SHUTDOWN_TIMEOUT, export.finish()).await.is_err() {
-                    export.spans.lose(export.batch.len());
+                    export.source.lose(export.batch.len());
                 }
             });
         })?;
-        spans.lead_to(to);
+        records.to.get_or_init(|| to);
         Ok(Self { stop: Some(stop), thread: Some(thread) })
     }
 }
@@ -101,10 +102,10 @@ impl Drop for Exporter {
     }
 }
 
-impl<C: Collector> Export<C> {
+impl<C: Collector, R: Signal> Export<C, R> {
     async fn run(&mut self) {
-        while let Some(spans) = self.queue.recv().await {
-            self.batch.extend(spans);
+        while let Some(records) = self.queue.recv().await {
+            self.batch.extend(records);
             let until = Instant::now() + INTERVAL;
             while self.batch.len() < BATCH_SIZE
                 && let Ok(Some(more)) = timeout_at(until, self.queue.recv()).await
@@ -117,8 +118,8 @@ impl<C: Collector> Export<C> {
 
     /// Sends what is left.
     async fn finish(&mut self) {
-        while let Ok(spans) = self.queue.try_recv() {
-            self.batch.extend(spans);
+        while let Ok(records) = self.queue.try_recv() {
+            self.batch.extend(records);
         }
         self.send().await;
     }
@@ -132,7 +133,7 @@ impl<C: Collector> Export<C> {
             let sent = sent.unwrap_or_else(|_| Err(ExportError::Temporary("it does not answer".into())));
             let (error, is_over) = match sent {
                 Ok(refused) => {
-                    self.spans.lose(refused);
+                    self.source.lose(refused);
                     return self.batch.clear();
                 }
                 Err(ExportError::Refused(error)) => (error, true),
@@ -144,47 +145,19 @@ impl<C: Collector> Export<C> {
                 continue;
             }
             if self.log_limit.permits() {
-                tracing::warn!(error, "the collector does not take spans");
+                tracing::warn!(error, "the collector does not take {}", R::NAME);
             }
             if is_over {
-                self.spans.lose(self.batch.len());
+                self.source.lose(self.batch.len());
                 return self.batch.clear();
             }
             sleep(PAUSE).await;
         }
     }
 
-    /// Sends the batch once. Returns how many of its spans the collector has refused.
+    /// Sends the batch once. Returns how many of its records the collector has refused.
     async fn try_send(&mut self) -> Result<usize, ExportError> {
-        let (client, service) = self.collector.connect(self.client.take()).await?;
-        let client = self.client.insert(client);
-        let resource_spans = vec![resource_spans(&service, self.batch.clone())];
-        match client.export(ExportTraceServiceRequest { resource_spans }).await {
-            Ok(response) => {
-                let partial = response.into_inner().partial_success.unwrap_or_default();
-                Ok(usize::try_from(partial.rejected_spans).unwrap_or(0))
-            }
-            Err(status) => {
-                let error = format!("{}: {}", status.code(), status.message());
-                let kind =
-                    if is_final(status.code()) { ExportError::Refused } else { ExportError::Temporary };
-                Err(kind(error))
-            }
-        }
+        let Connected { client, service, headers } = self.collector.connect::<R>(self.client.take()).await?;
+        self.client.insert(client).export::<R>(R::request(&service, self.batch.clone()), headers).await
     }
-}
-
-/// Returns whether a collector that answers like this will not take the same spans later. What is left are signs of overload and
-/// of lost connections.
-fn is_final(code: Code) -> bool {
-    matches!(
-        code,
-        Code::AlreadyExists
-            | Code::FailedPrecondition
-            | Code::InvalidArgument
-            | Code::NotFound
-            | Code::PermissionDenied
-            | Code::Unauthenticated
-            | Code::Unimplemented
-    )
 }

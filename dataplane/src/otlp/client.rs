@@ -1,0 +1,113 @@
+//! One export on an open connection, over gRPC or HTTP.
+
+use bytes::Bytes;
+use http::uri::PathAndQuery;
+use http::{HeaderMap, Request, header};
+use http_body_util::{BodyExt, Full, Limited};
+use hyper::client::conn::http1::SendRequest;
+use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceResponse;
+use prost::Message;
+use tonic::Code;
+use tonic::metadata::MetadataMap;
+use tonic::transport::Channel;
+use tonic_prost::ProstCodec;
+
+use super::signal::Signal;
+
+/// A connection to a collector.
+pub(super) enum Client {
+    Grpc(Channel),
+    Http { sender: SendRequest<Full<Bytes>>, host: String },
+}
+
+/// Why records were not taken.
+pub(super) enum ExportError {
+    /// It may be different the next time.
+    Temporary(String),
+    /// The collector does not want these.
+    Refused(String),
+}
+
+/// The responses for all signals have the same fields under other names.
+type Response = ExportTraceServiceResponse;
+
+/// The longest response that is read, in bytes.
+const MAX_RESPONSE: usize = 64 * 1024;
+
+impl ExportError {
+    pub(super) fn temporary(error: impl ToString) -> Self {
+        Self::Temporary(error.to_string())
+    }
+}
+
+impl Client {
+    /// Sends a message. Returns how many of its records the collector has refused.
+    pub(super) async fn export<R: Signal>(
+        &mut self,
+        message: R::Request,
+        headers: HeaderMap,
+    ) -> Result<usize, ExportError> {
+        let response = match self {
+            Self::Grpc(channel) => call::<R>(channel.clone(), message, headers).await?,
+            Self::Http { sender, host } => {
+                let request = Request::post(format!("/v1/{}", R::NAME))
+                    .header(header::HOST, &*host)
+                    .header(header::CONTENT_TYPE, "application/x-protobuf");
+                let mut request =
+                    request.body(message.encode_to_vec().into()).map_err(ExportError::temporary)?;
+                drop(message);
+                request.headers_mut().extend(headers);
+                post(sender, request).await?
+            }
+        };
+        Ok(usize::try_from(response.partial_success.unwrap_or_default().rejected_spans).unwrap_or(0))
+    }
+}
+
+async fn call<R: Signal>(
+    channel: Channel,
+    message: R::Request,
+    headers: HeaderMap,
+) -> Result<Response, ExportError> {
+    let mut client = tonic::client::Grpc::new(channel).max_decoding_message_size(MAX_RESPONSE);
+    client.ready().await.map_err(ExportError::temporary)?;
+    let mut request = tonic::Request::new(message);
+    *request.metadata_mut() = MetadataMap::from_headers(headers);
+    let response = client.unary(request, PathAndQuery::from_static(R::METHOD), ProstCodec::default()).await;
+    response.map(tonic::Response::into_inner).map_err(|status| {
+        let kind = if is_final(status.code()) { ExportError::Refused } else { ExportError::Temporary };
+        kind(format!("{}: {}", status.code(), status.message()))
+    })
+}
+
+async fn post(
+    sender: &mut SendRequest<Full<Bytes>>,
+    request: Request<Full<Bytes>>,
+) -> Result<Response, ExportError> {
+    sender.ready().await.map_err(ExportError::temporary)?;
+    let (head, body) = sender.send_request(request).await.map_err(ExportError::temporary)?.into_parts();
+    match head.status.as_u16() {
+        200..300 => {
+            let body = Limited::new(body, MAX_RESPONSE).collect().await.ok();
+            Ok(body.and_then(|body| Response::decode(body.to_bytes()).ok()).unwrap_or_default())
+        }
+        // OTLP has no other status tried again.
+        429 | 502..=504 => Err(ExportError::temporary(head.status)),
+        _ => Err(ExportError::Refused(head.status.to_string())),
+    }
+}
+
+/// Returns whether a collector that answers like this will not take the same records later. What is left are signs of overload and
+/// of lost connections.
+fn is_final(code: Code) -> bool {
+    matches!(
+        code,
+        Code::AlreadyExists
+            | Code::FailedPrecondition
+            | Code::InvalidArgument
+            | Code::NotFound
+            | Code::PermissionDenied
+            | Code::Unauthenticated
+            | Code::Unimplemented
+    )
+}

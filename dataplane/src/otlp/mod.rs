@@ -1,0 +1,59 @@
+//! [OTLP](https://opentelemetry.io/docs/specs/otlp/): the way of spans and log records to a collector.
+
+mod client;
+mod collector;
+mod export;
+mod signal;
+
+use std::sync::{Arc, OnceLock};
+
+use opentelemetry_proto::tonic::common::v1::any_value::Value;
+use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
+use tokio::sync::mpsc;
+
+pub(crate) use self::collector::Destination;
+pub use self::export::Exporter;
+
+/// Takes records for an exporter. Never blocks: what has no room is dropped, and counted.
+pub struct Queue<R> {
+    /// Set when there is an exporter. There is never another one.
+    to: OnceLock<mpsc::Sender<Vec<R>>>,
+    /// Counts records that no collector gets.
+    lost: Box<dyn Fn(usize) + Send + Sync>,
+}
+
+/// The most records that are handed over at once.
+pub(crate) const BUFFER_SIZE: usize = 128;
+/// How much of a text is kept, in bytes: clients choose paths, and records wait in memory.
+const MAX_TEXT: usize = 1024;
+
+impl<R> Queue<R> {
+    /// Creates a queue without an exporter. `lost` gets the number of records whenever no collector gets them.
+    pub fn new(lost: impl Fn(usize) + Send + Sync + 'static) -> Arc<Self> {
+        Self { to: OnceLock::new(), lost: Box::new(lost) }.into()
+    }
+
+    /// Counts records that no collector gets.
+    pub(crate) fn lose(&self, count: usize) {
+        (self.lost)(count);
+    }
+
+    /// Hands records to the exporter.
+    pub(crate) fn push(&self, records: Vec<R>) {
+        let count = records.len();
+        if count > 0 && self.to.get().is_none_or(|to| to.try_send(records).is_err()) {
+            self.lose(count);
+        }
+    }
+}
+
+/// Returns an attribute that is a text.
+pub(crate) fn attribute(key: &str, value: &str) -> KeyValue {
+    let value = &value[..value.floor_char_boundary(MAX_TEXT)];
+    with_value(key, Value::StringValue(value.into()))
+}
+
+/// Returns an attribute.
+pub(crate) fn with_value(key: &str, value: Value) -> KeyValue {
+    KeyValue { key: key.into(), value: Some(AnyValue { value: Some(value) }), ..KeyValue::default() }
+}

@@ -1,0 +1,157 @@
+//! XTelemetryPolicies (GEP-4768). The oldest one of a Gateway counts, and what it leaves out is as the parameters say.
+
+use std::sync::Arc;
+
+use postern_config::{AttributeSource, ObjectKey, Otlp, Tracing};
+use serde_json::json;
+
+use super::{provider, rate, settings};
+use crate::api::{
+    AttributeSourceType, GROUP, GatewaySpec, Kind, PolicyMode, PolicyProvider, PolicyTargetReference,
+    PolicyTracing, SpanAttribute, TelemetryPolicy, TelemetryPolicySpec, TracingParameters,
+};
+use crate::backends;
+use crate::grants::Referrer;
+use crate::inputs::Inputs;
+use crate::parameters::GatewayParameters;
+use crate::refusal::{Reason, Refusal};
+
+/// The most attributes that a policy may add. The API has no limit, and spans wait in memory.
+const MAX_ATTRIBUTES: usize = 16;
+
+/// What becomes of a policy at a Gateway.
+#[derive(Debug)]
+pub(crate) struct Verdict {
+    pub(crate) key: ObjectKey,
+    pub(crate) policy: Arc<TelemetryPolicy>,
+    /// Why it has no effect.
+    pub(crate) refusal: Option<Refusal>,
+    /// Why its collector cannot be found.
+    pub(crate) unresolved: Option<Refusal>,
+}
+
+/// Judges the policies that target a Gateway, in the order of precedence.
+pub(super) fn judge(
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    parameters: &GatewayParameters,
+) -> Vec<Verdict> {
+    let is_gateway = |it: &PolicyTargetReference| {
+        (&*it.group, &*it.kind, &it.name) == (GROUP, GatewaySpec::KIND, &gateway.name)
+    };
+    let all = inputs.in_namespace::<TelemetryPolicy>(&gateway.namespace);
+    let mut all: Vec<_> = all.filter(|(_, policy)| policy.spec.target_refs.iter().any(is_gateway)).collect();
+    // Those of one age keep the order of their names.
+    all.sort_by_key(|(_, policy)| policy.metadata.creation_timestamp.as_ref().map(|time| time.0));
+    let verdicts = all.iter().map(|&(key, policy)| {
+        let refusal = match all[0].0 {
+            first if first == key => {
+                invalid(&policy.spec, parameters).map(|why| Reason::Invalid.because(why))
+            }
+            first => Some(Reason::Conflicted.because(format!(
+                "XTelemetryPolicy `{first}` is for the same Gateway, and comes first: remove one of them"
+            ))),
+        };
+        Verdict { key: key.clone(), policy: policy.clone(), refusal, unresolved: None }
+    });
+    verdicts.collect()
+}
+
+/// Returns why a policy cannot be honored.
+fn invalid(spec: &TelemetryPolicySpec, parameters: &GatewayParameters) -> Option<String> {
+    if let Some(name) = unknown(spec) {
+        return Some(format!("`{name}` is not known: remove it"));
+    }
+    let tracing = spec.tracing.as_ref().filter(|it| is_enabled(it.mode.as_ref()).is_some())?;
+    if let Some(field) = parameters.locked(&json!({ "telemetry": { "tracing": tracing } })) {
+        return Some(format!("`{field}` is locked by the parameters of the GatewayClass: remove it here"));
+    }
+    if tracing.attributes.as_ref().is_some_and(|all| all.len() > MAX_ATTRIBUTES) {
+        return Some(format!("there are more than {MAX_ATTRIBUTES} `attributes`: remove some"));
+    }
+    let place = otlp(tracing.provider.as_ref()?).err()?;
+    Some(format!("`provider.headers[{place}]` is a header that a collector cannot get: remove it"))
+}
+
+/// Returns a field or a value of a newer API.
+fn unknown(spec: &TelemetryPolicySpec) -> Option<&str> {
+    let mut fields = vec![&spec.unknown];
+    fields.extend(spec.target_refs.iter().map(|target| &target.unknown));
+    let mut values = Vec::new();
+    if let Some(PolicyTracing {
+        mode, provider, parent_based_sampling: parent, attributes, unknown, ..
+    }) = &spec.tracing
+    {
+        fields.push(unknown);
+        fields.extend(provider.iter().map(|it| &it.unknown).chain(parent.iter().map(|it| &it.unknown)));
+        fields.extend(attributes.iter().flatten().map(|it| &it.unknown));
+        let modes = mode.iter().chain(parent.iter().flat_map(|it| &it.mode));
+        values.extend(modes.filter(|mode| matches!(mode, PolicyMode::Unknown(_))).map(PolicyMode::as_str));
+        values.extend(
+            attributes.iter().flatten().filter(|it| source(it).is_none()).map(|it| it.source_type.as_str()),
+        );
+    }
+    fields.into_iter().flat_map(|fields| fields.keys()).map(String::as_str).chain(values).next()
+}
+
+/// Returns what a mode says; `None` if it leaves it to the parameters.
+fn is_enabled(mode: Option<&PolicyMode>) -> Option<bool> {
+    mode.filter(|mode| **mode != PolicyMode::ImplementationDefault).map(|mode| *mode == PolicyMode::Enabled)
+}
+
+fn otlp(provider: &PolicyProvider) -> Result<Otlp, usize> {
+    let headers = provider::headers(provider.headers.iter().flatten().map(|it| (&*it.name, &*it.value)))?;
+    Ok(Otlp { is_http: false, headers })
+}
+
+fn source(attribute: &SpanAttribute) -> Option<AttributeSource> {
+    match attribute.source_type {
+        AttributeSourceType::Header => attribute.header_name.clone().map(AttributeSource::Header),
+        AttributeSourceType::Literal => attribute.literal_value.clone().map(AttributeSource::Literal),
+        AttributeSourceType::Attribute => attribute.attribute_key.clone().map(AttributeSource::Attribute),
+        AttributeSourceType::Unknown(_) => None,
+    }
+}
+
+impl Verdict {
+    /// Returns whether the policy decides if requests are traced, in place of the parameters.
+    pub(super) fn decides(&self) -> bool {
+        self.refusal.is_none()
+            && self.policy.spec.tracing.as_ref().is_some_and(|it| is_enabled(it.mode.as_ref()).is_some())
+    }
+
+    /// Returns how such a policy has requests traced, if at all. Records a collector that cannot be found.
+    pub(super) fn tracing(
+        &mut self,
+        inputs: &Inputs<'_>,
+        gateway: &ObjectKey,
+        below: &TracingParameters,
+    ) -> Option<Tracing> {
+        let wanted = self.policy.spec.tracing.as_ref().filter(|it| it.mode == Some(PolicyMode::Enabled))?;
+        let provider = wanted.provider.as_ref()?;
+        let from = Referrer { kind: TelemetryPolicySpec::KIND, namespace: &gateway.namespace };
+        let found = backends::resolve(inputs, from, &provider.backend_ref);
+        self.unresolved = found.as_ref().err().cloned();
+        let below = TracingParameters {
+            sampling_rate: wanted.sampling_rate.or(below.sampling_rate),
+            ..below.clone()
+        };
+        let below = settings(gateway, (found.ok()?.0, otlp(provider).ok()?), &below);
+        let parent = wanted.parent_based_sampling.as_ref();
+        Some(Tracing {
+            ignores_parent: parent
+                .and_then(|it| is_enabled(it.mode.as_ref()))
+                .map_or(below.ignores_parent, |is| !is),
+            of_sampled_parents: parent.and_then(|it| it.sampling_rate).map(rate),
+            service_name: wanted.service_name.clone(),
+            span_name: wanted.span_name.clone(),
+            attributes: wanted
+                .attributes
+                .iter()
+                .flatten()
+                .filter_map(|it| Some((it.name.clone(), source(it)?)))
+                .collect(),
+            ..below
+        })
+    }
+}

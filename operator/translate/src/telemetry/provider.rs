@@ -1,0 +1,65 @@
+//! The collector that parameters name, and the headers for it.
+
+use std::collections::BTreeMap;
+
+use http::{HeaderName, HeaderValue};
+use postern_config::{BackendKey, ObjectKey, Otlp};
+
+use crate::api::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
+use crate::filters::is_framing;
+use crate::grants::{Referrer, SECRET};
+use crate::inputs::Inputs;
+use crate::refusal::{Reason, Refusal};
+use crate::{backends, certificates, parameters};
+
+/// The entry of a Secret that has the headers for a collector.
+pub const HEADERS_ENTRY: &str = "otlp-headers";
+
+/// Follows the references of a provider in the parameters of a namespace.
+pub(super) fn resolve(
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    namespace: &str,
+    provider: &OtlpProvider,
+) -> Result<(BackendKey, Otlp), Refusal> {
+    let from = Referrer { kind: parameters::KIND, namespace };
+    let (collector, _) = backends::resolve(inputs, from, &provider.backend_ref)?;
+    let secret = provider.headers_secret_name.as_ref().map(|name| ObjectKey::new(namespace, name));
+    let headers = secret.map(|secret| of_secret(inputs, gateway, &secret)).transpose()?.unwrap_or_default();
+    Ok((collector, Otlp { is_http: provider.protocol == Some(OtlpProtocol::Http), headers }))
+}
+
+fn of_secret(
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    key: &ObjectKey,
+) -> Result<BTreeMap<String, String>, Refusal> {
+    // Whoever has the namespace of a Gateway can read what its data planes get.
+    inputs.permit(Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace }, SECRET, key)?;
+    let refuse = |why: &str| Reason::InvalidParameters.because(format!("Secret `{key}` {why}"));
+    let secret = inputs.get::<Secret>(key).ok_or_else(|| refuse("does not exist: create it"))?;
+    let text = certificates::entry(secret, HEADERS_ENTRY).map_err(|why| refuse(&why))?;
+    let lines = text.trim_end().lines().map(|line| line.split_once(':').unwrap_or_default());
+    headers(lines).map_err(|place| {
+        refuse(&format!(
+            "has no header that a collector can get in line {} of {HEADERS_ENTRY}: write `NAME: VALUE`",
+            place + 1
+        ))
+    })
+}
+
+/// Returns headers by their names in lower case; of several with one name, the first. Fails with the place of one that is malformed
+/// or that OTLP itself needs: its text may be a secret.
+pub(super) fn headers<'a>(
+    all: impl Iterator<Item = (&'a str, &'a str)>,
+) -> Result<BTreeMap<String, String>, usize> {
+    let mut headers = BTreeMap::new();
+    for (place, (name, value)) in all.enumerate() {
+        let name = HeaderName::try_from(name).map_err(|_| place)?.to_string();
+        if is_framing(&name) || name == "content-type" || HeaderValue::try_from(value).is_err() {
+            return Err(place);
+        }
+        headers.entry(name).or_insert_with(|| value.trim().to_owned());
+    }
+    Ok(headers)
+}
