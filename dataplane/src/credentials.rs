@@ -54,10 +54,14 @@ impl<T> Deref for Loaded<T> {
 
 impl Credentials {
     pub(crate) fn new() -> Self {
-        let provider = CryptoProvider::get_default().cloned().unwrap_or_else(|| {
-            // The default for embedding programs that installed no provider.
-            Arc::new(rustls::crypto::ring::default_provider())
-        });
+        // ring is the default for embedding programs that installed no provider.
+        let installed = CryptoProvider::get_default().map(|provider| CryptoProvider::clone(provider));
+        let mut provider = installed.unwrap_or_else(rustls::crypto::ring::default_provider);
+        // Prefer what browsers do. Processors have instructions for SHA-256, and none for the SHA-384 of the larger key.
+        provider
+            .cipher_suites
+            .sort_by_key(|it| !it.suite().as_str().is_some_and(|name| name.ends_with("AES_128_GCM_SHA256")));
+        let provider = Arc::new(provider);
         let (certificates, authorities) = (Entries::new(), Entries::new());
         Self { provider, certificates, authorities, system: OnceLock::new() }
     }

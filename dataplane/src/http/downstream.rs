@@ -29,6 +29,8 @@ pub(super) struct Http1Downstream {
     buffer: BytesMut,
     /// Whether the connection may carry another request after this one.
     keep_alive: bool,
+    /// Whether the client has asked to close, after which it "MUST NOT send further requests" (RFC 9112 section 9.6).
+    is_last: bool,
     /// Whether bytes of a next request arrived with this one. Such a connection cannot become a tunnel.
     pipelined: bool,
     response_started: bool,
@@ -42,6 +44,8 @@ pub(super) enum AfterResponse {
     KeepAlive,
     /// It closes once the client has received the response.
     Close,
+    /// It closes at once: the client has said that this request is its last, and all of it was read.
+    Done,
     /// It is reset: the response is incomplete, and the client must not mistake it for a whole one.
     Reset,
 }
@@ -49,8 +53,10 @@ pub(super) enum AfterResponse {
 impl Http1Downstream {
     /// Creates a request whose head was read. `buffer` has what was read behind it.
     pub(super) fn new(request: RequestHeader, framing: Framing, buffer: BytesMut, conn: Conn) -> Self {
+        let keep_alive = is_persistent(request.version, &request.headers);
         Self {
-            keep_alive: is_persistent(request.version, &request.headers),
+            keep_alive,
+            is_last: !keep_alive,
             request,
             conn,
             framing,
@@ -68,6 +74,7 @@ impl Http1Downstream {
         match self {
             Self { aborted: true, until_close: true, .. } => AfterResponse::Reset,
             Self { keep_alive: true, .. } => AfterResponse::KeepAlive,
+            Self { framing: Framing::None, pipelined: false, is_last: true, .. } => AfterResponse::Done,
             Self { .. } => AfterResponse::Close,
         }
     }

@@ -119,7 +119,11 @@ async fn exchange(
     let Downstream::H1(downstream) = downstream else { return None };
     match downstream.after_response() {
         AfterResponse::KeepAlive => {}
-        AfterResponse::Close => {
+        AfterResponse::Done if conn.is_flushed() && conn.is_reusable() => {
+            close_idle(conn).await;
+            return None;
+        }
+        AfterResponse::Done | AfterResponse::Close => {
             linger(conn).await;
             return None;
         }

@@ -101,11 +101,7 @@ fn admit(worker: &WorkerContext, tcp: TcpStream, client: SocketAddr, port: u16, 
         true => return proxy_protocol::refuse(shared, client, port, &HeaderError::Untrusted),
     };
     match admitted {
-        Ok(permit) => {
-            // Small responses must not wait for the acknowledgement of earlier ones.
-            let _ = tcp.set_nodelay(true);
-            worker.dispatch(tcp, client, port, drain.clone(), permit);
-        }
+        Ok(permit) => worker.dispatch(tcp, client, port, drain.clone(), permit),
         Err(refused) => shared.metrics.refused(refused.reason()),
     }
 }

@@ -142,6 +142,8 @@ fn listen_tcp(address: SocketAddr, workers: usize) -> io::Result<(SocketAddr, Ve
     // Connections of an earlier run may still be in TIME_WAIT. SO_REUSEPORT is not set: it would hide that
     // another process has the port, and connections queued for a worker would be lost when that worker stops.
     socket.set_reuse_address(true)?;
+    // Small responses must not wait for the acknowledgement of earlier ones. Accepted sockets inherit it.
+    socket.set_tcp_nodelay(true)?;
     // Tunnels and gRPC streams may be silent for long, and nothing else notices that their client has vanished.
     notice_vanished(&SockRef::from(&socket), Duration::from_secs(60), Duration::from_secs(10))?;
     socket.bind(&address.into())?;

@@ -199,6 +199,9 @@ impl ServerConfigs {
         if carries == Carries::Http {
             config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
         }
+        config.ignore_client_order = true;
+        // Each connection brings a new one, also when it is resumed.
+        config.send_tls13_tickets = 1;
         config.ticketer = Arc::clone(tickets);
         config.session_storage = Arc::new(NoServerSessionStorage {});
         let made = Termination { config: Arc::new(config), validation, carries };
