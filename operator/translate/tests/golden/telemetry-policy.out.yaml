@@ -1,0 +1,181 @@
+configs:
+  shop/default:
+    backends:
+      "shop/collector:4317":
+        endpoints: []
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+    tracing:
+      requests:
+        collector: shop/collector:4317
+        denominator: 100
+        gateway: shop/default
+        numerator: 100
+        propagation:
+        - b3
+  shop/disabled:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+  shop/foreign:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+  shop/locked:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+  shop/web:
+    backends:
+      "shop/collector:4317":
+        endpoints: []
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+    tracing:
+      requests:
+        attributes:
+          team:
+            literal: shop
+          user:
+            header: X-User
+          verb:
+            attribute: http.request.method
+        collector: shop/collector:4317
+        denominator: 100
+        gateway: shop/web
+        numerator: 5
+        ofSampledParents:
+          denominator: 2
+          numerator: 1
+        otlp:
+          headers:
+            x-tenant: shop
+          isHttp: false
+        propagation:
+        - b3
+        serviceName: storefront
+        spanName: at the door
+gatewayClasses:
+  locked:
+    Accepted: "True/Accepted: The class is served by this controller"
+  postern:
+    Accepted: "True/Accepted: The class is served by this controller"
+gateways:
+  shop/default:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+  shop/disabled:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+  shop/foreign:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+  shop/locked:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+  shop/web:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+notes:
+- "PosternParameters shop/locked: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
+policies:
+  XTelemetryPolicy shop/default:
+  - ancestor: Gateway shop/default
+    conditions:
+      Accepted: "True/Accepted: The policy is honored"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+  XTelemetryPolicy shop/foreign:
+  - ancestor: Gateway shop/foreign
+    conditions:
+      Accepted: "True/Accepted: The policy is honored"
+      ResolvedRefs: "False/RefNotPermitted: Service `other/collector` is in another namespace: let a ReferenceGrant in namespace `other` allow XTelemetryPolicies of namespace `shop` to refer to it"
+  XTelemetryPolicy shop/newer:
+  - ancestor: Gateway shop/disabled
+    conditions:
+      Accepted: "True/Accepted: The policy is honored"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+  - ancestor: Gateway shop/web
+    conditions:
+      Accepted: "False/Conflicted: XTelemetryPolicy `shop/older` is for the same Gateway, and comes first: remove one of them"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+  XTelemetryPolicy shop/older:
+  - ancestor: Gateway shop/locked
+    conditions:
+      Accepted: "False/Invalid: `telemetry.tracing` is locked by the parameters of the GatewayClass: remove it here"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+  - ancestor: Gateway shop/web
+    conditions:
+      Accepted: "True/Accepted: The policy is honored"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
