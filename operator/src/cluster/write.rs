@@ -4,6 +4,7 @@
 
 mod compare;
 mod orphan;
+mod pace;
 mod update;
 
 use std::collections::BTreeMap;
@@ -13,6 +14,7 @@ use std::time::Duration;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use kube::Client;
+use pace::Pace;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 use update::{Outcome, Patcher, StatusUpdate, Written};
@@ -44,6 +46,7 @@ pub struct StatusWriter {
     counted_at: BTreeMap<ObjectRef, Instant>,
     /// Since when the status of an object waits for data planes to follow.
     premature_since: BTreeMap<ObjectRef, Instant>,
+    pace: Pace,
     /// Failures that were not logged: how many, and the first.
     failed: Option<(usize, String)>,
 }
@@ -68,6 +71,7 @@ impl StatusWriter {
             wake_at: None,
             counted_at: BTreeMap::new(),
             premature_since: BTreeMap::new(),
+            pace: Pace::default(),
             failed: None,
         }
     }

@@ -63,6 +63,7 @@ impl StatusWriter {
         self.again.retain(|_, again| again.at > began);
         self.wake_at = self.again.values().map(|again| again.at).min();
         self.premature_since.retain(|name, _| self.again.contains_key(name));
+        self.pace.prune(began);
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
         // The watch never returns a write to an object that was deleted right afterwards.
         self.in_flight.retain(|(kind, key), _| desired.cluster.objects.get(kind, key).is_some());
@@ -182,6 +183,24 @@ impl StatusWriter {
         }
     }
 
+    /// Returns until when a change has to wait, if at all.
+    fn deferral(&mut self, name: &ObjectRef, change: &StatusChange) -> Option<Instant> {
+        let now = Instant::now();
+        if change.is_deferrable {
+            let due = self.counted_at.get(name).map(|last| *last + COUNT_INTERVAL);
+            if due.is_some_and(|due| due > now) {
+                return due;
+            }
+            self.counted_at.insert(name.clone(), now);
+        } else if change.is_premature {
+            let due = *self.premature_since.entry(name.clone()).or_insert(now) + PATIENCE;
+            if due > now {
+                return Some(due);
+            }
+        }
+        self.pace.reserve(name, change.patch.to_string().len())
+    }
+
     /// Returns what to write to an object now, if anything.
     fn update<S: Merge + Serialize + DeserializeOwned + Send + Sync + 'static>(
         &mut self,
@@ -193,6 +212,10 @@ impl StatusWriter {
         let name = (kind, key.clone());
         let failures = self.again.remove(&name).map_or(0, |again| again.failures);
         let (resource, wanted) = (desired.cluster.resources.get(kind)?, wanted?);
+        if let Some(turn) = self.pace.turn(&name) {
+            self.compare_again(name, turn, failures);
+            return None;
+        }
         let written = self.in_flight.get(&name);
         let written = written.filter(|it| it.superseded.contains(&metadata.resource_version)).cloned();
         if written.is_none() {
@@ -204,20 +227,9 @@ impl StatusWriter {
             None => status.cloned().unwrap_or_default(),
         };
         let change = StatusChange::between(&present, &*wanted, &self.controller)?;
-        if change.is_deferrable {
-            let now = Instant::now();
-            let due = self.counted_at.get(&name).map(|last| *last + COUNT_INTERVAL);
-            if let Some(due) = due.filter(|due| *due > now) {
-                self.compare_again(name, due, failures);
-                return None;
-            }
-            self.counted_at.insert(name.clone(), now);
-        } else if change.is_premature {
-            let since = *self.premature_since.entry(name.clone()).or_insert_with(Instant::now);
-            if since.elapsed() < PATIENCE {
-                self.compare_again(name, since + PATIENCE, failures);
-                return None;
-            }
+        if let Some(until) = self.deferral(&name, &change) {
+            self.compare_again(name, until, failures);
+            return None;
         }
         let controller = self.controller.clone();
         Some(StatusUpdate {
