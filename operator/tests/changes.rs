@@ -1,12 +1,22 @@
 //! The commands that compare, check and test manifests, as users see them.
 
+#[expect(dead_code, reason = "this test only writes files")]
+#[path = "common/folder.rs"]
+mod folder;
 #[path = "common/run.rs"]
 mod run;
+#[expect(dead_code, reason = "this test only starts it")]
+#[path = "common/server.rs"]
+mod server;
 #[path = "common/transcript.rs"]
 mod transcript;
+#[path = "changes/witnesses.rs"]
+mod witnesses;
 
 use std::fs;
+use std::process::Command;
 
+use folder::Folder;
 use run::fixtures;
 use transcript::{run, transcript};
 
@@ -37,6 +47,30 @@ fn diff_shows_requests_whose_answer_changes() {
     );
     check("diff", "diff shop.yaml -", &new);
     check("diff-json", "diff shop.yaml - -o json", &new);
+    check("diff-markdown", "diff shop.yaml - --markdown", &new);
+}
+
+#[test]
+fn diff_reads_files_and_folders_of_a_git_revision() {
+    let folder = Folder::with_shop("revisions");
+    let script = "mkdir -p a/k8s/.hidden && mv shop.yaml a/k8s && echo [ >a/k8s/.hidden/b.yaml && git init -q && git add . && git write-tree";
+    let made = Command::new("sh").args(["-c", script]).current_dir(&folder.0).output().expect("a shell");
+    let revision = String::from_utf8_lossy(&made.stdout).trim().to_owned();
+    fs::write(folder.0.join("a/k8s/shop.yaml"), changed("shop.yaml", &[("value: /v1}", "value: /v2}")]))
+        .expect("a file");
+    for (old, code, expected) in
+        [("k8s", 1, "/v2"), ("k8s/shop.yaml", 1, "/v2"), ("", 1, "/v2"), ("missing", 3, "git says")]
+    {
+        let mut command = run::postern();
+        command.current_dir(folder.0.join("a")).args(["diff", &format!("{revision}:{old}"), "k8s"]);
+        let seen = transcript(old, &transcript::finish(command, ""));
+        assert!(
+            seen.contains(&format!("exit code: {code}"))
+                && seen.contains(expected)
+                && !seen.contains("hidden"),
+            "{seen}"
+        );
+    }
 }
 
 #[test]

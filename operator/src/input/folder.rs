@@ -65,7 +65,8 @@ impl Folder {
     }
 }
 
-fn is_manifest(path: &Path) -> bool {
+/// Returns whether a file is named like a manifest.
+pub fn is_manifest(path: &Path) -> bool {
     path.extension()
         .is_some_and(|end| ["yaml", "yml", "json"].iter().any(|known| end.eq_ignore_ascii_case(known)))
 }

@@ -4,6 +4,7 @@ pub mod authority;
 pub mod folder;
 pub mod live;
 pub mod origin;
+mod revision;
 pub mod slices;
 pub mod source;
 

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::folder::{Folder, parent};
+use super::revision;
 use crate::output::failure::{Failure, Message};
 
 /// The largest text that is read, so that no file exhausts memory.
@@ -26,7 +27,7 @@ pub struct Files {
 pub struct Argument {
     /// The path.
     pub path: PathBuf,
-    /// Whether it is standard input or another stream, which can be read only once.
+    /// Whether it is read only once: standard input, another stream, or a revision.
     pub is_stream: bool,
     /// The file itself, or all manifests below a folder in the order of their names.
     pub files: Vec<InputFile>,
@@ -49,8 +50,11 @@ impl Files {
             return Err(Failure::Usage(Message::new("`-f -` can be given only once")));
         }
         let argument = |path: &PathBuf| {
-            let is_stream = is_stream(path);
-            let files = read(path).map_err(|error| Failure::Unreadable(Message::new(error)))?;
+            let (is_stream, files) = match revision::split(path) {
+                Some((revision, path)) => (true, revision::read(revision, path)),
+                None => (is_stream(path), read(path)),
+            };
+            let files = files.map_err(|error| Failure::Unreadable(Message::new(error)))?;
             Ok(Argument { path: path.clone(), is_stream, files })
         };
         self.filename.iter().map(argument).collect()
@@ -62,7 +66,7 @@ impl Files {
     /// would not survive. The target of a symbolic link can change in place, so its folder matters as well.
     pub fn folders(&self) -> BTreeSet<PathBuf> {
         let mut folders = BTreeSet::new();
-        for path in self.filename.iter().filter(|path| !is_stream(path)) {
+        for path in self.filename.iter().filter(|path| !is_stream(path) && revision::split(path).is_none()) {
             match Folder::list(path) {
                 Ok(folder) => folders.extend(folder.folders),
                 Err(_) => {

@@ -21,7 +21,7 @@ use crate::output::{self, Format};
 #[command(mut_arg("kubeconfig", |it| it.requires("cluster")))]
 #[command(mut_arg("context", |it| it.requires("cluster")))]
 pub struct Args {
-    /// The manifests as they were: file, folder, or `-` for standard input. With --cluster, those to apply
+    /// The manifests as they were: file, folder, REVISION:PATH of Git, or `-` for standard input. With --cluster, those to apply
     old: PathBuf,
     /// The manifests as they are now
     #[arg(required_unless_present = "cluster", conflicts_with = "cluster")]
@@ -37,6 +37,9 @@ pub struct Args {
     /// Output format; json and yaml give a list of Gateways
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
+    /// Print Markdown, for a pull request
+    #[arg(long, conflicts_with = "output")]
+    markdown: bool,
 }
 
 /// Prints the differences. The verdict is `Findings` if there are any, if some requests could not be compared, or if an object did
@@ -55,7 +58,11 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         gateway::compare(gateway, old, new)
     };
     let views: Vec<GatewayView> = gateways.into_iter().map(compare).filter(|view| !view.is_empty()).collect();
-    output::print(args.output, || &views, || view::text(&views))?;
+    output::print(
+        args.output,
+        || &views,
+        || if args.markdown { view::markdown(&views) } else { view::text(&views) },
+    )?;
     let has_findings = !views.is_empty() || old.has_errors || new.has_errors;
     Ok(if old.is_incomplete { old.verdict(true) } else { new.verdict(has_findings) })
 }

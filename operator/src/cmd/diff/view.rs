@@ -1,4 +1,4 @@
-//! The differences of a Gateway as JSON, YAML or text.
+//! The differences of a Gateway as JSON, YAML, text or Markdown.
 
 use postern_config::Port;
 use postern_config::routing::compare::Undecided;
@@ -88,7 +88,18 @@ impl GatewayView {
     }
 
     fn text(&self) -> String {
-        let mut text = format!("{}\n", paint(TITLE, format!("Gateway {}", self.gateway)));
+        format!("{}\n{}", paint(TITLE, format!("Gateway {}", self.gateway)), self.body())
+    }
+
+    fn markdown(&self) -> String {
+        let body = anstream::adapter::strip_str(&self.body()).to_string();
+        // No text of a manifest may end the block.
+        let fence = "`".repeat(body.split(|it| it != '`').map(str::len).fold(2, usize::max) + 1);
+        format!("### Gateway `{}`\n\n{fence}diff{body}{fence}\n", self.gateway)
+    }
+
+    fn body(&self) -> String {
+        let mut text = String::new();
         for ListenerChange { port, hostname, old, new } in &self.listeners {
             let [old, new] =
                 [old, new].map(|it| it.as_ref().map_or("no listener".into(), |it| it.join("; ")));
@@ -155,10 +166,19 @@ impl UndecidedHosts {
 
 /// Renders text for people. Changed lines begin as in a diff, which tools color.
 pub fn text(views: &[GatewayView]) -> String {
+    joined(views, GatewayView::text)
+}
+
+/// Renders the same with a heading and a block of code for each Gateway.
+pub fn markdown(views: &[GatewayView]) -> String {
+    joined(views, GatewayView::markdown)
+}
+
+fn joined(views: &[GatewayView], render: fn(&GatewayView) -> String) -> String {
     if views.is_empty() {
         return "no request changes its answer\n".into();
     }
-    views.iter().map(GatewayView::text).collect::<Vec<_>>().join("\n")
+    views.iter().map(render).collect::<Vec<_>>().join("\n")
 }
 
 fn sides(old: &str, new: &str) -> String {
