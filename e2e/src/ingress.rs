@@ -19,6 +19,7 @@ use crate::cluster::{Cluster, Error};
 use crate::load::{Load, Target, wait_for_response};
 use crate::manifests::echo;
 use crate::report::{Report, print_line};
+use crate::script::script;
 use guide::Guide;
 use https::Client;
 
@@ -65,7 +66,7 @@ async fn run_all(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     guide.run(&create_gateway).await?;
     guide.run(&serve_ingresses).await?;
     let moved = move_under_load(cluster, report, &guide, &steps, certificate).await;
-    let restored = stop_serving_ingresses(cluster, &guide).await;
+    let restored = stop_serving_ingresses(cluster).await;
     moved?;
     restored?;
     elsewhere::run(cluster, report, &mut guide, &steps[0]).await
@@ -184,8 +185,8 @@ async fn is_told_of_a_conflict(cluster: &Cluster, ingress: &str) -> Result<bool,
 }
 
 /// Leaves the installation as it was. The chart keeps its IngressClass.
-async fn stop_serving_ingresses(cluster: &Cluster, guide: &Guide) -> Result<(), Error> {
-    guide.run("helm rollback postern --namespace postern-system --wait").await?;
+pub async fn stop_serving_ingresses(cluster: &Cluster) -> Result<(), Error> {
+    script("charts/helm", &["rollback", "postern", "--namespace", "postern-system", "--wait"]).await?;
     let classes = Api::<IngressClass>::all(cluster.client.clone());
     match classes.delete(CLASS, &DeleteParams::default()).await {
         Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),

@@ -2,7 +2,9 @@
 
 mod change;
 mod client;
+mod foreign;
 mod gateway;
+mod ingresses;
 mod percentiles;
 mod usage;
 
@@ -35,6 +37,12 @@ pub struct Options {
     /// Seconds without a change before memory is measured
     #[arg(long, default_value_t = 30)]
     idle: u64,
+    /// Also measure changes of Ingresses beside so many others
+    #[arg(long)]
+    ingresses: Option<usize>,
+    /// Also measure what so many Secrets cost the operator, and a storm of EndpointSlices, when nothing refers to them
+    #[arg(long)]
+    foreign: Option<usize>,
 }
 
 /// The namespace of the Gateway, its backend and its routes.
@@ -69,7 +77,13 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     print_line(format_args!("an idle Gateway: {idle}"));
     print_line(format_args!("the operator: {}", Usage::of_operator(cluster).await?));
 
+    if let Some(count) = options.foreign {
+        foreign::measure(cluster, count).await?;
+    }
     print_header();
+    if let Some(count) = options.ingresses {
+        ingresses::measure(cluster, report, count, options.changes).await?;
+    }
     let mut present = 0;
     for &count in &options.routes {
         let filled = changes.fill(present, count).await?;

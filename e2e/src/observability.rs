@@ -16,10 +16,10 @@ use std::time::Duration;
 use clap::Args;
 use tokio::net::UdpSocket;
 
-use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
+use crate::cluster::{Cluster, Error};
 use crate::manifests::echo;
 use crate::report::Report;
-use crate::script::script;
+use crate::script::set_values;
 
 /// The size of the load.
 #[derive(Args)]
@@ -72,6 +72,10 @@ async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     let gateways = Gateways { front: address("front").await?, web: address("web").await? };
 
     traces::of_requests(report, &jaeger, &gateways).await?;
+    let has_records = async || {
+        Ok(fs::read_to_string(folder().join("jaeger.log"))?.contains("http.response.status_code: Int(200)"))
+    };
+    report.eventually("the collector gets the access log", TIMEOUT, true, has_records).await?;
     traces::of_changes(cluster, report, &jaeger).await?;
     let prometheus = metrics::run(cluster, report, &gateways).await?;
     collector::run(cluster, report, &jaeger, &gateways, options.rate).await?;
@@ -97,10 +101,5 @@ async fn own_address() -> Result<IpAddr, Error> {
 
 /// Has the operator send traces of changes to a collector, or to nobody, as docs/observability.md says.
 async fn trace_changes(cluster: &Cluster, endpoint: &str) -> Result<(), Error> {
-    let value = format!("operator.tracing.endpoint={endpoint}");
-    let upgrade = ["upgrade", "postern", "charts/postern", "--namespace", OPERATOR_NAMESPACE, "--wait"];
-    let values = ["--reset-then-reuse-values", "--set", &value];
-    script("charts/helm", &[&upgrade[..], &values].concat()).await?;
-    // Helm does not wait until the earlier replicas have ended.
-    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await
+    set_values(cluster, &format!("operator.tracing.endpoint={endpoint}")).await
 }

@@ -4,7 +4,7 @@ use std::process::Stdio;
 
 use tokio::process::Command;
 
-use crate::cluster::Error;
+use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
 
 /// Runs a script of the project, and returns what it prints. It is the one of the current directory, since this program may come
 /// from another checkout.
@@ -16,4 +16,12 @@ pub async fn script(path: &str, arguments: &[&str]) -> Result<String, Error> {
         return Ok(String::from_utf8(output.stdout)?);
     }
     Err(String::from_utf8_lossy(&output.stderr).trim().replace('\n', ", ").into())
+}
+
+/// Upgrades the chart with `NAME=VALUE,..`, and waits until the operator has them.
+pub async fn set_values(cluster: &Cluster, values: &str) -> Result<(), Error> {
+    let upgrade = ["upgrade", "postern", "charts/postern", "--namespace", OPERATOR_NAMESPACE, "--wait"];
+    script("charts/helm", &[&upgrade[..], &["--reset-then-reuse-values", "--set", values]].concat()).await?;
+    // Helm does not wait until the earlier replicas have ended.
+    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await
 }

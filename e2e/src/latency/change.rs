@@ -1,10 +1,10 @@
 //! Changes of routes: the time from the write until the data plane serves it, and until the status speaks of it.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
-use kube::api::{Api, DeleteParams, DynamicObject, ListParams, Patch, PatchParams};
+use kube::api::{Api, DeleteParams, DynamicObject, ListParams, Patch, PatchParams, WatchEvent, WatchParams};
 use kube::runtime::watcher::{Config, Event, watcher};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
@@ -102,21 +102,20 @@ impl Changes {
         }
         let start = Instant::now();
         let names: Vec<String> = (present..wanted).map(|index| format!("other-{index}")).collect();
+        // Watch for the statuses, since lists of thousands of routes would keep the API server from writing them.
+        let listed = self.routes.list(&ListParams::default().limit(1)).await?;
+        let reported =
+            tokio::spawn(await_statuses(self.routes.clone(), listed.metadata.resource_version, names.len()));
         let writes = stream::iter(&names).map(|name| apply(&self.routes, name, "0", false));
-        writes.buffer_unordered(CONCURRENT_WRITES).try_collect::<Vec<_>>().await?;
+        writes.buffer_unordered(CONCURRENT_WRITES).try_for_each(|_| std::future::ready(Ok(()))).await?;
         let written = start.elapsed();
         for name in &names {
             self.client.wait_for(name, Expected::Revision("0")).await?;
         }
         let served = start.elapsed();
-        let has_status = |route: &DynamicObject| observed_generation(route) == route.metadata.generation;
-        while !self.routes.list(&ListParams::default()).await?.iter().all(has_status) {
-            if start.elapsed() > TIMEOUT {
-                return Err(format!("some routes have no status after {TIMEOUT:?}").into());
-            }
-            sleep(Duration::from_millis(200)).await;
-        }
-        let reported = start.elapsed();
+        let reported = timeout(TIMEOUT, reported).await;
+        let reported =
+            reported.map_err(|_| format!("some routes have no status after {TIMEOUT:?}"))??? - start;
         Ok(Some(format!(
             "{} more routes: written in {written:.1?}, all served after {served:.1?}, all with a status after {reported:.1?}",
             names.len()
@@ -134,7 +133,7 @@ impl Changes {
                 self.write(&name, &revision).await?;
                 self.client.wait_for(&name, Expected::Revision(&revision)).await?;
             }
-            sleep(MIN_PAUSE.mul_f64(1.0 + 2.0 * fastrand::f64())).await;
+            pause().await;
             let start = Instant::now();
             let expected =
                 if kind == Change::Delete { Expected::NotFound } else { Expected::Revision(&revision) };
@@ -177,6 +176,11 @@ impl Changes {
     }
 }
 
+/// Waits between two changes, as people do.
+pub async fn pause() {
+    sleep(MIN_PAUSE.mul_f64(1.0 + 2.0 * fastrand::f64())).await;
+}
+
 async fn apply(
     routes: &Api<DynamicObject>,
     name: &str,
@@ -209,6 +213,29 @@ async fn watch_generations(routes: Api<DynamicObject>, measured: Config, to: wat
                 }
             }
         });
+    }
+}
+
+/// Returns when so many routes have got a status after a version of their list.
+async fn await_statuses(
+    routes: Api<DynamicObject>,
+    mut version: Option<String>,
+    count: usize,
+) -> kube::Result<Instant> {
+    let mut reported = HashSet::new();
+    loop {
+        let others = WatchParams::default().labels(&format!("!{MEASURED}"));
+        let mut events = routes.watch(&others, &version.clone().unwrap_or_default()).await?.boxed();
+        while let Some(event) = events.try_next().await? {
+            let WatchEvent::Modified(route) = event else { continue };
+            if observed_generation(&route) == route.metadata.generation {
+                reported.insert(route.metadata.name);
+            }
+            if reported.len() == count {
+                return Ok(Instant::now());
+            }
+            version = route.metadata.resource_version;
+        }
     }
 }
 

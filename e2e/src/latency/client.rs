@@ -46,6 +46,8 @@ pub struct PollingClient {
 pub enum Expected<'a> {
     /// 200 with this revision.
     Revision(&'a str),
+    /// 200.
+    Found,
     /// 404.
     NotFound,
 }
@@ -98,6 +100,7 @@ impl PollingClient {
                         Expected::Revision(expected) => {
                             status == StatusCode::OK && revision.as_deref() == Some(expected)
                         }
+                        Expected::Found => status == StatusCode::OK,
                         Expected::NotFound => status == StatusCode::NOT_FOUND,
                     };
                     if is_expected {

@@ -1,20 +1,37 @@
-# Two Gateways in a row, both traced. COLLECTOR is the address of this machine.
+# Two Gateways in a row, both traced: `front` over HTTP by parameters, `web` over gRPC by a policy.
+# COLLECTOR is the address of this machine.
 apiVersion: v1
 kind: Service
 metadata: { name: collector }
-spec: { ports: [{ port: 4317 }] }
+spec: { ports: [{ name: grpc, port: 4317 }, { name: http, port: 4318 }] }
 ---
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: { name: collector, labels: { kubernetes.io/service-name: collector } }
 addressType: IPv4
-ports: [{ name: "", port: 4317 }]
+ports: [{ name: grpc, port: 4317 }, { name: http, port: 4318 }]
 endpoints: [{ addresses: [COLLECTOR] }]
 ---
 apiVersion: postern.dev/v1alpha1
 kind: PosternParameters
 metadata: { name: traced }
-spec: { telemetry: { tracing: { provider: { backendRef: { name: collector, port: 4317 } } } } }
+spec:
+  telemetry:
+    tracing: { provider: { backendRef: { name: collector, port: 4318 }, protocol: HTTP, headersSecretName: token } }
+    accessLog: { provider: { backendRef: { name: collector, port: 4317 } } }
+    metrics: { nativeHistograms: true, exemplars: true }
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: token }
+stringData: { otlp-headers: "Authorization: Bearer token" }
+---
+apiVersion: gateway.networking.x-k8s.io/v1alpha1
+kind: XTelemetryPolicy
+metadata: { name: web }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: Gateway, name: web }]
+  tracing: { mode: Enabled, provider: { backendRef: { name: collector, port: 4317 } } }
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
@@ -29,7 +46,6 @@ kind: Gateway
 metadata: { name: web }
 spec:
   gatewayClassName: postern
-  infrastructure: { parametersRef: { group: postern.dev, kind: PosternParameters, name: traced } }
   listeners:
     - { name: http, port: 80, protocol: HTTP }
     - { name: tcp, port: 8081, protocol: TCP }

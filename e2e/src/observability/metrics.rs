@@ -54,6 +54,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report, gateways: &Gateways) ->
     };
     report.eventually("alerts fire for their causes", TIMEOUT, CAUSED, after_requests).await?;
     panels_have_data(report, &prometheus, gateways).await?;
+    has_native_histograms_and_exemplars(report, &prometheus).await?;
     for Source { pod, address, .. } in &sources {
         promtool::check(report, pod, *address).await?;
     }
@@ -100,7 +101,7 @@ async fn start(sources: &[Source]) -> Result<Program, Error> {
     fs::write(folder().join("prometheus.yaml"), config.to_string())?;
     let command = format!(
         "exec charts/prometheus --config.file={0}/prometheus.yaml --storage.tsdb.path={0}/data \
-         --web.listen-address=127.0.0.1:9090",
+         --enable-feature=native-histograms,exemplar-storage --web.listen-address=127.0.0.1:9090",
         folder().display()
     );
     Program::start("prometheus", &command, 9090, "/api/v1/query?query=1").await
@@ -126,6 +127,19 @@ async fn panels_have_data(
     };
     let what = format!("the {} queries of the dashboards have data", queries.len());
     report.eventually(what, TIMEOUT, Vec::<String>::new(), without_data).await
+}
+
+/// Checks what the parameters of `front` ask for.
+async fn has_native_histograms_and_exemplars(report: &mut Report, prometheus: &Program) -> Result<(), Error> {
+    let median =
+        query(prometheus, "histogram_quantile(0.5, sum(http_server_request_duration_seconds)) > 0.0001 < 1")
+            .await?;
+    report.equal("a native histogram has the median of durations", median.len(), 1);
+    let exemplars =
+        prometheus.ask("/api/v1/query_exemplars?query=http_server_request_duration_seconds").await?;
+    let trace = exemplars["data"][0]["exemplars"][0]["labels"]["trace_id"].as_str();
+    report.check("an exemplar names a trace", trace.is_some_and(|id| id.len() == 32), &exemplars);
+    Ok(())
 }
 
 /// Checks that the spans which the collector did not get are counted.

@@ -27,12 +27,14 @@ pub struct Program {
 /// How long an answer of an API may take.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Starts Jaeger, which has an OpenTelemetry Collector in it. It keeps the latest traces in memory, few enough for a load not to fill that.
+/// Starts Jaeger, which has an OpenTelemetry Collector in it. It keeps the latest traces in memory, few enough for a load not to fill that,
+/// and prints the log records that it gets.
 ///
 /// Fails where `e2e/tool` has not compiled it: the node has no way out.
 pub async fn jaeger() -> Result<Program, Error> {
     let command = r#"JAEGER_LISTEN_HOST=0.0.0.0 exec "$(e2e/tool jaeger)" \
-        --set=extensions.jaeger_storage.backends.some_storage.memory.max_traces=1000"#;
+        --set=extensions.jaeger_storage.backends.some_storage.memory.max_traces=1000 \
+        --set=exporters.debug.verbosity=detailed '--set=service.pipelines.logs={receivers: [otlp], exporters: [debug]}'"#;
     Program::start("jaeger", command, 16_686, "/api/services").await
 }
 

@@ -25,7 +25,7 @@ pub async fn check(report: &mut Report, pod: &str, address: SocketAddr) -> Resul
 }
 
 /// Translates OpenMetrics into the text format, which is all that promtool reads. There, comments have names with the suffixes that samples
-/// have, and there is no type `info`.
+/// have, and there is no type `info` and no exemplar.
 fn in_text_format(metrics: &str) -> String {
     let types = metrics.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
     let types = BTreeMap::from_iter(types);
@@ -41,7 +41,7 @@ fn in_text_format(metrics: &str) -> String {
                 }
                 _ => format!("{line}\n"),
             },
-            _ => format!("{line}\n"),
+            _ => format!("{}\n", line.split(" # ").next().unwrap_or_default()),
         };
     }
     text
