@@ -13,6 +13,8 @@ mod compile;
 mod copy;
 mod credentials;
 mod drain;
+#[cfg(any(test, feature = "fuzz"))]
+pub mod fuzz;
 mod http;
 pub mod last_good;
 mod layer4;

@@ -13,6 +13,8 @@ mod exchange;
 mod fault;
 pub(crate) mod filters;
 mod forwarding;
+#[cfg(any(test, feature = "fuzz"))]
+pub(crate) mod fuzz;
 mod headers;
 mod http1;
 mod http1_upstream;

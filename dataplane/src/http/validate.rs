@@ -39,13 +39,8 @@ pub(super) async fn read_head(
 ) -> Result<Option<(RequestHeader, Framing)>, Fault> {
     let mut scanner = HeadScanner::default();
     loop {
-        if !buffer.is_empty() && scanner.advance(buffer, limit)? {
-            let length = match scanner.absolute {
-                true => to_origin_form(buffer, scanner.line)?,
-                false => scanner.line,
-            };
-            let head = request_head::parse(&buffer.split_to(length).freeze())?;
-            return Ok(Some((head, scanner.framing())));
+        if let Some(head) = scanner.take(buffer, limit)? {
+            return Ok(Some(head));
         }
         buffer.reserve(4096);
         match conn.read(buffer).await {
@@ -57,6 +52,20 @@ pub(super) async fn read_head(
 }
 
 impl HeadScanner {
+    /// Takes the head out of `buffer` if it is complete.
+    #[inline]
+    pub(super) fn take(
+        &mut self,
+        buffer: &mut BytesMut,
+        limit: usize,
+    ) -> Result<Option<(RequestHeader, Framing)>, Fault> {
+        if buffer.is_empty() || !self.advance(buffer, limit)? {
+            return Ok(None);
+        }
+        let length = if self.absolute { to_origin_form(buffer, self.line)? } else { self.line };
+        Ok(Some((request_head::parse(&buffer.split_to(length).freeze())?, self.framing())))
+    }
+
     /// Checks the lines that are complete. Returns whether the head is.
     fn advance(&mut self, buffer: &mut BytesMut, limit: usize) -> Result<bool, Fault> {
         // RFC 9112 section 2.2: "a server [...] SHOULD ignore at least one empty line (CRLF) received prior to the request-line"
@@ -227,7 +236,7 @@ pub(super) fn check(request: &RequestHeader) -> Result<(), Fault> {
 
 /// Returns whether `text` is `host` or `host:port`. The host is a name, an IPv4 address or an IPv6 address in
 /// brackets; userinfo is not allowed.
-fn is_authority(text: &[u8]) -> bool {
+pub(super) fn is_authority(text: &[u8]) -> bool {
     let (host, port) = match text {
         [b'[', rest @ ..] => match memchr(b']', rest) {
             Some(end) => {

@@ -21,7 +21,7 @@ pub(crate) struct Http2Conn {
 
 /// Finds the frames in a stream of bytes (RFC 9113 section 4.1).
 #[derive(Default)]
-struct FrameHeads {
+pub(super) struct FrameHeads {
     /// The bytes before the next frame.
     skip: u32,
     /// The length and the type of the next frame, as far as they were read.
@@ -59,7 +59,7 @@ impl Http2Conn {
 
 impl FrameHeads {
     /// Calls `each` with the type and the length of each frame that begins in `bytes`.
-    fn read(&mut self, mut bytes: &[u8], mut each: impl FnMut(u8, u32)) {
+    pub(super) fn read(&mut self, mut bytes: &[u8], mut each: impl FnMut(u8, u32)) {
         /// What follows the length and the type: flags and the number of the stream.
         const REST: u32 = 5;
         loop {

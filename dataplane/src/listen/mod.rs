@@ -4,6 +4,8 @@ mod accept;
 mod bind;
 mod buffered;
 mod frame_budget;
+#[cfg(any(test, feature = "fuzz"))]
+pub(crate) mod fuzz;
 mod http2_conn;
 mod pingora;
 mod proxy_protocol;
