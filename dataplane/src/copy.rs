@@ -4,6 +4,7 @@ use std::io;
 use std::time::Duration;
 
 use bytes::BytesMut;
+use futures::future::poll_immediate;
 use tokio::io::AsyncWriteExt;
 use tokio::time::sleep;
 
@@ -29,10 +30,20 @@ pub(crate) async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
         to.flush().await.map_err(CopyError::Write)?;
         // A new one each time, so that silent connections keep none.
         let mut buffer = BytesMut::new();
-        if !from.read_up_to(READ_SIZE, &mut buffer).await.map_err(CopyError::Read)? {
-            return to.close().await.map_err(CopyError::Write);
+        let mut is_open = from.read_up_to(READ_SIZE, &mut buffer).await;
+        // An end that has arrived with the last bytes leaves in one packet with them.
+        if (1..READ_SIZE / 2).contains(&buffer.len())
+            && let Some(read) = poll_immediate(from.read(&mut buffer)).await
+        {
+            is_open = read;
+            if matches!(is_open, Ok(false)) {
+                to.cork();
+            }
         }
         to.write_all(&buffer).await.map_err(CopyError::Write)?;
+        if !is_open.map_err(CopyError::Read)? {
+            return to.close().await.map_err(CopyError::Write);
+        }
     }
 }
 

@@ -100,16 +100,29 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
     let (_in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
     let client = &connection.conn;
     let outcome = tokio::select! {
+        biased;
         copied = async { tokio::try_join!(copy(client, &endpoint), copy(&endpoint, client)) } => {
             copied.map(drop).map_err(|_| Fault::Reset)
         }
-        () = idle(client, &endpoint, shared.settings.limits.tunnel_idle) => Err(Fault::Idle),
+        () = watch(client, &endpoint, shared.settings.limits.tunnel_idle) => Err(Fault::Idle),
     };
     record.sent = endpoint.bytes_read();
     if outcome.is_err() {
         endpoint.reset_on_close();
     }
     outcome
+}
+
+/// Looks after a connection whose first bytes have been forwarded, if there were any. Returns when it has been idle for `limit`.
+async fn watch(client: &Conn, endpoint: &Conn, limit: Duration) {
+    // The endpoint may be the one to speak first.
+    endpoint.acknowledge();
+    let later = async {
+        // Many connections end sooner, and need not pay five system calls.
+        tokio::time::sleep(limit.min(Duration::from_secs(1))).await;
+        endpoint.watch_endpoint();
+    };
+    tokio::join!(later, idle(client, endpoint, limit));
 }
 
 /// Chooses the route, and one of its backends by weight.

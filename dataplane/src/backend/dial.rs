@@ -10,16 +10,15 @@ use pingora::connectors::http::v2::ConnectionRef;
 use pingora::protocols::http::v2::client::{Http2Session, drive_connection};
 use pingora::protocols::{Digest, UniqueID};
 use postern_config::{AppProtocol, Scheme};
-use socket2::SockRef;
 use tokio::io::AsyncWriteExt;
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::pool::{self, PoolKey, SharedConnection};
 use super::{Backend, Endpoint, EndpointTls, ProxyHeader};
 use crate::Shared;
-use crate::listen::{Conn, Http2Conn, Inbound, Socket, notice_vanished};
+use crate::listen::{Conn, Http2Conn, Inbound, Socket};
 
 /// A connection to an endpoint, ready for the head of a request.
 pub(crate) enum Connection {
@@ -123,6 +122,9 @@ fn check_load(endpoint: &Endpoint, shared: &Shared) -> Result<(), DialError> {
 /// Connects to an endpoint of a backend for something else than HTTP. `is_tls` says that the client speaks TLS with the
 /// endpoint, whatever the backend asks for.
 ///
+/// The endpoint learns of the connection with its first bytes, or by [`Conn::acknowledge`]. It is not watched yet:
+/// see [`Conn::watch_endpoint`].
+///
 /// Records a failure.
 pub(crate) async fn connect_layer4(
     backend: &Backend,
@@ -166,8 +168,7 @@ pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &Dia
     }
 }
 
-/// Connects to an endpoint, over TLS if its backend asks for it. The connection notices within 30 s when the
-/// endpoint vanishes, as with a node that loses power. `protocol` is `None` for anything but HTTP.
+/// Connects to an endpoint, over TLS if its backend asks for it. `protocol` is `None` for anything but HTTP.
 async fn dial(
     address: SocketAddr,
     protocol: Option<AppProtocol>,
@@ -176,19 +177,35 @@ async fn dial(
     shared: &Shared,
 ) -> Result<Conn, DialError> {
     let (limits, permit) = (&shared.settings.limits, shared.endpoint_connections.admit().await?);
-    let opened = timeout(limits.connect, TcpStream::connect(address)).await;
+    let opened = timeout(limits.connect, open(address, protocol.is_none() && tls.is_none())).await;
     let mut tcp = opened.map_err(|_| DialError::Timeout)??;
-    tcp.set_nodelay(true)?;
-    notice_vanished(&SockRef::from(&tcp), Duration::from_secs(15), Duration::from_secs(5))?;
-    let local = tcp.local_addr()?;
     if let Some(header) = proxy_header {
         // In cleartext also before TLS. The buffer of a new socket has room for it.
         tcp.write_all(&header.encode()).await?;
     }
     let socket = if protocol == Some(AppProtocol::H2c) { Socket::of_reader(tcp) } else { Socket::new(tcp) };
-    let Some(tls) = tls else { return Ok(Conn::to_endpoint(socket, address, local, permit)) };
-    let stream = tls.connect(socket, protocol, limits.connect).await;
-    Ok(Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, address, local, permit))
+    let conn = match tls {
+        None => Conn::to_endpoint(socket, permit),
+        Some(tls) => {
+            let stream = tls.connect(socket, protocol, limits.connect).await;
+            Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, permit)
+        }
+    };
+    if protocol.is_some() {
+        conn.watch_endpoint();
+    }
+    Ok(conn)
+}
+
+/// Opens a TCP connection. `defers_ack` lets the last packet of the handshake wait for the first bytes, which saves a packet.
+async fn open(address: SocketAddr, defers_ack: bool) -> io::Result<TcpStream> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    socket.set_nodelay(true)?;
+    if defers_ack {
+        #[cfg(target_os = "linux")]
+        socket2::SockRef::from(&socket).set_tcp_quickack(false)?;
+    }
+    socket.connect(address).await
 }
 
 /// Opens an HTTP/2 stream to an endpoint, on a shared connection. If several requests need a new connection

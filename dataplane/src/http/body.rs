@@ -38,7 +38,7 @@ pub(super) enum BodyError {
 ///
 /// [`BodyWriter::write`] accepts a chunk, [`BodyWriter::poll_flush`] sends it. Flushing is cancel safe.
 pub(super) enum BodyWriter {
-    H1 { conn: Conn, framing: Framing, has_trailers: bool },
+    H1 { conn: Conn, framing: Framing, has_trailers: bool, is_last: bool },
     H2 { stream: SendStream<Bytes>, chunk: Bytes, end: EndStream },
 }
 
@@ -56,7 +56,12 @@ const HIGH_WATER_MARK: usize = 64 * 1024;
 impl BodyWriter {
     /// `has_trailers` says whether the receiver takes trailers.
     pub(super) fn h1(conn: Conn, framing: Framing, has_trailers: bool) -> Self {
-        Self::H1 { conn, framing, has_trailers }
+        Self::H1 { conn, framing, has_trailers, is_last: false }
+    }
+
+    /// Writes a body like [`Self::h1`], right after which the connection is closed.
+    pub(super) fn last_h1(conn: Conn, framing: Framing, has_trailers: bool) -> Self {
+        Self::H1 { conn, framing, has_trailers, is_last: true }
     }
 
     pub(super) fn h2(stream: SendStream<Bytes>, ended: bool) -> Self {
@@ -85,8 +90,11 @@ impl BodyWriter {
 
     /// Ends the body. Trailers are sent if the receiver takes them.
     pub(super) fn finish(&mut self, trailers: Option<HeaderMap>) -> Result<(), BodyError> {
+        if let Self::H1 { conn, is_last: true, .. } = self {
+            conn.cork();
+        }
         match self {
-            Self::H1 { conn, framing, has_trailers } => match framing {
+            Self::H1 { conn, framing, has_trailers, .. } => match framing {
                 Framing::None | Framing::UntilClose | Framing::Length(0) => {}
                 Framing::Length(_) => return Err(BodyError::Length),
                 Framing::Chunked => {

@@ -294,6 +294,8 @@ impl Http1Downstream {
         };
         self.conn.put(|out| response.write_http1(framing, connection, out));
         self.response_started = true;
-        BodyWriter::h1(self.conn.clone(), framing, accepts_trailers(&self.request))
+        let writer =
+            if !self.keep_alive && self.body.is_done() { BodyWriter::last_h1 } else { BodyWriter::h1 };
+        writer(self.conn.clone(), framing, accepts_trailers(&self.request))
     }
 }

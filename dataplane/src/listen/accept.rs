@@ -177,22 +177,22 @@ async fn handshake(
         Some(Opened::Layer4(Box::new(layer4::Connection { conn, client, local, port, listener, tls })))
     };
     if let Some(listener) = tcp_listener {
-        return layer4(Conn::tcp(tcp, client, local), listener, layer4::Tls::None);
+        return layer4(Conn::tcp(tcp), listener, layer4::Tls::None);
     }
     if !is_tls {
-        return http(Conn::tcp(tcp, client, local), None);
+        return http(Conn::tcp(tcp), None);
     }
     let handshake = tls::handshake(tcp, port, &shared.state);
     match timeout_at(deadline, handshake).await {
         Ok(Ok(Handshake::Http(stream, tls))) => {
-            return http(Conn::tls_server(stream, client, local), Some(tls));
+            return http(Conn::tls_server(stream), Some(tls));
         }
         Ok(Ok(Handshake::Terminated(stream, tls, listener))) => {
-            return layer4(Conn::tls_server(stream, client, local), listener, layer4::Tls::Terminated(tls));
+            return layer4(Conn::tls_server(stream), listener, layer4::Tls::Terminated(tls));
         }
         Ok(Ok(Handshake::Passthrough { tcp, hello, server_name, listener })) => {
             let tls = layer4::Tls::Passthrough(server_name);
-            return layer4(Conn::resumed(tcp, client, local, &hello), listener, tls);
+            return layer4(Conn::resumed(tcp, &hello), listener, tls);
         }
         Ok(Err(error)) => tracing::debug!(port, %client, %error, "TLS handshake failed"),
         Err(_) => {}

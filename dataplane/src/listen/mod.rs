@@ -25,7 +25,7 @@ pub use bind::Binds;
 pub(crate) use bind::Ports;
 pub(crate) use frame_budget::ClientFrames;
 pub(crate) use http2_conn::Http2Conn;
-pub(crate) use socket::{Socket, notice_vanished};
+pub(crate) use socket::Socket;
 pub(crate) use stream::Conn;
 pub(crate) use tls::{Carries, ListenerTls, ServerConfigs, TlsPort};
 use validation::ClientCertificate;

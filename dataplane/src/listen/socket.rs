@@ -13,10 +13,20 @@ use tokio::net::TcpStream;
 pub(crate) struct Socket {
     tcp: TcpStream,
     sent: u64,
-    /// What `sent` was when the peer last sent something; `None` if the user timeout is not to change anymore.
-    answered: Option<u64>,
+    reader: Reader,
     /// While it is being read.
     hello: Option<Box<Hello>>,
+}
+
+/// How the peer reads, which decides whether the socket can have a user timeout.
+#[derive(Clone, Copy, Eq, PartialEq)]
+enum Reader {
+    /// It always does.
+    Steady,
+    /// So many bytes had been sent when it last sent something itself, and it has room for those since.
+    Answered(u64),
+    /// It may have had no room for more.
+    Slow,
 }
 
 /// A ClientHello that is being read.
@@ -35,7 +45,7 @@ const MAX_UNREAD: u64 = 16 * 1024;
 
 /// Has the kernel close a connection when its peer vanishes, as with a node that loses power: after `idle` without a sign of
 /// life, and three probes at this interval. The sockets that a listening socket accepts inherit it.
-pub(crate) fn notice_vanished(socket: &SockRef<'_>, idle: Duration, interval: Duration) -> io::Result<()> {
+pub(super) fn notice_vanished(socket: &SockRef<'_>, idle: Duration, interval: Duration) -> io::Result<()> {
     const PROBES: u32 = 3;
     let keepalive = TcpKeepalive::new().with_time(idle).with_interval(interval).with_retries(PROBES);
     socket.set_tcp_keepalive(&keepalive)?;
@@ -51,12 +61,12 @@ impl Socket {
     /// The user timeout would also close the connection of a peer that is alive but has had no room for more for so long. It ends
     /// as soon as that could be the case.
     pub(crate) fn new(tcp: TcpStream) -> Self {
-        Self { tcp, sent: 0, answered: Some(0), hello: None }
+        Self { tcp, sent: 0, reader: Reader::Answered(0), hello: None }
     }
 
     /// Wraps a socket whose peer always reads, as HTTP/2 does: its streams have flow control of their own.
     pub(crate) fn of_reader(tcp: TcpStream) -> Self {
-        Self { answered: None, ..Self::new(tcp) }
+        Self { reader: Reader::Steady, ..Self::new(tcp) }
     }
 
     /// Wraps a socket from which a ClientHello is read next. `is_recorded` keeps a copy and sends nothing meanwhile: no alert
@@ -69,6 +79,15 @@ impl Socket {
     /// Ends the ClientHello. Returns its copy, if there is one, with what was read behind it.
     pub(super) fn take_hello(&mut self) -> Vec<u8> {
         self.hello.take().and_then(|hello| hello.recorded).unwrap_or_default()
+    }
+
+    /// Has the kernel close the connection within 30 s when its endpoint vanishes.
+    pub(super) fn watch_endpoint(&self) {
+        // A socket that is closed already needs no option.
+        let _ = notice_vanished(&SockRef::from(&self.tcp), Duration::from_secs(15), Duration::from_secs(5));
+        if self.reader == Reader::Slow {
+            self.end_user_timeout();
+        }
     }
 
     pub(super) fn into_tcp(self) -> TcpStream {
@@ -93,15 +112,15 @@ impl Socket {
     fn count(&mut self, written: Poll<io::Result<usize>>) -> Poll<io::Result<usize>> {
         if let Poll::Ready(Ok(count)) = written {
             self.sent += count as u64;
-            if self.answered.is_some_and(|answered| self.sent - answered > MAX_UNREAD) {
+            if matches!(self.reader, Reader::Answered(before) if self.sent - before > MAX_UNREAD) {
+                self.reader = Reader::Slow;
                 self.end_user_timeout();
             }
         }
         written
     }
 
-    fn end_user_timeout(&mut self) {
-        self.answered = None;
+    fn end_user_timeout(&self) {
         // A socket that is closed already needs no option.
         #[cfg(target_os = "linux")]
         let _ = SockRef::from(&self.tcp).set_tcp_user_timeout(None);
@@ -114,11 +133,11 @@ impl AsyncRead for Socket {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let Self { tcp, sent, answered, hello } = &mut *self;
+        let Self { tcp, sent, reader, hello } = &mut *self;
         let Some(hello) = hello else {
             let read = Pin::new(tcp).poll_read(cx, buffer);
-            if read.is_ready() {
-                *answered = answered.map(|_| *sent);
+            if let (Poll::Ready(_), Reader::Answered(before)) = (&read, reader) {
+                *before = *sent;
             }
             return read;
         };
@@ -184,8 +203,8 @@ mod tests {
         let tcp = TcpStream::connect(listener.local_addr().expect("bound")).await.expect("open");
         let (mut peer, _) = listener.accept().await.expect("open");
         let second = Duration::from_secs(1);
-        notice_vanished(&SockRef::from(&tcp), 15 * second, 5 * second).expect("a socket");
         let mut socket = Socket::new(tcp);
+        socket.watch_endpoint();
         let timeout = |socket: &Socket| SockRef::from(&socket.tcp).tcp_user_timeout().expect("a socket");
         for _ in 0..5 {
             socket.write_all(&[0; 10_000]).await.expect("open");
@@ -195,5 +214,7 @@ mod tests {
         }
         socket.write_all(&[0; 20_000]).await.expect("open");
         assert_eq!(timeout(&socket), None);
+        socket.watch_endpoint();
+        assert_eq!(timeout(&socket), None, "a late watch does not bring it back");
     }
 }

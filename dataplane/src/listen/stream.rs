@@ -3,7 +3,6 @@
 use std::fmt;
 use std::future::poll_fn;
 use std::io::{self, IoSlice};
-use std::net::SocketAddr;
 use std::os::fd::{AsRawFd, RawFd};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -30,8 +29,6 @@ pub(crate) struct Conn(Arc<Inner>);
 
 struct Inner {
     io: Mutex<Buffered>,
-    peer: SocketAddr,
-    local: SocketAddr,
     fd: RawFd,
     /// The slot of a connection to an endpoint.
     _permit: Option<Permit>,
@@ -42,14 +39,14 @@ const MAX_READ_AHEAD: usize = 16 * 1024;
 
 impl Conn {
     /// Wraps a cleartext connection from a client.
-    pub(crate) fn tcp(stream: TcpStream, peer: SocketAddr, local: SocketAddr) -> Self {
+    pub(crate) fn tcp(stream: TcpStream) -> Self {
         let fd = stream.as_raw_fd();
-        Self::new(Transport::Tcp(Socket::new(stream)), fd, peer, local, None)
+        Self::new(Transport::Tcp(Socket::new(stream)), fd, None)
     }
 
     /// Wraps a connection from a client that has sent something already, which is read again.
-    pub(crate) fn resumed(stream: TcpStream, peer: SocketAddr, local: SocketAddr, read: &[u8]) -> Self {
-        let conn = Self::tcp(stream, peer, local);
+    pub(crate) fn resumed(stream: TcpStream, read: &[u8]) -> Self {
+        let conn = Self::tcp(stream);
         let mut io = conn.io();
         io.unread.extend_from_slice(read);
         io.bytes_read = read.len() as u64;
@@ -58,37 +55,26 @@ impl Conn {
     }
 
     /// Wraps a cleartext connection to an endpoint.
-    pub(crate) fn to_endpoint(socket: Socket, peer: SocketAddr, local: SocketAddr, permit: Permit) -> Self {
+    pub(crate) fn to_endpoint(socket: Socket, permit: Permit) -> Self {
         let fd = socket.tcp().as_raw_fd();
-        Self::new(Transport::Tcp(socket), fd, peer, local, Some(permit))
+        Self::new(Transport::Tcp(socket), fd, Some(permit))
     }
 
     /// Wraps a connection from a client after its TLS handshake.
-    pub(crate) fn tls_server(stream: server::TlsStream<Socket>, peer: SocketAddr, local: SocketAddr) -> Self {
+    pub(crate) fn tls_server(stream: server::TlsStream<Socket>) -> Self {
         let fd = stream.get_ref().0.tcp().as_raw_fd();
-        Self::new(Transport::Tls(Box::new(stream.into())), fd, peer, local, None)
+        Self::new(Transport::Tls(Box::new(stream.into())), fd, None)
     }
 
     /// Wraps a connection to an endpoint after its TLS handshake.
-    pub(crate) fn tls_to_endpoint(
-        stream: client::TlsStream<Socket>,
-        peer: SocketAddr,
-        local: SocketAddr,
-        permit: Permit,
-    ) -> Self {
+    pub(crate) fn tls_to_endpoint(stream: client::TlsStream<Socket>, permit: Permit) -> Self {
         let fd = stream.get_ref().0.tcp().as_raw_fd();
-        Self::new(Transport::Tls(Box::new(stream.into())), fd, peer, local, Some(permit))
+        Self::new(Transport::Tls(Box::new(stream.into())), fd, Some(permit))
     }
 
-    fn new(
-        transport: Transport,
-        fd: RawFd,
-        peer: SocketAddr,
-        local: SocketAddr,
-        permit: Option<Permit>,
-    ) -> Self {
+    fn new(transport: Transport, fd: RawFd, permit: Option<Permit>) -> Self {
         let io = Mutex::new(Buffered::new(transport));
-        Self(Arc::new(Inner { io, peer, local, fd, _permit: permit }))
+        Self(Arc::new(Inner { io, fd, _permit: permit }))
     }
 
     fn io(&self) -> MutexGuard<'_, Buffered> {
@@ -232,6 +218,25 @@ impl Conn {
         poll_fn(|cx| self.io().poll_shutdown(cx)).await
     }
 
+    /// Holds back the end of what is written until the connection is closed, for 200 ms at most, so that one packet has both.
+    pub(crate) fn cork(&self) {
+        // Without the option, it takes one more packet.
+        #[cfg(target_os = "linux")]
+        let _ = SockRef::from(self.io().socket().tcp()).set_tcp_cork(true);
+    }
+
+    /// Completes a handshake whose last packet waits for data, and acknowledges what arrives at once again.
+    pub(crate) fn acknowledge(&self) {
+        // A socket that is closed already needs no option.
+        #[cfg(target_os = "linux")]
+        let _ = SockRef::from(self.io().socket().tcp()).set_tcp_quickack(true);
+    }
+
+    /// Has the kernel close a connection within 30 s when its endpoint vanishes.
+    pub(crate) fn watch_endpoint(&self) {
+        self.io().socket().watch_endpoint();
+    }
+
     /// Makes dropping the connection reset it, so that the peer cannot take a truncated message for a
     /// complete one.
     pub(crate) fn reset_on_close(&self) {
@@ -281,6 +286,6 @@ impl AsyncWrite for Conn {
 
 impl fmt::Debug for Conn {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Conn({} to {})", self.0.peer, self.0.local)
+        write!(f, "Conn({})", self.0.fd)
     }
 }
