@@ -8,23 +8,15 @@ import time
 import load
 import proxies
 
-SIZES = {"1 KiB": 1 << 10, "16 KiB": 1 << 14, "1 MiB": 1 << 20}
+SIZES = ["1 KiB", "16 KiB", "1 MiB"]
 
 
 def layer4(started):
     """The proxies, and files of each size behind them."""
     started.spawn("datagrams", proxies.LOAD_CORE, [sys.executable, os.path.join(proxies.HERE, "datagrams.py"), str(started.backend)])
-    os.mkdir(os.path.join(started.folder, "files"))
-    for size, length in SIZES.items():
-        with open(os.path.join(started.folder, path(size)[1:]), "wb") as file:
-            file.write(b"x" * length)
     names = [name for name, _ in started.args.binary] or ["postern"]
     running = {name: started.start(name) for name in [*names, "nginx", "haproxy", "haproxy-splice"]}
     return {name: proxy for name, proxy in running.items() if proxy}
-
-
-def path(size):
-    return f"/files/{size.replace(' ', '')}"
 
 
 def asked(scheme, size, *headers):
@@ -33,7 +25,7 @@ def asked(scheme, size, *headers):
     def scenario(proxy, seconds):
         # The name is the server name that TLS is forwarded by.
         base = f"http://127.0.0.1:{proxy.plain}" if scheme == "TCP" else f"https://localhost:{proxy.tls}"
-        return load.wrk(proxy.at(path(size), headers), base, seconds)
+        return load.wrk(proxy.at(proxies.path(size), headers), base, seconds)
 
     return scenario
 

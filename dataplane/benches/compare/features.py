@@ -1,4 +1,4 @@
-"""Posterns that show what a feature costs, and what a mirror's backend does to the latency of the request itself."""
+"""Posterns that show what a feature costs, and what a mirror's backend or a collector does to the latency of the request itself."""
 
 import http.client
 import json
@@ -38,6 +38,33 @@ def mirror(started):
     }
     none = {name: postern(started, "127.0.0.1:1").at("/none") for name in ("no mirror", "no mirror, again")}
     return none | {name: postern(started, address).at("/RequestMirror") for name, address in backends.items()}
+
+
+def tracing(started):
+    """Posterns with their access log that trace no request, one of a hundred, and all."""
+    collector = f"127.0.0.6:{started.backend}"
+    sampled = {f"{percent} % sampled": traced(started, collector, "GRPC", percent) for percent in (1, 100)}
+    return {"no tracing": started.start("postern"), "disabled": traced(started, collector, "GRPC", 1, "Disabled")} | sampled
+
+
+def collector(started):
+    """A Postern for each state of the collector. All requests are sampled."""
+    port = started.start_backend("chrt", "--idle", "0")
+    started.silent = socket.create_server(("127.0.0.1", 0), backlog=4096)
+    collectors = {
+        "healthy": f"127.0.0.1:{port}",
+        "healthy, again": f"127.0.0.1:{port}",
+        "is gone": "127.0.0.1:1",
+        "hangs": f"127.0.0.1:{started.silent.getsockname()[1]}",
+        "answers after 1 s": f"127.0.0.4:{port}",
+    }
+    return {name: traced(started, address, "HTTP", 100) for name, address in collectors.items()}
+
+
+def traced(started, address, protocol, percent, mode="Enabled"):
+    manifests = started.written("tracing.yaml", protocol=protocol, percent=percent, mode=mode)
+    reference = dict(group="postern.dev", kind="PosternParameters", name="traced")
+    return started.start("postern", "-f", manifests, "--backend", f"bench/collector=http://{address}", parametersRef=reference)
 
 
 def postern(started, other):

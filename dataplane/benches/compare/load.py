@@ -9,11 +9,15 @@ import subprocess
 import tempfile
 import time
 
-from proxies import LOAD_CORE
+from proxies import LOAD_CORE, SIZES, path
 
 CONNECTIONS = 1000
 # Requests a second that leave room on both cores, also with a mirrored request for each.
 PACE = 4000
+TLS = ssl.create_default_context()
+TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
+# As browsers do. The system may prefer a group that takes ten times as long.
+TLS.set_ecdh_curve("X25519")
 
 
 def wrk(proxy, base, seconds):
@@ -30,9 +34,14 @@ def wrk(proxy, base, seconds):
 
 def http2(proxy, seconds):
     """Runs of 60,000 requests over 8 connections: Postern ends a connection after some 10,000, and h2load opens no other."""
+    return repeated(seconds, lambda: h2load(f"https://127.0.0.1:{proxy.tls}/", "-c8", "-m8", "-n60000"))
+
+
+def repeated(seconds, run):
+    """The sum of as many runs as begin in this time."""
     total, begin = dict(requests=0, errors=""), time.monotonic()
     while time.monotonic() - begin < seconds:
-        seen = h2load(f"https://127.0.0.1:{proxy.tls}/", "-c8", "-m8", "-n60000")
+        seen = run()
         total["requests"] += seen["requests"]
         total["errors"] += seen["errors"]
     return dict(total, rate=total["requests"] / (time.monotonic() - begin))
@@ -64,7 +73,7 @@ def percentiles(latencies):
     return dict(requests=len(latencies), p50=at(0.5), p99=at(0.99), p999=at(0.999))
 
 
-def paced(proxy, seconds):
+def paced(proxy, seconds, pace=PACE):
     """Requests at even distances over 16 connections, each sent whether or not those before it are answered.
 
     h2load sends what is due every 10 ms, on all connections at once: requests would wait for the mirrored ones of others.
@@ -87,10 +96,61 @@ def paced(proxy, seconds):
         connection = free.pop(0) if free else socket.create_connection(("127.0.0.1", proxy.plain))
         sent[connection] = time.monotonic()
         connection.sendall(request)
-        due = max(due + 1 / PACE, sent[connection])
+        due = max(due + 1 / pace, sent[connection])
     while sent and time.monotonic() < end + 5:
         receive(1)
     return dict(percentiles(sorted(latencies)), errors=f"{len(sent)} without an answer" if sent else "")
+
+
+def handshakes(proxy, seconds, resume):
+    """One request on each connection over TLS 1.3. Load generators do not tell whether a session was resumed."""
+    session = None
+
+    def once():
+        nonlocal session
+        tcp = socket.create_connection(("127.0.0.1", proxy.tls))
+        tcp.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with asked(TLS.wrap_socket(tcp, server_hostname="bench.example.com", session=session)) as connection:
+            if (connection.version(), connection.session_reused) != ("TLSv1.3", bool(session)):
+                raise SystemExit(f"a handshake was of {connection.version()}, resumed: {connection.session_reused}")
+            session = connection.session if resume else None
+        return dict(requests=1, errors="")
+
+    return repeated(seconds, once)
+
+
+def posts(seconds, size, url, *options):
+    """Runs of h2load with bodies of so many zeros."""
+    with tempfile.NamedTemporaryFile() as body:
+        body.truncate(size)
+        return repeated(seconds, lambda: h2load(url, "-d", body.name, *options))
+
+
+def uploads(proxy, seconds):
+    return posts(seconds, SIZES["64 KiB"], f"http://127.0.0.1:{proxy.plain}/upload", "--h1", "-c32", "-n10000")
+
+
+def calls(proxy, seconds):
+    """Unary gRPC calls with an empty message, over TLS to the proxy and in cleartext from there."""
+    headers = ["-H", "content-type: application/grpc", "-H", "te: trailers"]
+    return posts(seconds, 5, f"https://127.0.0.1:{proxy.tls}/bench.Calls/Empty", *headers, "-c8", "-m8", "-n20000")
+
+
+def messages(proxy, seconds):
+    """32 WebSockets send a message of 100 bytes each, again and again, once all have come back."""
+    upgrade = "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="
+    clients = [socket.create_connection(("127.0.0.1", proxy.plain), 5) for _ in range(32)]
+
+    def exchange(sent, expected):
+        for client in clients:
+            client.sendall(sent)
+        if not all(client.recv(4096).startswith(expected) for client in clients):
+            raise SystemExit(f"a WebSocket has not got {expected!r}")
+        return dict(requests=len(clients), errors="")
+
+    exchange(f"GET /socket HTTP/1.1\r\nHost: bench.example.com\r\n{upgrade}\r\n\r\n".encode(), b"HTTP/1.1 101")
+    frame = b"\x82\xe4" + bytes(4 + 100)
+    return repeated(seconds, lambda: exchange(frame, frame))
 
 
 SCENARIOS = {
@@ -99,15 +159,22 @@ SCENARIOS = {
     "h2+tls": http2,
     "6000/s": fixed_rate,
     "paced": paced,
+    "5000/s": lambda proxy, seconds: paced(proxy, seconds, 5000),
+    "connect": lambda proxy, seconds: SCENARIOS["h1"](proxy.at("/", ["Connection: close"]), seconds),
+    "handshake": lambda proxy, seconds: handshakes(proxy, seconds, resume=False),
+    "resumed": lambda proxy, seconds: handshakes(proxy, seconds, resume=True),
+    "1 MiB": lambda proxy, seconds: SCENARIOS["h1"](proxy.at(path("1 MiB")), seconds),
+    "1 MiB+tls": lambda proxy, seconds: SCENARIOS["h1+tls"](proxy.at(path("1 MiB")), seconds),
+    "upload": uploads,
+    "grpc": calls,
+    "websocket": messages,
 }
 
 
 def idle(started, name):
     """Memory with connections that have had one request each and stay open: first plain, then TLS."""
     proxy = started.running[name]
-    context = ssl.create_default_context()
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    for kind, port, wrap in (("plain", proxy.plain, lambda s: s), ("TLS", proxy.tls, context.wrap_socket)):
+    for kind, port, wrap in (("plain", proxy.plain, lambda s: s), ("TLS", proxy.tls, TLS.wrap_socket)):
         before = started.memory(name)
         connections = [asked(wrap(socket.create_connection(("127.0.0.1", port)))) for _ in range(CONNECTIONS)]
         time.sleep(0.5)

@@ -5,6 +5,7 @@ metadata:
   namespace: bench
 spec:
   gatewayClassName: postern
+  infrastructure: $infrastructure
   listeners:
   - name: plain
     port: 80
@@ -38,6 +39,10 @@ spec:
     backendRefs:
     - name: web
       port: 80
+  - matches: [{path: {value: /bench.Calls}}]
+    backendRefs: [{name: web, port: 81}]
+  - matches: [{path: {value: /socket}}]
+    backendRefs: [{name: web, port: 82}]
 ---
 apiVersion: v1
 kind: Service
@@ -46,7 +51,9 @@ metadata:
   namespace: bench
 spec:
   ports:
-  - port: 80
+  - {name: http, port: 80}
+  - {name: calls, port: 81}
+  - {name: sockets, port: 82}
 ---
 apiVersion: v1
 kind: Secret

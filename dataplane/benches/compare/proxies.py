@@ -1,6 +1,7 @@
 """Starts and stops the proxies and the backend, and reads their CPU time and memory."""
 
 import base64
+import json
 import os
 import re
 import shutil
@@ -15,6 +16,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 NAMES = ["postern", "postern-quiet", "nginx", "nginx-log", "haproxy", "envoy"]
 # Debian has nginx's module for connections in a package of its own. Others build it in.
 STREAM_MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so"
+SIZES = {"1 KiB": 1 << 10, "16 KiB": 1 << 14, "64 KiB": 1 << 16, "1 MiB": 1 << 20}
 PROXY_CORE, LOAD_CORE = (str(core) for core in sorted(os.sched_getaffinity(0))[:2])
 
 
@@ -54,7 +56,9 @@ class Started:
 
     def start_all(self):
         certificate(self.folder)
+        files(self.folder)
         self.backend = self.start_backend()
+        self.spawn("sockets", LOAD_CORE, [sys.executable, os.path.join(HERE, "websocket.py"), str(self.backend)])
         if self.args.only:
             self.running = self.args.start(self)
         else:
@@ -69,20 +73,20 @@ class Started:
         wait_for(port)
         return port
 
-    def start(self, name, *options):
-        """A proxy with these options more, or None if its program is not there."""
+    def start(self, name, *options, **infrastructure):
+        """A proxy with these options more, or None if its program is not there. Keywords are for the Gateway."""
         plain, tls = free_port(), free_port()
-        command = self.command(name, plain, tls)
+        command = self.command(name, plain, tls, infrastructure)
         if not shutil.which(command[0]):
             print(f"{name} is left out: {command[0]} is not there", file=sys.stderr)
             return None
-        process = self.spawn(name, PROXY_CORE, [*command, *options])
+        process = self.spawn(name, ",".join([PROXY_CORE, LOAD_CORE][: self.args.workers]), [*command, *options])
         wait_for(plain)
         wait_for(tls)
         return Proxy(plain, tls, process)
 
-    def command(self, name, plain, tls):
-        ports = dict(plain=plain, tls=tls)
+    def command(self, name, plain, tls, infrastructure):
+        ports = dict(plain=plain, tls=tls, workers=self.args.workers)
         templates = "layer4/" if self.args.only == "layer4" else ""
         if name in ("nginx", "nginx-log"):
             module = f"load_module {STREAM_MODULE};" if os.path.exists(STREAM_MODULE) else ""
@@ -94,14 +98,16 @@ class Started:
             return ["haproxy", "-db", "-f", self.written(templates + "haproxy.cfg", splice=splice, **ports)]
         if name == "envoy":
             config = self.written("envoy.yaml", **ports)
-            return [self.args.envoy or "envoy", "-c", config, "--concurrency", "1", "-l", "error", "--disable-hot-restart"]
-        manifests = self.written(templates + "postern.yaml", certificate=self.encoded("server.pem"), key=self.encoded("server.key"))
+            return [self.args.envoy or "envoy", "-c", config, "--concurrency", str(self.args.workers), "-l", "error", "--disable-hot-restart"]
+        pair = dict(certificate=self.encoded("server.pem"), key=self.encoded("server.key"))
+        manifests = self.written(templates + "postern.yaml", infrastructure=json.dumps(infrastructure), **pair)
         binary = dict(self.args.binary).get(name, self.args.postern)
-        datagrams = ["--bind", f"53/udp=127.0.0.1:{plain}"] if templates else []
+        others = [f"--backend=bench/web:{to}:{self.backend}" for to in ("81=h2c://127.0.0.6", "82=http://127.0.0.7")]
+        more = ["--bind", f"53/udp=127.0.0.1:{plain}"] if templates else others
         return [
             binary, "serve", "-f", manifests, "--backend", f"bench/web:80=http://127.0.0.1:{self.backend}",
             "--bind", f"80=127.0.0.1:{plain}", "--bind", f"443=127.0.0.1:{tls}",
-        ] + datagrams + ([] if name.endswith("-quiet") else ["--access-log"])
+        ] + more + ([] if name.endswith("-quiet") else ["--access-log"])
 
     def written(self, template, **values):
         """A new file: a configuration with its ports filled in. Postern reloads files that change."""
@@ -143,6 +149,19 @@ def family(pid):
             for child in file.read().split():
                 pids += family(int(child))
     return pids
+
+
+def path(size):
+    """Where the backend has a file of one of the SIZES."""
+    return f"/files/{size.replace(' ', '')}"
+
+
+def files(folder):
+    """Those files, and an empty message of gRPC."""
+    os.mkdir(os.path.join(folder, "files"))
+    for name, length in [("/message", 5), *((path(size), length) for size, length in SIZES.items())]:
+        with open(folder + name, "wb") as file:
+            file.write(bytes(length))
 
 
 def certificate(folder):

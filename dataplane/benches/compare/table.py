@@ -9,14 +9,11 @@ def table(samples):
     loads = [name for name in scenarios if any("us" in sample for sample in samples if sample["scenario"] == name)]
     memory = [name for name in scenarios if name not in loads]
     proxies = list(dict.fromkeys(sample["proxy"] for sample in samples))
-    lines = ["| proxy | " + " | ".join(f"{name}: us/req | {name}: kreq/s" for name in loads if name != "6000/s") + " |"]
-    lines += ["| --- " * (1 + 2 * len([name for name in loads if name != "6000/s"])) + "|"]
-    for proxy in proxies:
-        cells = []
+    lines = []
+    for title, field, unit in (("us/req", "us", 1), ("kreq/s", "rate", 1000)):
+        lines += ["", f"| {title} | " + " | ".join(proxies) + " |", "| --- " * (1 + len(proxies)) + "|"]
         for name in loads:
-            if name != "6000/s":
-                cells += [spread(samples, proxy, name, "us", 1), spread(samples, proxy, name, "rate", 1, 1000)]
-        lines.append(f"| {proxy} | " + " | ".join(cells) + " |")
+            lines.append(f"| {name} | " + " | ".join(spread(samples, proxy, name, field, 1, unit) for proxy in proxies) + " |")
     if "6000/s" in loads:
         lines += ["", "| proxy | 6,000/s: us/req | p50 us | p99 us | p99.9 us |", "| --- | --- | --- | --- | --- |"]
         for proxy in proxies:
