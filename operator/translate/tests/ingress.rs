@@ -26,6 +26,43 @@ fn ingresses_convert_to_objects_with_a_verdict_for_each_annotation() {
 }
 
 #[test]
+fn each_annotation_of_the_page_has_the_effect_of_its_row() {
+    let page = include_str!("../../../docs/ingress-nginx.md");
+    let names = |title: &str| {
+        let part = page
+            .split_once(title)
+            .and_then(|(_, rest)| rest.split("\n\n").next())
+            .expect("the page has this part");
+        part.lines()
+            .flat_map(|row| row.split(" | ").take(1))
+            .flat_map(|cell| cell.split('`').skip(1).step_by(2))
+    };
+    // What is kept takes values that mean something, and has a golden output.
+    let goldens: String = inputs().iter().map(|it| std::fs::read_to_string(it).expect("readable")).collect();
+    let untested = names("\nKept:\n\n").filter(|name| !goldens.contains(&format!("/{name}:")));
+    assert_eq!(Vec::from_iter(untested), [""; 0]);
+    let plain = ingress("web", &["a.example"]);
+    for (title, verdict) in
+        [("\nChanged:\n\n", "Changed"), ("\nNot supported:\n\n", "Unsupported"), ("\nNot needed", "Unneeded")]
+    {
+        assert!(names(title).count() > 20, "{title}");
+        for name in names(title) {
+            let annotation =
+                format!(r#""metadata":{{"annotations":{{"nginx.ingress.kubernetes.io/{name}":"true"}},"#);
+            let Conversion { objects, findings } = converted(plain.replace(r#""metadata":{"#, &annotation));
+            let found = findings.iter().find(|it| it.subject.ends_with(name)).expect(name);
+            assert!(format!("{:?}", found.verdict).starts_with(verdict), "{found:?}");
+            match found.verdict {
+                Verdict::Unsupported(_) => {
+                    assert!(!json!(objects).to_string().contains("backendRefs"), "{name}")
+                }
+                _ => assert_eq!(objects, converted(plain.clone()).objects, "{name}"),
+            }
+        }
+    }
+}
+
+#[test]
 fn converted_objects_are_valid() {
     for input in inputs() {
         check(&conversion(&input), &input.to_string_lossy());

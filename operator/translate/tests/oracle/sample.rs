@@ -9,7 +9,7 @@ use crate::server::{array, text};
 
 /// What strings are made of. Where a schema has a pattern or lengths, those that fit it are taken.
 #[rustfmt::skip]
-pub const STRINGS: [&str; 84] = [
+pub const STRINGS: [&str; 85] = [
     "a", "web", "app-1", "example.com", "*.example.com", "a.b.example.com", "*", "", "-a", "a-", "A", "Web",
     "a_b", "a.b", "a..b", "/", "/a", "/a/b", "/a/", "//", "/a//b", "/a/./b", "/a/../b", "/a/..", "/a/.",
     "/a%2fb", "/a%2Fb", "/a#b", "/a?b", "/ä", "a/b", "/a b", "/%zz", "/(a|b)+", "[", "example.com/v1",
@@ -19,6 +19,7 @@ pub const STRINGS: [&str; 84] = [
     "99999h", "100000h", "20s", "gateway.networking.x-k8s.io", "XBackend", "ClusterTrustBundle",
     "certificates.k8s.io", "TLS", "Header", "http://example.com", "https://*.example.com:8443", "http://*",
     "GET", "HTTP", "10.0.0.0/8", "2001:db8::/32", "10.0.0.0/33", "5xx", "404", "600",
+    "HTTPRoute/a/b",
 ];
 
 /// Makes values up. The same seed makes the same values.
