@@ -152,7 +152,7 @@ async fn respond(
             let format = format(request, plane);
             (StatusCode::OK, format.content_type(), scrapes.metrics(plane, format).await)
         }
-        (true, path) if path.starts_with("/debug/") && !is_local => {
+        (true, path) if path.starts_with("/debug/") && !(is_local && debug::asks_for_localhost(request)) => {
             text(StatusCode::FORBIDDEN, "only on the loopback interface: use kubectl port-forward\n")
         }
         (true, path) if let Some(page) = debug::page(path, plane).await => {
@@ -181,7 +181,7 @@ mod tests {
 
     async fn get(address: SocketAddr, path: &str) -> String {
         let mut stream = TcpStream::connect(address).await.expect("it listens");
-        let request = format!("GET {path} HTTP/1.1\r\nhost: probe\r\nconnection: close\r\n\r\n");
+        let request = format!("GET {path} HTTP/1.1\r\nhost: localhost:15021\r\nconnection: close\r\n\r\n");
         stream.write_all(request.as_bytes()).await.expect("it reads");
         let mut answer = String::new();
         stream.read_to_string(&mut answer).await.expect("it answers");
@@ -230,9 +230,12 @@ mod tests {
 
     #[tokio::test]
     async fn debug_pages_are_forbidden_outside_of_the_pod() {
-        let request = Request::get("/debug/config").body(()).expect("a request");
-        let response = respond(&request, &Weak::new(), Readiness::Ready, &Scrapes::default(), false).await;
-        assert_eq!(response.status(), StatusCode::FORBIDDEN);
+        for (host, is_local) in [("localhost", false), ("rebound.example:15021", true)] {
+            let request = Request::get("/debug/config").header("host", host).body(()).expect("a request");
+            let response =
+                respond(&request, &Weak::new(), Readiness::Ready, &Scrapes::default(), is_local).await;
+            assert_eq!(response.status(), StatusCode::FORBIDDEN);
+        }
     }
 
     /// Linux has all of 127.0.0.0/8.

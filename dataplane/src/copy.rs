@@ -26,8 +26,8 @@ const READ_SIZE: usize = 64 * 1024;
 /// (RFC 9293 section 3.6).
 pub(crate) async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
     let mut to = to.clone();
+    to.flush().await.map_err(CopyError::Write)?;
     loop {
-        to.flush().await.map_err(CopyError::Write)?;
         // A new one each time, so that silent connections keep none.
         let mut buffer = BytesMut::new();
         let mut is_open = from.read_up_to(READ_SIZE, &mut buffer).await;
@@ -41,6 +41,7 @@ pub(crate) async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
             }
         }
         to.write_all(&buffer).await.map_err(CopyError::Write)?;
+        to.flush().await.map_err(CopyError::Write)?;
         if !is_open.map_err(CopyError::Read)? {
             return to.close().await.map_err(CopyError::Write);
         }

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Weak;
 
 use bytes::Bytes;
+use http::uri::Authority;
+use http::{Request, header};
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio::task::spawn_blocking;
@@ -19,6 +21,12 @@ pub(super) fn is_local(stream: &TcpStream) -> bool {
     [stream.peer_addr(), stream.local_addr()]
         .into_iter()
         .all(|end| end.is_ok_and(|end| end.ip().to_canonical().is_loopback()))
+}
+
+/// Returns whether a request names this machine. A web page can have its own name lead to a forwarded port (DNS rebinding).
+pub(super) fn asks_for_localhost(request: &Request<()>) -> bool {
+    let host = request.headers().get(header::HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
+    host.is_some_and(|host| ["localhost", "127.0.0.1", "[::1]"].contains(&host.host()))
 }
 
 /// Returns a page in JSON, if there is one at this path.

@@ -20,6 +20,8 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// How long to keep reading after a final response, in total and per pause. Closing a socket with unread data
 /// resets the connection, and the client could lose the response.
 const LINGER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(1));
+/// The bytes that a new connection sends without waiting (RFC 6928). More may still be in the kernel, where a reset discards them.
+const FIRST_FLIGHT: u64 = 14_600;
 
 /// Serves HTTP/1 until the connection ends. The head of the first request has been arriving for `waited`.
 pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, mut waited: Duration) {
@@ -119,7 +121,9 @@ async fn exchange(
     let Downstream::H1(downstream) = downstream else { return None };
     match downstream.after_response() {
         AfterResponse::KeepAlive => {}
-        AfterResponse::Done if conn.is_flushed() && conn.is_reusable() => {
+        AfterResponse::Done
+            if conn.bytes_sent() <= FIRST_FLIGHT && conn.is_flushed() && conn.is_reusable() =>
+        {
             close_idle(conn).await;
             return None;
         }

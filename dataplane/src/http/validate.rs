@@ -221,7 +221,8 @@ pub(super) fn check(request: &RequestHeader) -> Result<(), Fault> {
     }
     let target = request.raw_path();
     let is_served = match target {
-        [b'/', ..] => true,
+        // A request over HTTP/2 that lacks `:path` is malformed (RFC 9113 section 8.3.1), and has a `/` here too.
+        [b'/', ..] => !request.uri.path().is_empty(),
         b"*" => request.method == Method::OPTIONS,
         _ => false,
     };

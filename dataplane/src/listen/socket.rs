@@ -170,6 +170,10 @@ impl AsyncWrite for Socket {
         cx: &mut Context<'_>,
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
+        // The kernel has a shorter way for a single one.
+        if let [bytes] = slices {
+            return self.poll_write(cx, bytes);
+        }
         if let Some(withheld) = self.withheld(slices.iter().map(|slice| slice.len()).sum()) {
             return withheld;
         }

@@ -116,6 +116,10 @@ impl Metric {
             deltas.push(count.cast_signed() - before);
             (next, before) = (index + 1, count.cast_signed());
         }
+        if from.count() == 0 {
+            // Prometheus tells a native histogram by its spans.
+            spans.push(Span { offset: 0, length: 0 });
+        }
         let histogram = Histogram {
             count: from.count(),
             sum: from.seconds,

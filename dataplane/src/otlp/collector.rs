@@ -46,7 +46,7 @@ pub(crate) struct Destination {
 pub(super) struct NamedCollector {
     shared: Arc<Shared>,
     /// Where the last connection leads.
-    endpoint: Option<(SocketAddr, Option<TlsId>, AppProtocol)>,
+    endpoint: Option<(SocketAddr, Option<TlsId>, AppProtocol, String)>,
 }
 
 /// A collector that is reached at a URL, for the records of one service.
@@ -95,8 +95,9 @@ impl Collector for NamedCollector {
             .ok_or_else(|| ExportError::Refused("there is none any more".into()))?;
         let backend = Arc::clone(state.backend(to.backend));
         drop(state);
-        let leads_there = self.endpoint.is_some_and(|(address, tls, protocol)| {
-            backend.has(address) && (tls, protocol) == (tls_id(&backend), to.protocol)
+        let leads_there = self.endpoint.as_ref().is_some_and(|(address, tls, protocol, authority)| {
+            backend.has(*address)
+                && (*tls, *protocol, authority) == (tls_id(&backend), to.protocol, &to.authority)
         });
         let client = match open {
             Some(client) if leads_there => client,
@@ -117,7 +118,7 @@ impl NamedCollector {
             backend.choose(&[]).ok_or_else(|| ExportError::temporary("it has no ready endpoint"))?;
         let conn = backend::connect_unpooled(backend, &endpoint, to.protocol, &self.shared).await;
         let conn = conn.map_err(ExportError::temporary)?;
-        self.endpoint = Some((endpoint.address, tls_id(backend), to.protocol));
+        self.endpoint = Some((endpoint.address, tls_id(backend), to.protocol, to.authority.clone()));
         if to.protocol == AppProtocol::Http1 {
             let opened = hyper::client::conn::http1::handshake(TokioIo::new(conn)).await;
             let (sender, connection) = opened.map_err(ExportError::temporary)?;

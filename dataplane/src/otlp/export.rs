@@ -30,14 +30,12 @@ struct Export<C, R> {
     collector: C,
     client: Option<Client>,
     source: Arc<Queue<R>>,
-    queue: mpsc::Receiver<Vec<R>>,
+    queue: mpsc::UnboundedReceiver<Vec<R>>,
     /// The records that are being sent.
     batch: Vec<R>,
     log_limit: LogLimit,
 }
 
-/// The buffers that wait for the exporter.
-const MAX_QUEUED_BUFFERS: usize = 16;
 /// How long records wait for others, so that few messages are sent.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// From this many on, records are sent at once.
@@ -67,7 +65,7 @@ impl Exporter {
     fn start<R: Signal>(collector: impl Collector, records: &Arc<Queue<R>>) -> io::Result<Self> {
         let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
         let (stop, mut stopped) = oneshot::channel();
-        let (to, queue) = mpsc::channel(MAX_QUEUED_BUFFERS);
+        let (to, queue) = mpsc::unbounded_channel();
         let mut export = Export {
             collector,
             client: None,
@@ -105,21 +103,26 @@ impl Drop for Exporter {
 impl<C: Collector, R: Signal> Export<C, R> {
     async fn run(&mut self) {
         while let Some(records) = self.queue.recv().await {
-            self.batch.extend(records);
+            self.take(records);
             let until = Instant::now() + INTERVAL;
             while self.batch.len() < BATCH_SIZE
                 && let Ok(Some(more)) = timeout_at(until, self.queue.recv()).await
             {
-                self.batch.extend(more);
+                self.take(more);
             }
             self.send().await;
         }
     }
 
+    fn take(&mut self, records: Vec<R>) {
+        self.source.room.add_permits(records.len());
+        self.batch.extend(records);
+    }
+
     /// Sends what is left.
     async fn finish(&mut self) {
         while let Ok(records) = self.queue.try_recv() {
-            self.batch.extend(records);
+            self.take(records);
         }
         self.send().await;
     }

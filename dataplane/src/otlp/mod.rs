@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
-use tokio::sync::mpsc;
+use tokio::sync::{Semaphore, mpsc};
 
 pub(crate) use self::collector::Destination;
 pub use self::export::Exporter;
@@ -17,20 +17,24 @@ pub use self::export::Exporter;
 /// Takes records for an exporter. Never blocks: what has no room is dropped, and counted.
 pub struct Queue<R> {
     /// Set when there is an exporter. There is never another one.
-    to: OnceLock<mpsc::Sender<Vec<R>>>,
+    to: OnceLock<mpsc::UnboundedSender<Vec<R>>>,
+    /// A permit for each further record that may wait.
+    room: Semaphore,
     /// Counts records that no collector gets.
     lost: Box<dyn Fn(usize) + Send + Sync>,
 }
 
 /// The most records that are handed over at once.
 pub(crate) const BUFFER_SIZE: usize = 128;
+/// The most records that wait for the exporter.
+const MAX_QUEUED: usize = 2048;
 /// How much of a text is kept, in bytes: clients choose paths, and records wait in memory.
 const MAX_TEXT: usize = 1024;
 
 impl<R> Queue<R> {
     /// Creates a queue without an exporter. `lost` gets the number of records whenever no collector gets them.
     pub fn new(lost: impl Fn(usize) + Send + Sync + 'static) -> Arc<Self> {
-        Self { to: OnceLock::new(), lost: Box::new(lost) }.into()
+        Self { to: OnceLock::new(), room: Semaphore::new(MAX_QUEUED), lost: Box::new(lost) }.into()
     }
 
     /// Counts records that no collector gets.
@@ -39,10 +43,17 @@ impl<R> Queue<R> {
     }
 
     /// Hands records to the exporter.
-    pub(crate) fn push(&self, records: Vec<R>) {
+    pub(crate) fn push(&self, mut records: Vec<R>) {
         let count = records.len();
-        if count > 0 && self.to.get().is_none_or(|to| to.try_send(records).is_err()) {
-            self.lose(count);
+        if count == 0 {
+            return;
+        }
+        // Only records count, not the room for them in a buffer.
+        records.shrink_to_fit();
+        let room = u32::try_from(count).ok().and_then(|count| self.room.try_acquire_many(count).ok());
+        match (room, self.to.get()) {
+            (Some(room), Some(to)) if to.send(records).is_ok() => room.forget(),
+            _ => self.lose(count),
         }
     }
 }

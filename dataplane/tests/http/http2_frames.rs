@@ -46,6 +46,7 @@ fn malformed_request_does_not_affect_other_streams() {
         ("TE other than trailers", request(&[&[ROOT], &literal(Err("te"), b"gzip")]), 0),
         ("two paths", request(&[&[ROOT, ROOT]]), 0),
         ("no path", request(&[]), 0),
+        ("no path, and Host for the authority", [&[GET, HTTP], &*literal(Err("host"), b"a")].concat(), 0x8c),
         ("a space in the path", request(&[&path(b"/a b")]), 0),
         ("UTF-8 in the path", request(&[&path("/caf\u{e9}".as_bytes())]), 0x8c),
     ] {

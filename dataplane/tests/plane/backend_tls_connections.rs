@@ -110,7 +110,10 @@ async fn renewed_authority_holds_for_new_connections_and_loses_no_request() {
             .authority("ca", authorities)
             .build()
     };
-    let (plane, applied) = serve(settings([80]), trusting(&[&old])).await;
+    // On a fast machine, clients would reach the limit of requests on one connection.
+    let mut settings = settings([80]);
+    settings.limits.requests = u32::MAX;
+    let (plane, applied) = serve(settings, trusting(&[&old])).await;
     let clients = (0..4).map(|_| {
         let address = applied.open[&80.into()];
         tokio::spawn(async move {

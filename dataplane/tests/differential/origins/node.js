@@ -5,7 +5,7 @@ require('http').createServer((request, response) => {
   request.on('data', piece => pieces.push(piece)).on('end', () => {
     const body = Buffer.concat(pieces);
     const path = new URL('http://origin' + request.url).pathname;
-    const first = decodeURIComponent(path.replace(/%(?![0-9a-f]{2})/gi, '%25')).split('/').find(segment => segment);
+    const first = require('querystring').unescape(path).split('/').find(segment => segment);
     const rule = { admin: 0, public: 1 }[first] ?? 2;
     response.end(`origin node\nmethod ${request.method}\nhost ${request.headers.host}\ntarget ${request.url}\nrule ${rule}\n` +
       `length ${body.length}\nbody ${body.toString('hex')}\n`);
