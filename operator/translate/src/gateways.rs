@@ -89,7 +89,7 @@ pub(crate) fn resolve(
     }
     let (parameters, invalid) = match parameters(inputs, key, spec) {
         Ok(parameters) => (parameters, None),
-        Err(refusal) => (GatewayParameters::default(), Some(refusal)),
+        Err(refusal) => (GatewayParameters::fallback(classes::parameters(inputs, key, spec)), Some(refusal)),
     };
     // A Gateway that already runs is left as it is while its parameters are invalid: nobody loses requests by them.
     let keeps_on = invalid.is_some() && inputs.settings.infrastructure.is_some();

@@ -47,6 +47,13 @@ pub(crate) struct GatewayParameters {
 }
 
 impl GatewayParameters {
+    /// Returns what counts for a Gateway whose parameters are invalid: those of its class, which it must not escape that way. If
+    /// they are invalid too, nobody knows what they permit.
+    pub(crate) fn fallback(class: Result<Option<Found<'_>>, Refusal>) -> Self {
+        let all_locked = |_| Self { class: serde_json::json!({ "locked": [TELEMETRY] }), ..Self::default() };
+        class.and_then(|class| merged(class, None)).unwrap_or_else(all_locked)
+    }
+
     /// Returns a field of a spec that the class has locked.
     pub(crate) fn locked(&self, spec: &Value) -> Option<&str> {
         locked::violation(&self.class, spec)

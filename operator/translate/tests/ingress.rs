@@ -63,6 +63,13 @@ fn each_annotation_of_the_page_has_the_effect_of_its_row() {
 }
 
 #[test]
+fn annotation_of_another_controller_is_a_change() {
+    let annotation = r#""metadata":{"annotations":{"nginx.org/rewrites":"/"},"#;
+    let conversion = converted(ingress("web", &["a.example"]).replace(r#""metadata":{"#, annotation));
+    assert!(text(&conversion).starts_with("# shop/web: nginx.org/rewrites: changed: "));
+}
+
+#[test]
 fn converted_objects_are_valid() {
     for input in inputs() {
         check(&conversion(&input), &input.to_string_lossy());

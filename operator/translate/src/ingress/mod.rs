@@ -31,11 +31,18 @@ use crate::kinds::Objects;
 use crate::{ingress_fields, kinds};
 
 const EXTERNAL_DNS: &str = "external-dns reads it on the HTTPRoutes or the Gateway: copy it there";
+const OTHER_CONTROLLER: &str = "it is for another controller than ingress-nginx, and is not converted";
 /// Annotations that others read, with what they need on a Gateway.
-const OTHERS: [(&str, &str); 3] = [
+const OTHERS: [(&str, &str); 9] = [
     ("cert-manager.io/", "cert-manager reads it on the Gateway: copy it there"),
     ("external-dns.alpha.kubernetes.io/", EXTERNAL_DNS),
     ("external-dns.kubernetes.io/", EXTERNAL_DNS),
+    ("alb.ingress.kubernetes.io/", OTHER_CONTROLLER),
+    ("haproxy.org/", OTHER_CONTROLLER),
+    ("konghq.com/", OTHER_CONTROLLER),
+    ("nginx.com/", OTHER_CONTROLLER),
+    ("nginx.org/", OTHER_CONTROLLER),
+    ("traefik.ingress.kubernetes.io/", OTHER_CONTROLLER),
 ];
 
 /// The result of a conversion.

@@ -5,8 +5,16 @@ use serde_json::Value;
 /// Returns a field that is locked by the parameters of the class, and that those of a Gateway set.
 pub(super) fn violation<'a>(class: &'a Value, gateway: &Value) -> Option<&'a str> {
     let locked = class.get("locked").and_then(Value::as_array).into_iter().flatten();
-    let locked = locked.filter_map(Value::as_str);
+    let locked = locked.filter_map(Value::as_str).map(whole);
     locked.flat_map(|field| [Some(field), counterpart(field)]).flatten().find(|field| sets(gateway, field))
+}
+
+/// Returns the mapping that a field is part of, if that is replaced as a whole, or else the field.
+fn whole(field: &str) -> &str {
+    let mut above = field.match_indices('.').map(|(end, _)| &field[..end]);
+    above
+        .find(|path| path.rsplit('.').next().is_some_and(|name| super::ATOMIC.contains(&name)))
+        .unwrap_or(field)
 }
 
 /// Returns what would replace a field, and is locked with it.
@@ -14,7 +22,7 @@ fn counterpart(field: &str) -> Option<&'static str> {
     match field.split('.').next() {
         Some("replicas") => Some("autoscaling"),
         Some("autoscaling") => Some("replicas"),
-        _ => None,
+        _ => (field == "telemetry.tracing.samplingRate").then_some("telemetry.tracing.routes"),
     }
 }
 
@@ -44,5 +52,8 @@ mod tests {
         assert_eq!(violation("autoscaling.maxReplicas", many).as_deref(), Some("replicas"));
         let few = json!({ "autoscaling": { "minReplicas": 2 } });
         assert_eq!(violation("autoscaling.maxReplicas", few), None);
+        let tracing = |field: &str| json!({ "telemetry": { "tracing": { field: {} } } });
+        assert!(violation("telemetry.tracing.samplingRate.numerator", tracing("routes")).is_some());
+        assert!(violation("telemetry.tracing.provider.protocol", tracing("provider")).is_some());
     }
 }

@@ -46,6 +46,14 @@ spec:
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
+metadata: {name: escaping, namespace: shop}
+spec:
+  gatewayClassName: locked
+  infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: missing}}
+  listeners: [{name: http, port: 80, protocol: HTTP}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
 metadata: {name: disabled, namespace: shop}
 spec:
   gatewayClassName: postern
@@ -72,6 +80,7 @@ spec:
   targetRefs:
   - {group: gateway.networking.k8s.io, kind: Gateway, name: web}
   - {group: gateway.networking.k8s.io, kind: Gateway, name: locked}
+  - {group: gateway.networking.k8s.io, kind: Gateway, name: escaping}
   - {group: gateway.networking.k8s.io, kind: Gateway, name: missing}
   tracing:
     mode: Enabled

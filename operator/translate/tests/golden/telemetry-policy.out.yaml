@@ -22,6 +22,7 @@ configs:
         port: 80
         protocol:
           type: http
+  shop/escaping: {}
   shop/foreign:
     listeners:
       http:
@@ -103,6 +104,21 @@ gateways:
           Programmed: "True/Programmed: Data planes serve the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
+  shop/escaping:
+    addresses: ""
+    conditions:
+      Accepted: "False/InvalidParameters: PosternParameters `shop/missing` does not exist: create it, or correct `parametersRef`"
+      Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
   shop/foreign:
     addresses: "127.0.0.1"
     conditions:
@@ -171,6 +187,10 @@ policies:
       Accepted: "False/Conflicted: XTelemetryPolicy `shop/older` is for the same Gateway, and comes first: remove one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XTelemetryPolicy shop/older:
+  - ancestor: Gateway shop/escaping
+    conditions:
+      Accepted: "False/Invalid: `telemetry.tracing` is locked by the parameters of the GatewayClass: remove it here"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   - ancestor: Gateway shop/locked
     conditions:
       Accepted: "False/Invalid: `telemetry.tracing` is locked by the parameters of the GatewayClass: remove it here"

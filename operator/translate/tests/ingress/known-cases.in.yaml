@@ -110,7 +110,7 @@ spec:
   - host: weight.example
     http:
       paths:
-      - {path: "/", pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
+      - {path: "/", pathType: Prefix, backend: {service: {name: weight, port: {number: 80}}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -126,7 +126,7 @@ spec:
   - host: weight.example
     http:
       paths:
-      - {path: "/", pathType: Prefix, backend: {service: {name: new, port: {number: 80}}}}
+      - {path: "/", pathType: Prefix, backend: {service: {name: weight-new, port: {number: 80}}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -139,7 +139,7 @@ spec:
   - host: header.example
     http:
       paths:
-      - {path: "/", pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
+      - {path: "/", pathType: Prefix, backend: {service: {name: header, port: {number: 80}}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -155,7 +155,7 @@ spec:
   - host: header.example
     http:
       paths:
-      - {path: "/", pathType: Prefix, backend: {service: {name: new, port: {number: 80}}}}
+      - {path: "/", pathType: Prefix, backend: {service: {name: header-new, port: {number: 80}}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -168,7 +168,7 @@ spec:
   - host: cookie.example
     http:
       paths:
-      - {path: "/", pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
+      - {path: "/", pathType: Prefix, backend: {service: {name: cookie, port: {number: 80}}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -184,7 +184,7 @@ spec:
   - host: cookie.example
     http:
       paths:
-      - {path: "/", pathType: Prefix, backend: {service: {name: new, port: {number: 80}}}}
+      - {path: "/", pathType: Prefix, backend: {service: {name: cookie-new, port: {number: 80}}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress

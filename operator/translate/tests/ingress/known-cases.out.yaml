@@ -130,10 +130,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     filters:
     - type: URLRewrite
       urlRewrite:
@@ -158,12 +154,30 @@ spec:
     sectionName: http.cookie.example
   rules:
   - backendRefs:
-    - name: web
+    - name: cookie-new
       port: 80
-      weight: 80
-    - name: new
+    matches:
+    - headers:
+      - name: Cookie
+        type: RegularExpression
+        value: "(?:.*; *)?new=always(?: *;.*)?"
+      path:
+        type: PathPrefix
+        value: /
+  - backendRefs:
+    - name: cookie
       port: 80
-      weight: 20
+    matches:
+    - headers:
+      - name: Cookie
+        type: RegularExpression
+        value: "(?:.*; *)?new=never(?: *;.*)?"
+      path:
+        type: PathPrefix
+        value: /
+  - backendRefs:
+    - name: cookie
+      port: 80
     matches:
     - path:
         type: PathPrefix
@@ -184,10 +198,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     filters:
     - cors:
         allowHeaders:
@@ -230,12 +240,30 @@ spec:
     sectionName: http.header.example
   rules:
   - backendRefs:
-    - name: web
+    - name: header-new
       port: 80
-      weight: 80
-    - name: new
+    matches:
+    - headers:
+      - name: x-new
+        type: Exact
+        value: always
+      path:
+        type: PathPrefix
+        value: /
+  - backendRefs:
+    - name: header
       port: 80
-      weight: 20
+    matches:
+    - headers:
+      - name: x-new
+        type: Exact
+        value: never
+      path:
+        type: PathPrefix
+        value: /
+  - backendRefs:
+    - name: header
+      port: 80
     matches:
     - path:
         type: PathPrefix
@@ -289,10 +317,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     matches:
     - path:
         type: PathPrefix
@@ -333,10 +357,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     matches:
     - path:
         type: RegularExpression
@@ -357,10 +377,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     filters:
     - type: URLRewrite
       urlRewrite:
@@ -398,10 +414,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     matches:
     - path:
         type: PathPrefix
@@ -422,10 +434,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     matches:
     - path:
         type: Exact
@@ -491,10 +499,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     matches:
     - path:
         type: PathPrefix
@@ -515,10 +519,6 @@ spec:
   - backendRefs:
     - name: web
       port: 80
-      weight: 80
-    - name: new
-      port: 80
-      weight: 20
     matches:
     - path:
         type: PathPrefix
@@ -555,10 +555,10 @@ spec:
     sectionName: http.weight.example
   rules:
   - backendRefs:
-    - name: web
+    - name: weight
       port: 80
       weight: 80
-    - name: new
+    - name: weight-new
       port: 80
       weight: 20
     matches:
