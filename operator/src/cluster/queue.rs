@@ -55,6 +55,11 @@ impl<T> FairQueue<T> {
         self.waiting.contains_key(name) || self.busy.contains(name)
     }
 
+    /// Returns whether work waits for an object.
+    pub fn is_waiting(&self, name: &ObjectRef) -> bool {
+        self.waiting.contains_key(name)
+    }
+
     /// Drops the work that waits for an object.
     pub fn remove(&mut self, name: &ObjectRef) {
         if let Some((turn, _)) = self.waiting.remove(name) {

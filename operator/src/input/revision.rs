@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use super::folder::is_manifest;
-use super::source::InputFile;
+use super::source::{InputFile, MAX_BYTES, too_large};
 
 /// Returns the revision and the path of `REVISION:PATH`, unless a file has this name.
 pub fn split(argument: &Path) -> Option<(&str, &str)> {
@@ -14,22 +14,35 @@ pub fn split(argument: &Path) -> Option<(&str, &str)> {
 
 /// Reads a file, or the manifests below a folder. The path begins at the current folder, as that of other arguments does.
 ///
-/// Fails with what Git says, or if there is no manifest.
+/// Fails with what Git says, if there is no manifest, and for links and submodules, whose content the revision does not have.
 pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
     let cannot = |why: String| format!("cannot read `{revision}:{path}`: {why}");
-    let content = |name: &str| git(&["cat-file", "blob", &format!("{revision}:./{name}")]);
+    let content = |name: &str| blob(&format!("{revision}:./{name}"));
     let file = |name: &str, text| InputFile { path: format!("{revision}:{name}").into(), text };
     if let Ok(text) = content(path) {
         return Ok(vec![file(path, Ok(text))]);
     }
-    let names = git(&["ls-tree", "-r", "-z", "--name-only", "--full-tree", &format!("{revision}:./{path}")])
-        .map_err(cannot)?;
-    let is_wanted =
-        |name: &&str| is_manifest(Path::new(name)) && !name.split('/').any(|part| part.starts_with('.'));
-    let names =
-        names.split('\0').filter(is_wanted).map(|name| Path::new(path).join(name).display().to_string());
+    let entries =
+        git(&["ls-tree", "-r", "-z", "--full-tree", &format!("{revision}:./{path}")]).map_err(cannot)?;
+    let entries = entries.split('\0').filter_map(|entry| entry.split_once('\t'));
+    let entries = entries.filter(|(_, name)| !name.split('/').any(|part| part.starts_with('.')));
+    // The modes of ordinary files are 100644 and 100755.
+    if let Some((_, name)) = entries.clone().find(|(mode, _)| !mode.starts_with("100")) {
+        return Err(cannot(format!(
+            "`{name}` is a link or a submodule: compare with a `git worktree` instead"
+        )));
+    }
+    let names = entries.map(|(_, name)| Path::new(path).join(name)).filter(|name| is_manifest(name));
+    let names = names.map(|name| name.display().to_string());
     let files: Vec<_> = names.map(|name| file(&name, content(&name))).collect();
     if files.is_empty() { Err(cannot("it has no .yaml, .yml or .json files".into())) } else { Ok(files) }
+}
+
+fn blob(name: &str) -> Result<String, String> {
+    if git(&["cat-file", "-s", name])?.trim().parse().is_ok_and(|bytes: u64| bytes > MAX_BYTES) {
+        return Err(too_large().to_string());
+    }
+    git(&["cat-file", "blob", name])
 }
 
 fn git(arguments: &[&str]) -> Result<String, String> {

@@ -12,7 +12,7 @@ use super::revision;
 use crate::output::failure::{Failure, Message};
 
 /// The largest text that is read, so that no file exhausts memory.
-const MAX_BYTES: u64 = 256 << 20;
+pub(super) const MAX_BYTES: u64 = 256 << 20;
 
 /// The `-f` option that every command on files has.
 #[derive(Args, Clone, Debug)]
@@ -121,7 +121,7 @@ fn read_limited(from: impl Read) -> io::Result<String> {
     String::from_utf8(bytes).map_err(|_| io::Error::other("not UTF-8 text"))
 }
 
-fn too_large() -> io::Error {
+pub(super) fn too_large() -> io::Error {
     io::Error::other(format!("larger than {} MiB", MAX_BYTES >> 20))
 }
 

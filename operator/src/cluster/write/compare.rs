@@ -198,6 +198,10 @@ impl StatusWriter {
                 return Some(due);
             }
         }
+        // It replaces a write that has had its turn.
+        if self.queue.is_waiting(name) {
+            return None;
+        }
         self.pace.reserve(name, change.patch.to_string().len())
     }
 

@@ -14,38 +14,49 @@ const SMALL: usize = 16 * 1024;
 const RATE: f64 = 64.0 * 1024.0;
 /// For how long it may have saved up.
 const BURST: Duration = Duration::from_secs(10);
+/// How far ahead turns are given. By then a write may be needless, and would keep others waiting for nothing.
+const HORIZON: Duration = Duration::from_secs(30);
 
 /// The turns of large statuses.
 #[derive(Default)]
 pub(super) struct Pace {
     /// Until when each namespace has used up its bytes.
     spent_until: BTreeMap<String, Instant>,
-    turns: BTreeMap<ObjectRef, Instant>,
+    turns: BTreeMap<ObjectRef, Turn>,
+}
+
+struct Turn {
+    at: Instant,
+    /// Whether the object may be written then. If not, it asks again.
+    is_reserved: bool,
 }
 
 impl Pace {
     /// Returns the turn of an object, if that is still to come.
     pub(super) fn turn(&self, name: &ObjectRef) -> Option<Instant> {
-        self.turns.get(name).copied().filter(|turn| *turn > Instant::now())
+        self.turns.get(name).map(|turn| turn.at).filter(|turn| *turn > Instant::now())
     }
 
-    /// Returns until when a write of so many bytes has to wait, if at all. One that has waited does not do so again.
+    /// Returns until when a write of so many bytes has to wait, if at all. One whose turn has come does not wait again.
     pub(super) fn reserve(&mut self, name: &ObjectRef, bytes: usize) -> Option<Instant> {
-        if self.turns.remove(name).is_some() || bytes <= SMALL {
+        if self.turns.remove(name).is_some_and(|turn| turn.is_reserved) || bytes <= SMALL {
             return None;
         }
         let now = Instant::now();
         let until = self.spent_until.entry(name.1.namespace.clone()).or_insert(now);
-        *until = now.max(*until) + Duration::from_secs_f64(bytes as f64 / RATE);
-        let turn = now + until.duration_since(now).checked_sub(BURST)?;
-        self.turns.insert(name.clone(), turn);
-        Some(turn)
+        let is_reserved = *until < now + BURST + HORIZON;
+        if is_reserved {
+            *until = now.max(*until) + Duration::from_secs_f64(bytes as f64 / RATE);
+        }
+        let at = now + until.duration_since(now).checked_sub(BURST)?;
+        self.turns.insert(name.clone(), Turn { at, is_reserved });
+        Some(at)
     }
 
     /// Forgets what was over at this time.
     pub(super) fn prune(&mut self, at: Instant) {
         self.spent_until.retain(|_, until| *until > at);
-        self.turns.retain(|_, turn| *turn > at);
+        self.turns.retain(|_, turn| turn.at > at);
     }
 }
 
@@ -67,5 +78,7 @@ mod tests {
         tokio::time::advance(Duration::from_secs(2)).await;
         assert_eq!((pace.turn(&set("a", 3)), pace.reserve(&set("a", 3), large)), (None, None));
         assert!(pace.turn(&set("a", 4)).is_some());
+        let last = (6..1000).filter_map(|it| pace.reserve(&set("a", it), large)).max();
+        assert!(last < Some(began + 2 * HORIZON), "a namespace has no debt of minutes");
     }
 }
