@@ -420,6 +420,149 @@ spec:
               telemetry:
                 description: What data planes tell about requests and themselves. A change restarts no pod.
                 properties:
+                  accessLog:
+                    description: Which lines the access log has, and in what form.
+                    properties:
+                      fields:
+                        description: The keys of a line, in order; all by default.
+                        items:
+                          enum:
+                          - time
+                          - network.transport
+                          - http.request.method
+                          - url.scheme
+                          - server.address
+                          - server.port
+                          - url.path
+                          - network.protocol.version
+                          - http.response.status_code
+                          - rpc.response.status_code
+                          - reason
+                          - client.address
+                          - client.port
+                          - tls.protocol.version
+                          - tls.server_name
+                          - listener
+                          - route
+                          - rule
+                          - backend
+                          - endpoint
+                          - tries
+                          - http.request.body.size
+                          - http.response.body.size
+                          - bytes.received
+                          - bytes.sent
+                          - trace_id
+                          - duration.connect
+                          - duration.first_byte
+                          - duration
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: set
+                      filter:
+                        description: What is logged at all.
+                        properties:
+                          minMilliseconds:
+                            description: It has taken at least so many milliseconds.
+                            format: int32
+                            minimum: 0
+                            type: integer
+                          routes:
+                            description: One of these routes has taken it, each as `KIND/NAMESPACE/NAME`.
+                            items:
+                              maxLength: 600
+                              pattern: ^(GRPC|HTTP|TCP|TLS|UDP)Route/[-a-z0-9]+/[^/]+$
+                              type: string
+                            maxItems: 64
+                            type: array
+                          statuses:
+                            description: "The response has one of these statuses: `404`, `5xx`, or `0` for none."
+                            items:
+                              pattern: ^([1-5](xx|[0-9]{2})|0)$
+                              type: string
+                            maxItems: 32
+                            type: array
+                        type: object
+                      format:
+                        description: "`JSON`, the default, or `Text` for `key=value` pairs."
+                        enum:
+                        - JSON
+                        - Text
+                        type: string
+                      provider:
+                        description: A collector that gets the lines, too.
+                        properties:
+                          backendRef:
+                            description: "The collector: a port of a Service, or an XBackend. As with routes, it is spoken to over TLS if a BackendTLSPolicy asks for it, and a Service in another namespace needs a ReferenceGrant there."
+                            properties:
+                              group:
+                                default: ""
+                                maxLength: 253
+                                pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                type: string
+                              kind:
+                                default: Service
+                                maxLength: 63
+                                minLength: 1
+                                pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                                type: string
+                              name:
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              namespace:
+                                maxLength: 63
+                                minLength: 1
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                type: string
+                              port:
+                                format: int32
+                                maximum: 65535
+                                minimum: 1
+                                type: integer
+                            required:
+                            - name
+                            type: object
+                            x-kubernetes-map-type: atomic
+                            x-kubernetes-validations:
+                            - message: Must have port for Service reference
+                              rule: "(size(self.group) == 0 && self.kind == 'Service') ? has(self.port) : true"
+                          headersSecretName:
+                            description: "A Secret in the namespace of these parameters, whose entry `otlp-headers` has a line `NAME: VALUE` for each header that the collector gets. Gateways of other namespaces need a ReferenceGrant for it, since their data planes get the headers."
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          protocol:
+                            description: "`GRPC`, the default, or `HTTP` for Protobuf at `/v1/traces` and `/v1/logs`."
+                            enum:
+                            - GRPC
+                            - HTTP
+                            type: string
+                        required:
+                        - backendRef
+                        type: object
+                      samplingRate:
+                        description: >-
+                          The share of successes that is logged; all by default. It never leaves out a
+                          failure.
+                        properties:
+                          denominator:
+                            default: 100
+                            format: int32
+                            minimum: 1
+                            type: integer
+                          numerator:
+                            format: int32
+                            minimum: 0
+                            type: integer
+                        required:
+                        - numerator
+                        type: object
+                        x-kubernetes-map-type: atomic
+                        x-kubernetes-validations:
+                        - message: numerator must be less than or equal to denominator
+                          rule: self.numerator <= self.denominator
+                    type: object
                   logLevel:
                     description: The most detailed messages to log on standard error; `Info` by default.
                     enum:
@@ -428,6 +571,26 @@ spec:
                     - Info
                     - Debug
                     type: string
+                  metrics:
+                    description: What metrics have beyond the default.
+                    properties:
+                      exemplars:
+                        description: Whether buckets name a sampled trace that fell into them; false by default.
+                        type: boolean
+                      maxSeries:
+                        description: >-
+                          The most combinations of labels that a metric has before new ones count as
+                          `overflow`; 10,000 by default.
+                        format: int32
+                        maximum: 100000
+                        minimum: 1
+                        type: integer
+                      nativeHistograms:
+                        description: >-
+                          Whether histograms have exponential buckets, too, for scrapers that take
+                          Protobuf; false by default.
+                        type: boolean
+                    type: object
                   tracing:
                     description: Traces of requests, in the form of OpenTelemetry.
                     properties:
@@ -466,7 +629,7 @@ spec:
                         description: Who gets the spans.
                         properties:
                           backendRef:
-                            description: "The collector: a port of a Service, or an XBackend. As with routes, spans are sent over TLS if a BackendTLSPolicy asks for it, and a Service in another namespace needs a ReferenceGrant there."
+                            description: "The collector: a port of a Service, or an XBackend. As with routes, it is spoken to over TLS if a BackendTLSPolicy asks for it, and a Service in another namespace needs a ReferenceGrant there."
                             properties:
                               group:
                                 default: ""
@@ -500,9 +663,55 @@ spec:
                             x-kubernetes-validations:
                             - message: Must have port for Service reference
                               rule: "(size(self.group) == 0 && self.kind == 'Service') ? has(self.port) : true"
+                          headersSecretName:
+                            description: "A Secret in the namespace of these parameters, whose entry `otlp-headers` has a line `NAME: VALUE` for each header that the collector gets. Gateways of other namespaces need a ReferenceGrant for it, since their data planes get the headers."
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          protocol:
+                            description: "`GRPC`, the default, or `HTTP` for Protobuf at `/v1/traces` and `/v1/logs`."
+                            enum:
+                            - GRPC
+                            - HTTP
+                            type: string
                         required:
                         - backendRef
                         type: object
+                      routes:
+                        description: Routes that have another `samplingRate`.
+                        items:
+                          description: The sampling rate of one route.
+                          properties:
+                            route:
+                              description: The route, as `KIND/NAMESPACE/NAME`.
+                              maxLength: 600
+                              pattern: ^(GRPC|HTTP|TCP|TLS|UDP)Route/[-a-z0-9]+/[^/]+$
+                              type: string
+                            samplingRate:
+                              description: The share of its new traces that are sampled.
+                              properties:
+                                denominator:
+                                  default: 100
+                                  format: int32
+                                  minimum: 1
+                                  type: integer
+                                numerator:
+                                  format: int32
+                                  minimum: 0
+                                  type: integer
+                              required:
+                              - numerator
+                              type: object
+                              x-kubernetes-map-type: atomic
+                              x-kubernetes-validations:
+                              - message: numerator must be less than or equal to denominator
+                                rule: self.numerator <= self.denominator
+                          required:
+                          - route
+                          - samplingRate
+                          type: object
+                        maxItems: 64
+                        type: array
                       samplingRate:
                         description: The share of new traces that are sampled; all by default.
                         properties:

@@ -127,7 +127,7 @@ rules:
     resources: [referencegrants]
     verbs: [list, watch]
   - apiGroups: [gateway.networking.x-k8s.io]
-    resources: [xbackends, xbackendtrafficpolicies]
+    resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
     verbs: [get, list, watch]
   - apiGroups: [postern.dev]
     resources: [posternparameters]
@@ -151,7 +151,7 @@ rules:
   # Their annotations name the release and the channel of the Gateway API.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
-    resourceNames: [backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, referencegrants.gateway.networking.k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io]
+    resourceNames: [backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, referencegrants.gateway.networking.k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
     verbs: [get]
 
 ---
@@ -175,7 +175,7 @@ rules:
     resources: [backendtlspolicies/status, gatewayclasses/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
     verbs: [patch]
   - apiGroups: [gateway.networking.x-k8s.io]
-    resources: [xbackends/status, xbackendtrafficpolicies/status]
+    resources: [xbackends/status, xbackendtrafficpolicies/status, xtelemetrypolicies/status]
     verbs: [patch]
   - apiGroups: [gateway.networking.k8s.io]
     resources: [gatewayclasses]
