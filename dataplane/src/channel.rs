@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
 use http::Uri;
 use hyper_util::rt::TokioIo;
 use postern_config::wire::{ConfigClient, MAX_MESSAGE_SIZE};
@@ -51,6 +53,11 @@ pub enum ChannelError {
     Malformed(#[from] postern_config::wire::Malformed),
 }
 
+/// A connection to one replica.
+pub type Client = ConfigClient<tonic::transport::Channel>;
+
+/// How long one replica may take to answer before the next one is tried beside it.
+const ATTEMPT_DELAY: Duration = Duration::from_millis(500);
 /// Time to connect, TLS included.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often a silent peer is pinged, and how long it may take to respond.
@@ -77,13 +84,20 @@ impl Channel {
         Ok(value)
     }
 
+    /// Connects to a replica at random, and to `last` only after the others.
+    ///
+    /// Fails if none can be reached.
+    pub(crate) async fn connect_any(
+        &self,
+        last: Option<SocketAddr>,
+    ) -> Result<(SocketAddr, Client), ChannelError> {
+        first_to_answer(last, || self.addresses(), |address| self.connect(address)).await
+    }
+
     /// Connects to one of the operator's addresses.
     ///
     /// Fails if nothing listens there, or if its certificate is not signed by the CA bundle.
-    pub async fn connect(
-        &self,
-        address: SocketAddr,
-    ) -> Result<ConfigClient<tonic::transport::Channel>, ChannelError> {
+    pub async fn connect(&self, address: SocketAddr) -> Result<Client, ChannelError> {
         let tls = TlsConnector::from(Arc::new(self.tls_config()?));
         let name = self.address.host().unwrap_or_default().trim_matches(['[', ']']).to_owned();
         let name = ServerName::try_from(name).map_err(io::Error::other)?;
@@ -125,6 +139,43 @@ impl Channel {
     }
 }
 
+/// Tries one address after the other without waiting for the earlier ones to fail, as in RFC 8305, and resolves the name anew
+/// meanwhile. After a rollout, DNS names pods that are gone for a while, and nobody refuses a connection to those.
+async fn first_to_answer<T, A, C>(
+    last: Option<SocketAddr>,
+    addresses: impl Fn() -> A,
+    connect: impl Fn(SocketAddr) -> C,
+) -> Result<(SocketAddr, T), ChannelError>
+where
+    A: Future<Output = io::Result<Vec<SocketAddr>>>,
+    C: Future<Output = Result<T, ChannelError>>,
+{
+    let (mut tried, mut attempts) = (Vec::new(), FuturesUnordered::new());
+    let mut known = addresses().await?;
+    let mut failure = io::Error::other("the operator's name has no address").into();
+    loop {
+        fastrand::shuffle(&mut known);
+        let untried = known.iter().copied().filter(|address| !tried.contains(address));
+        if let Some(address) = untried.min_by_key(|address| Some(*address) == last) {
+            tried.push(address);
+            let connecting = connect(address);
+            attempts.push(async move { Ok((address, connecting.await?)) });
+        }
+        let later = async {
+            tokio::time::sleep(ATTEMPT_DELAY).await;
+            addresses().await
+        };
+        tokio::select! {
+            attempt = attempts.next() => match attempt {
+                Some(Ok(connected)) => return Ok(connected),
+                Some(Err(error)) => failure = error,
+                None => return Err(failure),
+            },
+            resolved = later => known = resolved.unwrap_or(known),
+        }
+    }
+}
+
 /// Returns the root cause behind tonic's "transport error".
 pub(crate) fn root_cause(error: &dyn std::error::Error) -> String {
     let mut error = error;
@@ -132,4 +183,28 @@ pub(crate) fn root_cause(error: &dyn std::error::Error) -> String {
         error = source;
     }
     error.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::{Instant, sleep};
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn replica_that_is_gone_delays_no_connection_to_its_successor() {
+        let [gone, new] = [1, 2].map(|host| SocketAddr::from(([10, 0, 0, host], 15_010)));
+        let (began, time_to_live) = (Instant::now(), Duration::from_secs(1));
+        let addresses = || async { Ok(vec![if began.elapsed() < time_to_live { gone } else { new }]) };
+        let connect = |address| async move {
+            if address == new {
+                return Ok(());
+            }
+            sleep(CONNECT_TIMEOUT).await;
+            Err(io::Error::from(io::ErrorKind::TimedOut).into())
+        };
+        assert_eq!(first_to_answer(None, addresses, connect).await.ok(), Some((new, ())));
+        assert!(began.elapsed() <= time_to_live + ATTEMPT_DELAY);
+        assert!(first_to_answer(None, || async { Ok(vec![gone]) }, connect).await.is_err());
+    }
 }

@@ -17,7 +17,7 @@ use tokio::task::AbortHandle;
 use tokio::time::Instant;
 use tonic::Request;
 
-use crate::channel::{Channel, ChannelError};
+use crate::channel::{Channel, ChannelError, Client};
 use crate::{LogHandle, Plane, check_certificate, last_good, log_filter};
 
 /// Keeps a [`Plane`] at the configuration that the operator sends.
@@ -97,11 +97,10 @@ impl Subscriber {
         let mut last = None;
         loop {
             let began = Instant::now();
-            let address = choose_replica(channel, last).await;
-            let ended = match address {
-                Ok(address) => {
+            let ended = match channel.connect_any(last).await {
+                Ok((address, client)) => {
                     last = Some(address);
-                    self.follow(channel, address, followed).await
+                    self.follow(channel, address, client, followed).await
                 }
                 Err(error) => Err(error),
             };
@@ -122,10 +121,10 @@ impl Subscriber {
         &mut self,
         channel: &Channel,
         address: SocketAddr,
+        mut client: Client,
         followed: &watch::Sender<Option<SocketAddr>>,
     ) -> Result<(), ChannelError> {
         let credential = channel.credential()?;
-        let mut client = channel.connect(address).await?;
         let hello = wire::hello(&self.state.borrow(), &self.held.inventory);
         let (reports, mut sent) = mpsc::channel(8);
         let outgoing = stream::iter(hello).chain(stream::poll_fn(move |cx| sent.poll_recv(cx)));
@@ -230,14 +229,6 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::Metrics(..)
         | Resource::LogLevel(..) => Ok(()),
     }
-}
-
-/// Chooses a replica of the operator at random, avoiding the last one if there are others.
-async fn choose_replica(channel: &Channel, last: Option<SocketAddr>) -> Result<SocketAddr, ChannelError> {
-    let mut addresses = channel.addresses().await?;
-    fastrand::shuffle(&mut addresses);
-    let other = addresses.iter().find(|address| Some(**address) != last).or(addresses.first());
-    other.copied().ok_or_else(|| std::io::Error::other("the operator's name has no address").into())
 }
 
 /// Returns the pause before the next attempt, with jitter so that data planes do not reconnect all at once.
