@@ -38,8 +38,18 @@ pub(super) enum BodyError {
 ///
 /// [`BodyWriter::write`] accepts a chunk, [`BodyWriter::poll_flush`] sends it. Flushing is cancel safe.
 pub(super) enum BodyWriter {
-    H1 { conn: Conn, framing: Framing, has_trailers: bool, is_last: bool },
-    H2 { stream: SendStream<Bytes>, chunk: Bytes, end: EndStream },
+    /// `is_last` says that the connection is closed right after the body.
+    H1 {
+        conn: Conn,
+        framing: Framing,
+        has_trailers: bool,
+        is_last: bool,
+    },
+    H2 {
+        stream: SendStream<Bytes>,
+        chunk: Bytes,
+        end: EndStream,
+    },
 }
 
 /// The state of END_STREAM.
@@ -57,11 +67,6 @@ impl BodyWriter {
     /// `has_trailers` says whether the receiver takes trailers.
     pub(super) fn h1(conn: Conn, framing: Framing, has_trailers: bool) -> Self {
         Self::H1 { conn, framing, has_trailers, is_last: false }
-    }
-
-    /// Writes a body like [`Self::h1`], right after which the connection is closed.
-    pub(super) fn last_h1(conn: Conn, framing: Framing, has_trailers: bool) -> Self {
-        Self::H1 { conn, framing, has_trailers, is_last: true }
     }
 
     pub(super) fn h2(stream: SendStream<Bytes>, ended: bool) -> Self {
@@ -83,6 +88,7 @@ impl BodyWriter {
                 Framing::Chunked => conn.put_parts(|out| write_chunked(out, chunk)),
                 Framing::UntilClose => conn.put_parts(|out| out.put(chunk)),
             },
+            Self::H2 { end: EndStream::Sent, .. } => {}
             Self::H2 { chunk: buffered, .. } => *buffered = chunk,
         }
         Ok(())

@@ -2,20 +2,20 @@
 
 use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, Method, StatusCode, Version, header};
-use pingora::http::{RequestHeader, ResponseHeader};
-use pingora::protocols::http::v2::server::HttpSession;
+use pingora::http::RequestHeader;
 
 use super::body::{BodyWriter, Framing};
 use super::body_reader::{BodyReader, ReadError};
 use super::fault::Fault;
 use super::headers::{ResponseHead, accepts_trailers, is_persistent};
+use super::http2_downstream::Http2Downstream;
 use super::local_reply::is_grpc;
 use crate::listen::Conn;
 
 /// A request whose head was read, and the way to respond to it. Boxed, because both are large and are moved often.
 pub(super) enum Downstream {
     H1(Box<Http1Downstream>),
-    H2(Box<HttpSession>),
+    H2(Box<Http2Downstream>),
 }
 
 /// A request on an HTTP/1 connection.
@@ -97,27 +97,27 @@ impl Downstream {
     pub(super) fn request(&self) -> &RequestHeader {
         match self {
             Self::H1(downstream) => &downstream.request,
-            Self::H2(session) => session.req_header(),
+            Self::H2(downstream) => &downstream.request,
         }
     }
 
     pub(super) fn request_mut(&mut self) -> &mut RequestHeader {
         match self {
             Self::H1(downstream) => &mut downstream.request,
-            Self::H2(session) => session.req_header_mut(),
+            Self::H2(downstream) => &mut downstream.request,
         }
     }
 
     /// Returns whether the request announces a body.
-    pub(super) fn has_body(&mut self) -> bool {
+    pub(super) fn has_body(&self) -> bool {
         match self {
             Self::H1(downstream) => downstream.framing != Framing::None,
-            Self::H2(session) => !session.is_body_empty(),
+            Self::H2(downstream) => downstream.has_body,
         }
     }
 
     /// Returns how the request body is framed.
-    pub(super) fn framing(&mut self) -> Framing {
+    pub(super) fn framing(&self) -> Framing {
         if let Self::H1(downstream) = self {
             return downstream.framing;
         }
@@ -140,7 +140,7 @@ impl Downstream {
     /// Returns whether the client waits for a 100 (Continue) before it sends its body.
     pub(super) fn expects_continue(&self) -> bool {
         let request = self.request();
-        request.version == Version::HTTP_11
+        self.accepts_interim()
             && request
                 .headers
                 .get(header::EXPECT)
@@ -161,10 +161,9 @@ impl Downstream {
         matches!(self, Self::H2(_))
     }
 
-    /// Returns whether 1xx responses can be sent. HTTP/1.0 does not have them, and pingora's HTTP/2 session
-    /// cannot send them.
+    /// Returns whether 1xx responses can be sent. HTTP/1.0 does not have them.
     pub(super) fn accepts_interim(&self) -> bool {
-        self.request().version == Version::HTTP_11
+        self.request().version != Version::HTTP_10
     }
 
     /// Returns the connection if it can become a tunnel.
@@ -179,7 +178,7 @@ impl Downstream {
     pub(super) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
         match self {
             Self::H1(downstream) => downstream.read_body().await,
-            Self::H2(session) => session.read_body_bytes().await.map_err(|_| Fault::ClientGone),
+            Self::H2(downstream) => downstream.read_body().await,
         }
     }
 
@@ -187,8 +186,7 @@ impl Downstream {
     pub(super) async fn closed(&mut self) {
         match self {
             Self::H1(downstream) => downstream.conn.closed().await,
-            Self::H2(session) if session.response_written().is_none() => drop(session.idle().await),
-            Self::H2(_) => std::future::pending().await,
+            Self::H2(downstream) => downstream.closed().await,
         }
     }
 
@@ -202,7 +200,7 @@ impl Downstream {
                 downstream.conn.put(|out| interim.write_http1(Framing::None, None, out));
                 downstream.conn.send().await.map_err(|_| Fault::ClientGone)
             }
-            Self::H2(_) => Ok(()),
+            Self::H2(downstream) => downstream.interim(interim),
         }
     }
 
@@ -217,17 +215,7 @@ impl Downstream {
         let head_only = self.request().method == Method::HEAD;
         match self {
             Self::H1(downstream) => Ok(downstream.respond(response, head_only, ended, closing)),
-            Self::H2(session) => {
-                let bodiless = matches!(response.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED);
-                let ended = ended || head_only || bodiless;
-                let mut parts = http::Response::new(()).into_parts().0;
-                parts.status = response.status;
-                parts.headers = response.to_http2(head_only);
-                let head = Box::new(ResponseHeader::from(parts));
-                session.write_response_header(head, ended).map_err(|_| Fault::ClientGone)?;
-                let stream = session.take_response_body_writer().ok_or(Fault::ClientGone)?;
-                Ok(BodyWriter::h2(stream, ended))
-            }
+            Self::H2(downstream) => downstream.respond(response, head_only, ended),
         }
     }
 
@@ -245,7 +233,7 @@ impl Downstream {
     pub(super) fn is_response_started(&self) -> bool {
         match self {
             Self::H1(downstream) => downstream.response_started,
-            Self::H2(session) => session.response_written().is_some(),
+            Self::H2(downstream) => downstream.response_started,
         }
     }
 
@@ -260,7 +248,7 @@ impl Downstream {
                     downstream.conn.reset_on_close();
                 }
             }
-            Self::H2(session) => session.shutdown_with_reason(h2::Reason::INTERNAL_ERROR),
+            Self::H2(downstream) => downstream.reset(h2::Reason::INTERNAL_ERROR),
         }
     }
 
@@ -294,8 +282,12 @@ impl Http1Downstream {
         };
         self.conn.put(|out| response.write_http1(framing, connection, out));
         self.response_started = true;
-        let writer =
-            if !self.keep_alive && self.body.is_done() { BodyWriter::last_h1 } else { BodyWriter::h1 };
-        writer(self.conn.clone(), framing, accepts_trailers(&self.request))
+        let is_last = !self.keep_alive && self.body.is_done();
+        BodyWriter::H1 {
+            conn: self.conn.clone(),
+            framing,
+            has_trailers: accepts_trailers(&self.request),
+            is_last,
+        }
     }
 }

@@ -276,7 +276,9 @@ impl ResponseHead<'_> {
     fn content_length(&self, framing: Framing) -> Option<u64> {
         match framing {
             Framing::Length(length) => Some(length),
-            Framing::None if self.status != StatusCode::NO_CONTENT => self.length(),
+            Framing::None if self.status != StatusCode::NO_CONTENT && !self.status.is_informational() => {
+                self.length()
+            }
             _ => None,
         }
     }
@@ -322,8 +324,8 @@ impl ResponseHead<'_> {
         out.extend_from_slice(b"\r\n");
     }
 
-    /// Returns the headers for HTTP/2.
-    pub(super) fn to_http2(&self, head_only: bool) -> HeaderMap {
+    /// Returns the head for HTTP/2.
+    pub(super) fn to_http2(&self, head_only: bool) -> http::Response<()> {
         let mut headers = HeaderMap::with_capacity(self.headers.len() + 2);
         self.for_each(|name, value| {
             headers.append(name, value.clone());
@@ -334,7 +336,9 @@ impl ResponseHead<'_> {
         if let Some(route) = self.route.and_then(|route| HeaderValue::from_str(route).ok()) {
             headers.insert(HeaderName::from_static("x-postern-route"), route);
         }
-        headers
+        let mut head = http::Response::new(());
+        (*head.status_mut(), *head.headers_mut()) = (self.status, headers);
+        head
     }
 }
 

@@ -6,14 +6,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use pingora::protocols::http::v2::server::{H2Accept, HttpSession, default_h2_options, handshake};
-use pingora::protocols::{Digest, Stream};
+use pingora::protocols::Stream;
+use pingora::protocols::http::v2::server::{default_h2_options, handshake};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, Sleep, sleep, timeout};
 
 use super::deadlines::Deadlines;
 use super::downstream::Downstream;
 use super::http1::request_limit;
+use super::http2_downstream::Http2Downstream;
 use super::{ConnectionContext, serve};
 use crate::backend::connection_window;
 use crate::budget::Budget;
@@ -70,7 +71,6 @@ async fn accept_streams(
     context: &Arc<ConnectionContext>,
 ) {
     let limits = context.limits();
-    let digest = Arc::new(Digest::default());
     let (mut malformed, mut remaining) = (0, request_limit(context));
     let mut resets = Budget::new(MAX_RESETS, RESETS_PER_SECOND);
     let mut goaway_sent: Option<Instant> = None;
@@ -84,7 +84,7 @@ async fn accept_streams(
                 goaway_sent = Some(go_away(connection, timer.as_mut()));
                 continue;
             }
-            accepted = HttpSession::from_h2_conn(connection, Arc::clone(&digest)) => accepted,
+            accepted = connection.accept() => accepted,
             () = poll_fn(|_| frames.poll_used_up()) => return calm(connection, context, "frames").await,
             Some(ended) = streams.join_next(), if !streams.is_empty() => {
                 match ended {
@@ -110,31 +110,33 @@ async fn accept_streams(
                 continue;
             }
         };
-        match accepted {
-            Ok(Some(H2Accept::Session(mut session))) => {
-                if goaway_sent.is_some_and(|at| at.elapsed() > GOAWAY_TIMEOUT) {
-                    if streams.is_empty() {
-                        return;
-                    }
-                    session.shutdown_with_reason(h2::Reason::REFUSED_STREAM);
-                    continue;
-                }
-                frames.record_request();
-                streams.spawn(serve_stream(Box::new(session), Arc::clone(context)));
-                remaining = remaining.saturating_sub(1);
-                let is_last = remaining == 0 || context.inbound.shared.overload.stops(Step::KeepAlive);
-                if is_last && goaway_sent.is_none() {
-                    goaway_sent = Some(go_away(connection, timer.as_mut()));
-                }
+        let (request, response) = match accepted {
+            Some(Ok(stream)) => stream,
+            Some(Err(error)) if is_rapid_reset(&error) => {
+                return context.inbound.shared.metrics.refused("resets");
             }
-            Ok(Some(H2Accept::Rejected)) => {
-                malformed += 1;
-                if malformed == MAX_MALFORMED {
-                    return calm(connection, context, "malformed").await;
-                }
+            Some(Err(_)) | None => return,
+        };
+        let Some(mut stream) = Http2Downstream::accept(request, response) else {
+            malformed += 1;
+            if malformed == MAX_MALFORMED {
+                return calm(connection, context, "malformed").await;
             }
-            Err(error) if is_rapid_reset(&error) => return context.inbound.shared.metrics.refused("resets"),
-            Ok(None) | Err(_) => return,
+            continue;
+        };
+        if goaway_sent.is_some_and(|at| at.elapsed() > GOAWAY_TIMEOUT) {
+            if streams.is_empty() {
+                return;
+            }
+            stream.reset(h2::Reason::REFUSED_STREAM);
+            continue;
+        }
+        frames.record_request();
+        streams.spawn(serve_stream(Box::new(stream), Arc::clone(context)));
+        remaining = remaining.saturating_sub(1);
+        let is_last = remaining == 0 || context.inbound.shared.overload.stops(Step::KeepAlive);
+        if is_last && goaway_sent.is_none() {
+            goaway_sent = Some(go_away(connection, timer.as_mut()));
         }
     }
 }
@@ -149,9 +151,8 @@ async fn calm(connection: &mut Connection, context: &ConnectionContext, reason: 
 
 /// Returns whether h2 has closed a connection because its client resets streams before they are accepted. Its other limits, which
 /// few clients can reach before ours, look the same.
-fn is_rapid_reset(error: &pingora::Error) -> bool {
-    let error = error.root_cause().downcast_ref::<h2::Error>();
-    error.is_some_and(|error| error.is_library() && error.reason() == Some(h2::Reason::ENHANCE_YOUR_CALM))
+fn is_rapid_reset(error: &h2::Error) -> bool {
+    error.is_library() && error.reason() == Some(h2::Reason::ENHANCE_YOUR_CALM)
 }
 
 /// Sends the first GOAWAY of two: streams that are already on their way are still accepted (RFC 9113 section 6.8).
@@ -164,9 +165,9 @@ fn go_away(connection: &mut Connection, timer: Pin<&mut Sleep>) -> Instant {
 }
 
 /// Serves a request. Returns whether the client has reset the stream.
-async fn serve_stream(session: Box<HttpSession>, context: Arc<ConnectionContext>) -> bool {
+async fn serve_stream(stream: Box<Http2Downstream>, context: Arc<ConnectionContext>) -> bool {
     let deadlines = Deadlines::new();
     let mut timer = pin!(sleep(context.limits().idle));
-    let mut downstream = Downstream::H2(session);
+    let mut downstream = Downstream::H2(stream);
     serve(&mut downstream, &context, &deadlines, timer.as_mut()).await.is_abandoned
 }

@@ -1,7 +1,7 @@
 //! The life of an HTTP request, from its head to its line in the access log.
 //!
 //! [`serve`] is all of it. The loops of a connection ([`http1`], [`http2`]) read request heads and call it.
-//! pingora's sessions stay behind [`Downstream`] and [`upstream::Upstream`].
+//! The protocols stay behind [`Downstream`] and [`upstream::Upstream`].
 
 mod body;
 mod body_reader;
@@ -19,6 +19,7 @@ mod headers;
 mod http1;
 mod http1_upstream;
 mod http2;
+mod http2_downstream;
 mod listener_filters;
 mod local_reply;
 mod mirror;

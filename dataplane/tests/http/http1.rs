@@ -206,7 +206,7 @@ fn response_framing() {
 }
 
 #[test]
-fn interim_responses_pass_to_http_1_1_only() {
+fn interim_responses_do_not_pass_to_http_1_0() {
     let (gateway, _backend) = gateway_with(|mut peer| {
         while peer.request().is_some() {
             peer.send("HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\n\r\n");

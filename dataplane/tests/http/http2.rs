@@ -39,7 +39,7 @@ fn http2_request_to_an_http1_backend() {
         ("x-own", &["1"]),
         ("cookie", &["a=1; b=2"]),
         ("te", &[]),
-        ("expect", &[]),
+        ("expect", &["100-continue"]),
         ("transfer-encoding", &["chunked"]),
         ("x-forwarded-host", &["shop.example:8000"]),
     ] {

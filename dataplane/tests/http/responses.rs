@@ -117,3 +117,38 @@ fn trailers_pass_to_clients_that_take_them() {
     });
     assert_eq!(backend.connections(), 1);
 }
+
+#[test]
+fn interim_responses_pass_to_http2_up_to_a_limit() {
+    let (gateway, _backend) = gateway_with(|mut peer| {
+        peer.request();
+        peer.send("HTTP/1.1 100 Continue\r\n\r\n");
+        peer.send("HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\nContent-Length: 1\r\n\r\n".repeat(900));
+        peer.send("HTTP/1.1 204 No Content\r\n\r\n");
+    });
+    gateway.runtime().block_on(async {
+        let mut sender = h2c::connect(gateway.address(80)).await;
+        let (mut response, _) = sender.send_request(h2c::get("a", "/").map(drop), true).expect("a stream");
+        let mut heads = Vec::new();
+        while let Some(head) = std::future::poll_fn(|cx| response.poll_informational(cx)).await {
+            let head = head.expect("a head");
+            heads.push(format!("{} {:?}", head.status().as_u16(), head.headers()));
+        }
+        assert_eq!(heads[..2], ["100 {}", r#"103 {"link": "</a.css>"}"#]);
+        assert!(heads.len() < 300, "{}", heads.len());
+        assert_eq!(response.await.expect("a response").status(), 204);
+    });
+}
+
+#[test]
+fn local_reply_over_http2_has_its_status_whatever_the_request_is() {
+    let (gateway, _backend) = gateway_with(|mut peer| drop(peer.request()));
+    gateway.runtime().block_on(async {
+        let sender = h2c::connect(gateway.address(80)).await;
+        let empty_length = http::Request::post("http://a/").header("content-length", "");
+        for (request, status) in [(http::Request::head("http://a/"), 502), (empty_length, 400)] {
+            let reply = h2c::ask(&sender, request.body("").expect("a request")).await.expect("an answer");
+            assert_eq!((reply.head.status.as_u16(), reply.body.len()), (status, 0));
+        }
+    });
+}
