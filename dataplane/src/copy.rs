@@ -21,19 +21,23 @@ pub(crate) enum CopyError {
 
 /// Maximum number of bytes that are read at once.
 const READ_SIZE: usize = 64 * 1024;
+/// The same after a small read. Allocators have small buffers at hand.
+const SMALL_READ_SIZE: usize = 4096;
 
 /// Sends what is buffered for `to`, copies what comes from the other side, and passes on its end. The other direction may go on
 /// (RFC 9293 section 3.6).
 pub(crate) async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
     let mut to = to.clone();
     to.flush().await.map_err(CopyError::Write)?;
+    let mut room = SMALL_READ_SIZE;
     loop {
         // A new one each time, so that silent connections keep none.
         let mut buffer = BytesMut::new();
-        let mut is_open = from.read_up_to(READ_SIZE, &mut buffer).await;
+        let mut is_open = from.read_up_to(room, &mut buffer).await;
+        room = if buffer.len() < SMALL_READ_SIZE { SMALL_READ_SIZE } else { READ_SIZE };
         // An end that has arrived with the last bytes leaves in one packet with them.
         if (1..READ_SIZE / 2).contains(&buffer.len())
-            && let Some(read) = poll_immediate(from.read(&mut buffer)).await
+            && let Some(read) = poll_immediate(from.read_up_to(room / 2, &mut buffer)).await
         {
             is_open = read;
             if matches!(is_open, Ok(false)) {

@@ -24,7 +24,7 @@ const LINGER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_sec
 const FIRST_FLIGHT: u64 = 14_600;
 
 /// Serves HTTP/1 until the connection ends. The head of the first request has been arriving for `waited`.
-pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, mut waited: Duration) {
+pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, waited: Duration) {
     let context = ConnectionContext::new(inbound);
     let deadlines = Deadlines::new();
     let mut timer = pin!(sleep(context.limits().idle));
@@ -32,6 +32,7 @@ pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, mut waited: D
     let mut next = BytesMut::new();
     let mut remaining = request_limit(&context);
     let mut now = Instant::now();
+    let mut first = Some(waited);
     loop {
         deadlines.start(now, None, context.limits().idle);
         tokio::select! {
@@ -48,15 +49,15 @@ pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, mut waited: D
             &deadlines,
             timer.as_mut(),
             &mut remaining,
-            waited,
+            first.take(),
         ));
         let Some(reusable) = served.await else { return };
-        waited = Duration::ZERO;
         (next, now) = reusable;
     }
 }
 
-/// Serves requests until none follows at once. Returns what [`exchange`] does for the last one.
+/// Serves requests until none follows at once. Returns what [`exchange`] does for the last one. `first` is there for the
+/// first request of a connection, with the time for which its head has been arriving.
 async fn serve_requests(
     conn: &Conn,
     mut next: BytesMut,
@@ -64,12 +65,17 @@ async fn serve_requests(
     deadlines: &Deadlines,
     mut timer: Pin<&mut Sleep>,
     remaining: &mut u32,
-    mut waited: Duration,
+    first: Option<Duration>,
 ) -> Option<(BytesMut, Instant)> {
     loop {
+        let waited = first.unwrap_or_default();
         let exchanged = exchange(conn, next, context, deadlines, timer.as_mut(), remaining, waited).await;
         let (rest, now) = exchanged?;
-        (next, waited) = (rest, Duration::ZERO);
+        next = rest;
+        // Many clients ask only once, and a burst of them would keep as many of these futures in memory.
+        if first.is_some() {
+            return Some((next, now));
+        }
         deadlines.start(now, None, PAUSE.min(context.limits().idle));
         tokio::select! {
             biased;

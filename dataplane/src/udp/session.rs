@@ -1,16 +1,15 @@
 //! A session: what a client sends from one address goes to one endpoint, whose answers go back to it.
 
 use std::io;
-use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
-use socket2::SockRef;
-use tokio::net::UdpSocket;
+use tokio::io::unix::AsyncFd;
 use tokio::task::AbortHandle;
 
-use super::socket::{Client, ListenSocket};
+use super::socket::{Client, ListenSocket, watch};
 use crate::backend::{Backend, InFlight, milliseconds};
 use crate::layer4::Record;
 use crate::limits::Permit;
@@ -28,7 +27,7 @@ pub(super) struct Session {
 /// What a session shares with the task that forwards the answers.
 struct Flow {
     /// Connected, so that nobody else can answer.
-    socket: UdpSocket,
+    socket: AsyncFd<UdpSocket>,
     endpoint: InFlight,
     /// Bytes and datagrams of the client.
     received: AtomicU64,
@@ -82,8 +81,7 @@ impl Session {
         if flow.is_refused.load(Relaxed) {
             return Err(io::ErrorKind::ConnectionRefused.into());
         }
-        // Not by way of the runtime, which does not know yet that a new socket is writable.
-        match SockRef::from(&flow.socket).send(datagram) {
+        match flow.socket.get_ref().send(datagram) {
             Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {
                 flow.refuse();
                 return Err(error);
@@ -171,7 +169,7 @@ impl Flow {
     /// Forwards what the endpoint sends, until it refuses a datagram.
     async fn answer(self: Arc<Self>, socket: Arc<ListenSocket>, client: Client) {
         loop {
-            let readable = self.socket.readable().await;
+            let readable = self.socket.readable().await.map(drop);
             let forwarded = readable.and_then(|()| {
                 socket.forward(&self.socket, client, |size| {
                     add(&self.sent, size);
@@ -196,13 +194,13 @@ fn add(counter: &AtomicU64, count: usize) {
     counter.store(counter.load(Relaxed) + count as u64, Relaxed);
 }
 
-fn connect(endpoint: SocketAddr) -> io::Result<UdpSocket> {
+fn connect(endpoint: SocketAddr) -> io::Result<AsyncFd<UdpSocket>> {
     let any = match endpoint {
         SocketAddr::V4(_) => SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0)),
         SocketAddr::V6(_) => SocketAddr::from((Ipv6Addr::UNSPECIFIED, 0)),
     };
-    let socket = std::net::UdpSocket::bind(any)?;
+    let socket = UdpSocket::bind(any)?;
     socket.connect(endpoint)?;
     socket.set_nonblocking(true)?;
-    UdpSocket::from_std(socket)
+    watch(socket)
 }

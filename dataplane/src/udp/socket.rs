@@ -2,11 +2,11 @@
 
 use std::cell::RefCell;
 use std::io::{self, IoSliceMut};
-use std::net::{IpAddr, SocketAddr, UdpSocket as StdSocket};
+use std::net::{IpAddr, SocketAddr, UdpSocket};
 
 use quinn_udp::{BATCH_SIZE, RecvMeta, Transmit, UdpSocketState};
 use tokio::io::Interest;
-use tokio::net::UdpSocket;
+use tokio::io::unix::AsyncFd;
 
 /// Who sends, and to which address of ours.
 #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
@@ -17,12 +17,14 @@ pub(super) struct Client {
 
 /// The socket of a UDP port.
 pub(super) struct ListenSocket {
-    socket: UdpSocket,
+    socket: AsyncFd<UdpSocket>,
     state: UdpSocketState,
 }
 
 /// Maximum size in bytes of a datagram, or of several that the kernel hands over as one.
 const MAX_SIZE: usize = 64 * 1024;
+/// How many datagrams of one endpoint are read at once. Most often there is one, and room for each takes time to prepare.
+const ANSWERS: usize = BATCH_SIZE.div_ceil(8);
 
 thread_local! {
     /// Where all sockets of a worker receive. Memory that no datagram has reached yet is not in use.
@@ -31,20 +33,20 @@ thread_local! {
 
 impl ListenSocket {
     /// Fails if the socket cannot be watched.
-    pub(super) fn new(socket: StdSocket) -> io::Result<Self> {
+    pub(super) fn new(socket: UdpSocket) -> io::Result<Self> {
         let state = UdpSocketState::new((&socket).into())?;
         permit_fragments(&socket)?;
-        Ok(Self { socket: UdpSocket::from_std(socket)?, state })
+        Ok(Self { socket: watch(socket)?, state })
     }
 
     /// Waits until datagrams have arrived.
     pub(super) async fn readable(&self) -> io::Result<()> {
-        self.socket.readable().await
+        self.socket.readable().await.map(drop)
     }
 
     /// Passes on datagrams that have arrived, if there are any.
     pub(super) fn receive(&self, mut each: impl FnMut(Client, &[u8])) -> io::Result<()> {
-        receive(&self.socket, &self.state, |meta, datagram| {
+        receive::<BATCH_SIZE>(&self.socket, &self.state, |meta, datagram| {
             each(Client { address: meta.addr, local: meta.dst_ip }, datagram);
         })
     }
@@ -54,11 +56,11 @@ impl ListenSocket {
     /// Fails if the endpoint has refused a datagram.
     pub(super) fn forward(
         &self,
-        endpoint: &UdpSocket,
+        endpoint: &AsyncFd<UdpSocket>,
         client: Client,
         mut each: impl FnMut(usize),
     ) -> io::Result<()> {
-        receive(endpoint, &self.state, |_, datagram| {
+        receive::<ANSWERS>(endpoint, &self.state, |_, datagram| {
             let answer = Transmit {
                 destination: client.address,
                 ecn: None,
@@ -73,18 +75,27 @@ impl ListenSocket {
     }
 }
 
-/// Reads the datagrams that have arrived, if there are any, as many as fit into the buffer.
-fn receive(
-    socket: &UdpSocket,
+/// Watches a socket for what arrives, and not for room to send: the kernel would announce that after every datagram.
+#[expect(
+    deprecated,
+    reason = "it is unsound only for types that do not own their descriptor, and its successor is unsafe"
+)]
+pub(super) fn watch(socket: UdpSocket) -> io::Result<AsyncFd<UdpSocket>> {
+    AsyncFd::with_interest(socket, Interest::READABLE)
+}
+
+/// Reads up to `COUNT` datagrams, if any have arrived.
+fn receive<const COUNT: usize>(
+    socket: &AsyncFd<UdpSocket>,
     state: &UdpSocketState,
     mut each: impl FnMut(&RecvMeta, &[u8]),
 ) -> io::Result<()> {
     let received = BUFFER.with_borrow_mut(|buffer| {
-        socket.try_io(Interest::READABLE, || {
+        socket.try_io(Interest::READABLE, |socket| {
             let mut parts = buffer.chunks_exact_mut(MAX_SIZE);
-            let mut slices: [IoSliceMut<'_>; BATCH_SIZE] =
+            let mut slices: [IoSliceMut<'_>; COUNT] =
                 std::array::from_fn(|_| IoSliceMut::new(parts.next().unwrap_or_default()));
-            let mut metas = [RecvMeta::default(); BATCH_SIZE];
+            let mut metas = [RecvMeta::default(); COUNT];
             let count = state.recv(socket.into(), &mut slices, &mut metas)?;
             for (slice, meta) in slices.iter().zip(&metas).take(count) {
                 match &slice[..meta.len] {
@@ -93,14 +104,14 @@ fn receive(
                 }
             }
             // With room left, there are no more: the next one wakes us up.
-            if count < BATCH_SIZE { Err(io::ErrorKind::WouldBlock.into()) } else { Ok(()) }
+            if count < COUNT { Err(io::ErrorKind::WouldBlock.into()) } else { Ok(()) }
         })
     });
     received.or_else(|error| if error.kind() == io::ErrorKind::WouldBlock { Ok(()) } else { Err(error) })
 }
 
 /// Lets the network split large datagrams, which [`UdpSocketState::new`] forbids for the sake of QUIC.
-fn permit_fragments(socket: &StdSocket) -> io::Result<()> {
+fn permit_fragments(socket: &UdpSocket) -> io::Result<()> {
     #[cfg(target_os = "linux")]
     {
         use nix::sys::socket::{setsockopt, sockopt::Ipv6DontFrag};
