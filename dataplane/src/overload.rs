@@ -73,27 +73,67 @@ fn update(overload: &Weak<Overload>, groups: &[PathBuf], connections: &Connectio
     }
 }
 
-/// Returns how much of its memory limit a control group uses, without what the kernel can take back; `None` if it has no limit.
-fn used_percent(group: &Path) -> Option<u64> {
-    const RECLAIMABLE: [&str; 3] = ["active_file", "inactive_file", "slab_reclaimable"];
-    let read = |file: &str| fs::read_to_string(group.join(file)).ok();
-    let bytes = |file: &str| read(file)?.trim().parse::<u64>().ok();
-    // `max` stands for no limit.
-    let limit = bytes("memory.max")?;
-    let stat = read("memory.stat")?;
-    let fields = stat.lines().filter_map(|line| line.split_once(' '));
-    let reclaimable = fields.filter(|(name, _)| RECLAIMABLE.contains(name));
-    let reclaimable: u64 = reclaimable.filter_map(|(_, bytes)| bytes.parse::<u64>().ok()).sum();
-    let used = bytes("memory.current")?.saturating_sub(reclaimable);
-    Some(used.saturating_mul(100) / limit.max(1))
+/// Where a version of control groups says what.
+struct Version {
+    root: &'static str,
+    /// The second field of its line in `/proc/self/cgroup`.
+    controller: &'static str,
+    limit: &'static str,
+    used: &'static str,
+    /// The fields of `memory.stat` with what the kernel can take back.
+    reclaimable: &'static [&'static str],
 }
 
-/// Returns the control groups of this process that can have a memory limit (cgroup v2).
+const VERSIONS: [Version; 2] = [
+    Version {
+        root: "/sys/fs/cgroup",
+        controller: "",
+        limit: "memory.max",
+        used: "memory.current",
+        reclaimable: &["active_file", "inactive_file", "slab_reclaimable"],
+    },
+    Version {
+        root: "/sys/fs/cgroup/memory",
+        controller: "memory",
+        limit: "memory.limit_in_bytes",
+        used: "memory.usage_in_bytes",
+        reclaimable: &["total_active_file", "total_inactive_file"],
+    },
+];
+
+impl Version {
+    /// Returns how much of its memory limit a group uses, without what the kernel can take back; `None` if it has no limit.
+    fn used_percent(&self, group: &Path) -> Option<u64> {
+        let read = |file: &str| fs::read_to_string(group.join(file)).ok();
+        let bytes = |file: &str| read(file)?.trim().parse::<u64>().ok();
+        // No limit is `max` in version 2, and almost 2^63 in version 1.
+        let limit = bytes(self.limit).filter(|limit| *limit < 1 << 62)?;
+        let stat = read("memory.stat")?;
+        let fields = stat.lines().filter_map(|line| line.split_once(' '));
+        let reclaimable = fields.filter(|(name, _)| self.reclaimable.contains(name));
+        let reclaimable: u64 = reclaimable.filter_map(|(_, bytes)| bytes.parse::<u64>().ok()).sum();
+        let used = bytes(self.used)?.saturating_sub(reclaimable);
+        Some(used.saturating_mul(100) / limit.max(1))
+    }
+
+    /// Returns the group of a process and those above it, given its file `cgroup`. In a container, the root is its own group.
+    fn groups(&self, of_process: &str) -> Vec<PathBuf> {
+        let own = of_process
+            .lines()
+            .find_map(|line| line.split_once(':')?.1.strip_prefix(self.controller)?.strip_prefix(":/"));
+        let own = own.map(|own| Path::new(self.root).join(own));
+        let with_parents =
+            own.iter().flat_map(|own| own.ancestors()).take_while(|group| group.starts_with(self.root));
+        with_parents.filter(|group| group.join(self.limit).exists()).map(Path::to_owned).collect()
+    }
+}
+
+fn used_percent(group: &Path) -> Option<u64> {
+    VERSIONS.iter().find_map(|version| version.used_percent(group))
+}
+
+/// Returns the control groups of this process that can have a memory limit, of either version.
 pub fn own_cgroups() -> Vec<PathBuf> {
-    const ROOT: &str = "/sys/fs/cgroup";
-    let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
-    // The line of version 2. In a container it names the root, which is then the group of the container.
-    let own = groups.lines().find_map(|line| line.strip_prefix("0::/")).map(|own| Path::new(ROOT).join(own));
-    let with_parents = own.iter().flat_map(|own| own.ancestors()).take_while(|group| group.starts_with(ROOT));
-    with_parents.filter(|group| group.join("memory.max").exists()).map(Path::to_owned).collect()
+    let of_process = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
+    VERSIONS.iter().flat_map(|version| version.groups(&of_process)).collect()
 }
