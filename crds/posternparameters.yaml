@@ -448,6 +448,7 @@ spec:
                           - http.response.body.size
                           - bytes.received
                           - bytes.sent
+                          - http.request.header
                           - trace_id
                           - duration.connect
                           - duration.first_byte
@@ -537,6 +538,16 @@ spec:
                         required:
                         - backendRef
                         type: object
+                      requestHeaders:
+                        description: >-
+                          Headers of requests that are logged, in lower case; none by default. Cookies
+                          and authorization never are.
+                        items:
+                          maxLength: 256
+                          pattern: ^[-_.a-z0-9]+$
+                          type: string
+                        maxItems: 16
+                        type: array
                       samplingRate:
                         description: >-
                           The share of successes that is logged; all by default. It never leaves out a

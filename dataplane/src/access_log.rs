@@ -129,16 +129,21 @@ impl AccessLog {
 
     /// Adds the line of a request.
     pub(crate) fn write(&self, report: &Report<'_>) {
-        self.add(|| report.into(), |lines| lines.add(report));
+        self.add(|| report.into(), |lines, settings| lines.add(report, settings));
     }
 
     /// Adds the line of a connection that was forwarded as it is.
     pub(crate) fn write_connection(&self, report: &ConnectionReport<'_>) {
-        self.add(|| report.into(), |lines| lines.add_connection(report));
+        self.add(|| report.into(), |lines, _| lines.add_connection(report));
     }
 
-    fn add<'a>(&self, outcome: impl FnOnce() -> Outcome<'a>, line: impl FnOnce(&mut Lines)) {
-        let is_wanted = match &*self.queue.settings.load() {
+    fn add<'a>(
+        &self,
+        outcome: impl FnOnce() -> Outcome<'a>,
+        line: impl FnOnce(&mut Lines, Option<&AccessLogSettings>),
+    ) {
+        let settings = self.queue.settings.load();
+        let is_wanted = match &*settings {
             Some(settings) => (self.has_output || settings.export.is_some()) && outcome().passes(settings),
             None => self.has_output,
         };
@@ -146,7 +151,7 @@ impl AccessLog {
             return;
         }
         let full = LINES.with_borrow_mut(|lines| {
-            line(lines);
+            line(lines, settings.as_deref());
             lines.text.len() >= FLUSH_SIZE
         });
         if full {

@@ -20,6 +20,8 @@ pub(crate) struct Report<'a> {
     pub(crate) host: &'a str,
     /// The path as received, without the query.
     pub(crate) path: &'a str,
+    /// The headers of the request, as filters have left them.
+    pub(crate) headers: &'a http::HeaderMap,
     /// The response status; 0 if the client left before there was one.
     pub(crate) status: u16,
     /// The status of a gRPC call, if it has ended with one: `OK`, `UNAVAILABLE`, and so on.

@@ -35,6 +35,14 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const PAUSE: Duration = Duration::from_millis(500);
 
 const ROUTE: &str = "route --cluster --gateway postern-explain/web GET http://explain.example.com/menu";
+const WATCH: &str = "watch-request postern-explain/web --path /menu --requests 1";
+/// What it prints with `--header`. `*` stands for times and addresses.
+const WATCHED: &str = "\
+* GET http://explain.example.com/menu 200 in * ms for *
+x-tenant: blue
+postern-explain/app rule 0 (PathPrefix /menu)
+postern-explain/menu:8080 at * first byte after * ms
+";
 const COMMANDS: [&str; 5] = [
     "table --cluster postern-explain/web",
     ROUTE,
@@ -73,7 +81,7 @@ async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> R
         fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/src/explain/expected.txt"), found)?;
     }
     few_rights(cluster, report, &program).await?;
-    watched(report, &program, address).await
+    watched(cluster, report, &program, address).await
 }
 
 /// Runs a command until it prints what is expected, or the time for it is over.
@@ -101,7 +109,15 @@ async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> R
     let file = env::temp_dir().join(format!("postern-explain-{}.json", std::process::id()));
     fs::write(&file, config.to_string())?;
     let output = execute(program, ROUTE, Some(&file)).await;
+    let watched = timeout(TIMEOUT, execute(program, WATCH, Some(&file))).await;
     fs::remove_file(&file)?;
+    let watched = watched??;
+    let is_refused = !watched.status.success() && watched.stdout.is_empty();
+    report.check(
+        "who may not read the data planes watches no request",
+        is_refused,
+        format_args!("{watched:?}"),
+    );
     let output = output?;
     let says = String::from_utf8_lossy(&output.stderr);
     let found = transcript(ROUTE, &output)?;
@@ -115,18 +131,27 @@ async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> R
     Ok(())
 }
 
-/// A request is shown as it is served, with its rule and its backend.
-async fn watched(report: &mut Report, program: &Path, address: SocketAddr) -> Result<(), Error> {
-    let line = "watch-request postern-explain/web --path /menu --requests 1";
+/// A request is shown as it is served, with its rule, its backend, and no header but the one that is asked for.
+async fn watched(
+    cluster: &Cluster,
+    report: &mut Report,
+    program: &Path,
+    address: SocketAddr,
+) -> Result<(), Error> {
+    let mut web = gateway("web", CLASS);
+    web["spec"]["infrastructure"] =
+        json!({ "parametersRef": { "group": "postern.dev", "kind": "PosternParameters", "name": "logged" } });
+    cluster.apply(NAMESPACE, &web.to_string()).await?;
+    let line = format!("{WATCH} --header x-tenant:blue");
     let output = tokio::select! {
-        output = timeout(TIMEOUT, execute(program, line, None)) => output??,
+        output = timeout(TIMEOUT, execute(program, &line, None)) => output??,
         () = ask(address) => return Ok(()),
     };
-    let found = String::from_utf8_lossy(&output.stdout);
-    let expected = ["postern-explain/app rule 0 (PathPrefix /menu)", "postern-explain/menu:8080 at "];
+    let varies = |word: &str| word.starts_with(|first: char| first.is_ascii_digit()) && word.contains('.');
+    let found = replace_words(&String::from_utf8_lossy(&output.stdout), varies, "*")
+        .replace("connected in * ms, ", "");
     let says = String::from_utf8_lossy(&output.stderr);
-    let is_shown = expected.iter().all(|part| found.contains(part));
-    report.check("a request is shown as it is served", is_shown, format_args!("{found}{says}"));
+    report.check("a request is shown as it is served", found == WATCHED, format_args!("{found}{says}"));
     Ok(())
 }
 
@@ -134,7 +159,10 @@ async fn watched(report: &mut Report, program: &Path, address: SocketAddr) -> Re
 async fn ask(address: SocketAddr) {
     loop {
         // A failed request is none that is shown.
-        let _ = request::get(address, HOST, "/menu", &[]).await;
+        for tenant in ["green", "blue"] {
+            let headers = [("x-tenant", tenant), ("x-other", "unasked"), ("cookie", "secret")];
+            let _ = request::get(address, HOST, "/menu?secret", &headers).await;
+        }
         sleep(PAUSE).await;
     }
 }
@@ -175,9 +203,13 @@ fn checks(checks: &Value) -> String {
 /// Replaces addresses, and the spaces that follow from their length.
 fn without_addresses(text: &str) -> String {
     let is_address = |word: &str| word.parse::<IpAddr>().is_ok() || word.parse::<SocketAddr>().is_ok();
+    replace_words(text, is_address, "ADDRESS")
+}
+
+fn replace_words(text: &str, which: impl Fn(&str) -> bool, with: &str) -> String {
     let mut replaced = String::new();
     for line in text.lines() {
-        let words = line.split_whitespace().map(|word| if is_address(word) { "ADDRESS" } else { word });
+        let words = line.split_whitespace().map(|word| if which(word) { with } else { word });
         replaced += &(Vec::from_iter(words).join(" ") + "\n");
     }
     replaced

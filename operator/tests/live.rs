@@ -265,6 +265,12 @@ fn watch_request_explains_what_is_in_the_access_log() {
     let cluster = Cluster::start("watch", &(manifests() + &data_plane("RUST_LOG", &log)), EVERYTHING);
     check(&cluster, "watch-request", "watch-request shop/web --requests 5");
     check(&cluster, "watch-request-filtered", "watch-request shop/web --requests 1 --path /new --status 5xx");
+    check(
+        &cluster,
+        "watch-request-of-a-header-that-is-not-logged",
+        "watch-request shop/web --header x-tenant",
+    );
+    check(&cluster, "watch-request-of-cookies", "watch-request shop/web --header Cookie");
     check(&cluster, "watch-request-of-no-gateway", "watch-request shop/wbe");
 }
 

@@ -51,7 +51,9 @@ pub use route::{
 use serde::{Deserialize, Serialize};
 pub use session::{SecretKey, SessionKey, SessionKeyName, SessionPersistence, SessionToken};
 pub use shared_map::{Change, SharedMap};
-pub use telemetry::{ACCESS_LOG_FIELDS, AccessLogSettings, LogExport, MetricsSettings, Otlp, SamplingRate};
+pub use telemetry::{
+    ACCESS_LOG_FIELDS, AccessLogSettings, CREDENTIAL_HEADERS, LogExport, MetricsSettings, Otlp, SamplingRate,
+};
 pub use tls::{Authority, AuthorityKey, BackendTls, ClientValidation, SubjectAltName};
 pub use tracing::{AttributeSource, TraceFormat, Tracing, TracingName};
 pub use version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};

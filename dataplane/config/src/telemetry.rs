@@ -36,11 +36,15 @@ pub const ACCESS_LOG_FIELDS: &[&str] = &[
     "http.response.body.size",
     "bytes.received",
     "bytes.sent",
+    "http.request.header",
     "trace_id",
     "duration.connect",
     "duration.first_byte",
     "duration",
 ];
+
+/// Headers whose values are in no access log, whoever asks for them.
+pub const CREDENTIAL_HEADERS: [&str; 3] = ["authorization", "cookie", "proxy-authorization"];
 
 /// Which lines the access log has, and how. Without these settings, it has all of them, in JSON.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
@@ -50,6 +54,9 @@ pub struct AccessLogSettings {
     pub is_text: bool,
     /// The keys of a line, in order; all if empty.
     pub fields: Vec<String>,
+    /// The headers of requests that a line has, in lower case. The key `http.request.header` stands for all of them.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub request_headers: BTreeSet<String>,
     /// The first and last status of each range that is logged; all if empty. Connections have no status.
     pub statuses: Vec<(u16, u16)>,
     /// What takes fewer milliseconds is not logged.

@@ -4,6 +4,9 @@ use std::net::SocketAddr;
 use std::sync::OnceLock;
 use std::time::SystemTime;
 
+use http::HeaderMap;
+use postern_config::{AccessLogSettings, CREDENTIAL_HEADERS};
+
 use super::json::{address, digits, key, number, seconds, text};
 use crate::metrics::version;
 use crate::report::{ConnectionReport, Report};
@@ -21,21 +24,21 @@ pub(super) struct Lines {
 
 /// Fields that many lines have in common. Written when the first line needs them, and copied from then on.
 #[derive(Debug, Default)]
-pub(crate) struct CommonFields(OnceLock<Box<[u8]>>);
+pub(crate) struct CommonFields(OnceLock<Vec<u8>>);
 
 impl CommonFields {
     fn copy(&self, out: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
         let fields = self.0.get_or_init(|| {
-            let mut fields = Vec::new();
+            let mut fields = Vec::with_capacity(128);
             write(&mut fields);
-            fields.into()
+            fields
         });
         out.extend_from_slice(fields);
     }
 }
 
 impl Lines {
-    pub(super) fn add(&mut self, report: &Report<'_>) {
+    pub(super) fn add(&mut self, report: &Report<'_>, settings: Option<&AccessLogSettings>) {
         self.begin();
         let inbound = report.inbound;
         let out = &mut self.text;
@@ -63,6 +66,9 @@ impl Lines {
         destination(out, report.rule, report.backend, report.endpoint, report.tries);
         number(out, key!("http.request.body.size"), report.request_bytes);
         number(out, key!("http.response.body.size"), report.response_bytes);
+        for name in settings.iter().flat_map(|settings| &settings.request_headers) {
+            request_header(out, report.headers, name);
+        }
         if let Some(id) = report.trace_id {
             let mut quoted = [b'"'; 34];
             hexadecimal(&id.to_bytes(), &mut quoted[1..]);
@@ -114,6 +120,21 @@ impl Lines {
     }
 }
 
+/// Writes the values of a header as one list, if the request has it. Its name is a token then, which needs no escapes.
+fn request_header(out: &mut Vec<u8>, headers: &HeaderMap, name: &str) {
+    const MAX_LENGTH: usize = 256;
+    if !headers.contains_key(name)
+        || CREDENTIAL_HEADERS.iter().any(|secret| secret.eq_ignore_ascii_case(name))
+    {
+        return;
+    }
+    let list = headers.get_all(name).iter().flat_map(|value| b",".iter().chain(value.as_bytes()));
+    let list: Vec<u8> = list.skip(1).take(MAX_LENGTH).copied().collect();
+    out.extend_from_slice(b",\"http.request.header.");
+    out.extend_from_slice(name.as_bytes());
+    text(out, b"\":", &String::from_utf8_lossy(&list));
+}
+
 /// Writes who the client is, and how it encrypts.
 fn client(
     out: &mut Vec<u8>,
@@ -121,7 +142,7 @@ fn client(
     tls_version: Option<&'static str>,
     server_name: Option<&str>,
 ) {
-    address(out, key!("client.address"), client.ip(), None);
+    address(out, key!("client.address"), client.ip().to_canonical(), None);
     number(out, key!("client.port"), client.port().into());
     if let Some(version) = tls_version {
         text(out, key!("tls.protocol.version"), version);

@@ -25,11 +25,11 @@ pub(super) fn reshape(
     if !settings.is_text && settings.fields.is_empty() && settings.export.is_none() {
         return None;
     }
-    let chosen: Vec<&str> = settings.fields.iter().map(String::as_str).collect();
-    let keys = if chosen.is_empty() { ACCESS_LOG_FIELDS } else { &chosen };
+    let keys = keys(settings);
     let (mut out, mut records) = (Vec::with_capacity(text.len()), Vec::new());
     for line in serde_json::Deserializer::from_slice(text).into_iter::<Line<'_>>().flatten() {
-        let fields: Vec<_> = keys.iter().filter_map(|key| Some((*key, line.get(key)?.get()))).collect();
+        let fields: Vec<_> =
+            keys.iter().filter_map(|key| Some((key.as_str(), line.get(key.as_str())?.get()))).collect();
         write(&mut out, &fields, settings.is_text);
         if settings.export.is_some() {
             records.push(record(&line, &fields));
@@ -40,6 +40,19 @@ pub(super) fn reshape(
     }
     queue.push(records);
     Some(out)
+}
+
+/// Returns the keys of a line, in order.
+fn keys(settings: &AccessLogSettings) -> Vec<String> {
+    let chosen: Vec<&str> = settings.fields.iter().map(String::as_str).collect();
+    let fields = if chosen.is_empty() { ACCESS_LOG_FIELDS } else { &chosen };
+    let keys = fields.iter().flat_map(|field| match *field {
+        "http.request.header" => {
+            settings.request_headers.iter().map(|name| format!("{field}.{name}")).collect()
+        }
+        key => vec![key.to_owned()],
+    });
+    keys.collect()
 }
 
 /// Writes a line of JSON or logfmt. In both, what a client has chosen stays escaped.

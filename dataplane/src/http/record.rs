@@ -54,6 +54,7 @@ impl RequestRecord {
             version: request.version,
             host: &routing::host(target::authority(request)),
             path: request.uri.path(),
+            headers: &request.headers,
             status: self.status,
             reason: self.reason,
             listener: matched.map(|matched| &*matched.listener).or(self.listener.as_deref()),

@@ -279,7 +279,7 @@ fn describe_way(span: &mut Span, report: &Report<'_>, gateway: &str) {
     let Report { inbound, rule, .. } = report;
     span.text("server.address", report.host);
     span.number("server.port", inbound.port);
-    span.text("client.address", &inbound.client.ip().to_string());
+    span.text("client.address", &inbound.client.ip().to_canonical().to_string());
     span.text("network.protocol.version", version(report.version));
     span.text("postern.gateway", gateway);
     let endpoint = report.endpoint.map(|endpoint| endpoint.to_string());

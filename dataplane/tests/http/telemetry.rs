@@ -14,7 +14,9 @@ use super::common::{Backend, Gateway, TIMEOUT, config, rule};
 use super::traces::{Log, echo, hex, traced};
 
 fn get(path: &str) -> String {
-    format!("GET {path} HTTP/1.1\r\nHost: a\r\nX-User: ada\r\n\r\n")
+    format!(
+        "GET {path} HTTP/1.1\r\nHost: a\r\nX-User: ada\r\nCookie: secret\r\nAuthorization: secret\r\n\r\n"
+    )
 }
 
 fn menu(backend: &Backend) -> Value {
@@ -47,6 +49,15 @@ fn access_log_has_the_chosen_fields_in_json_or_text() {
     assert_eq!(logged(json!({ "fields": ["reason"] })), "{}\n{\"reason\":\"no_route\"}\n");
     let keys = |text: String| text.matches("\":").count();
     assert_eq!(keys(logged(json!({ "fields": ACCESS_LOG_FIELDS }))), keys(logged(json!({}))));
+}
+
+#[test]
+fn access_log_has_the_headers_that_are_named_and_never_credentials() {
+    assert!(!logged(json!({})).contains("ada"));
+    let named = ["x-user", "x-absent", "cookie", "Authorization"];
+    assert!(!logged(json!({ "requestHeaders": named })).contains("secret"));
+    let lines = logged(json!({ "requestHeaders": named, "fields": ["http.request.header"] }));
+    assert_eq!(lines, "{\"http.request.header.x-user\":\"ada\"}\n".repeat(2));
 }
 
 #[test]

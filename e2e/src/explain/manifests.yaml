@@ -42,3 +42,8 @@ kind: RoleBinding
 metadata: { name: viewer }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: viewer }
 subjects: [{ kind: ServiceAccount, name: viewer, namespace: postern-explain }]
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: { name: logged }
+spec: { telemetry: { accessLog: { requestHeaders: [x-tenant, x-other, cookie] } } }

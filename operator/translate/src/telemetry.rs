@@ -104,6 +104,7 @@ fn access_log(wanted: AccessLogParameters, export: Option<LogExport>) -> AccessL
     AccessLogSettings {
         is_text: wanted.format == Some(AccessLogFormat::Text),
         fields: wanted.fields.unwrap_or_default(),
+        request_headers: wanted.request_headers.into_iter().flatten().collect(),
         statuses: filter.statuses.iter().flatten().filter_map(range).collect(),
         min_milliseconds: filter.min_milliseconds.and_then(|min| min.try_into().ok()).unwrap_or_default(),
         routes: filter.routes.into_iter().flatten().collect(),

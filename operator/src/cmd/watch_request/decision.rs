@@ -1,4 +1,4 @@
-//! Explains the rule of a request that was served, as far as the access log tells: it has neither headers nor query.
+//! Explains the rule of a request that was served, as far as the access log tells: it has no query, and few headers if any.
 
 use std::fmt;
 

@@ -59,7 +59,7 @@ impl<'a> Lines<'a> {
             if !pods.is_empty() && pods.iter().all(is_silent) {
                 let message = Message::new(format!("Gateway `{}` has no access log", self.gateway));
                 return Failure::Unreadable(
-                    message.hint("set `dataPlane.accessLog: Json` in its PosternParameters"),
+                    message.hint("set `dataPlane.accessLog: JSON` in its PosternParameters"),
                 );
             }
             let new = pods.iter().map(ResourceExt::name_any).filter(|name| names.insert(name.clone()));

@@ -1,7 +1,7 @@
 //! `postern watch-request`: the requests of a Gateway in a cluster as they are served, each with the rule that takes it and why.
 //!
 //! They come from the access log, which data planes write anyway: watching costs them nothing, and shows nothing that the log does
-//! not have. No header, no query and no cookie is among it.
+//! not have. No query and no cookie is among it, and only those headers that the owner of the Gateway has named.
 
 mod decision;
 mod follow;
@@ -22,7 +22,7 @@ use self::record::{Filter, Record};
 use self::throttle::Throttle;
 use crate::input::live::access::Access;
 use crate::input::{Input, live};
-use crate::output::failure::{Failure, Verdict};
+use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
 /// Show the requests of a Gateway as they are served, each with the rule that takes it and why
@@ -54,15 +54,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let connection = args.access.connect(None)?;
     let input = live::load(&connection, Some(&args.gateway.namespace))?;
     for (_, config) in input.plans(Some(&args.gateway))? {
-        if config
-            .access_log
-            .values()
-            .any(|it| AccessLogSettings { export: None, ..(**it).clone() } != AccessLogSettings::default())
-        {
-            output::stderr(&output::as_warning(
-                "`telemetry.accessLog` is set: only what is logged, in JSON and with the usual fields, is shown",
-            ));
-        }
+        check_log(args, config.access_log.values().next().map(|it| (**it).clone()).unwrap_or_default())?;
     }
     let table = RefCell::new(routes(&input, &args.gateway)?);
     let client = &connection.client;
@@ -75,6 +67,23 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
             shown = show(args, receiver, &lines, &table) => shown.map(|()| Verdict::Success),
         }
     })
+}
+
+/// Warns of a log that may lack requests. Fails if it lacks a header that is asked for.
+fn check_log(args: &Args, mut log: AccessLogSettings) -> Result<(), Failure> {
+    let logged = std::mem::take(&mut log.request_headers);
+    if let Some(header) = args.filter.headers.iter().find(|header| !logged.contains(&header.name)) {
+        let message =
+            Message::new(format!("Gateway `{}` does not log the header `{}`", args.gateway, header.name));
+        let hint = "add it to `telemetry.accessLog.requestHeaders` in its PosternParameters, which you have to be able to list";
+        return Err(Failure::Unreadable(message.hint(hint)));
+    }
+    if (AccessLogSettings { export: None, ..log }) != AccessLogSettings::default() {
+        output::stderr(&output::as_warning(
+            "`telemetry.accessLog` is set: only what is logged, in JSON and with the usual fields, is shown",
+        ));
+    }
+    Ok(())
 }
 
 fn routes(input: &Input, gateway: &ObjectKey) -> Result<RouteTable<()>, Failure> {
@@ -110,7 +119,7 @@ async fn show(
         if skipped > 0 {
             output::stderr(&output::as_warning(format!("{skipped} requests are not shown: see --rate")));
         }
-        let text = record.text(decision::explain(&record, &table.borrow()).as_ref());
+        let text = record.text(&args.filter.headers, decision::explain(&record, &table.borrow()).as_ref());
         output::print(Format::Text, || (), || text)?;
         left -= 1;
     }

@@ -1,9 +1,10 @@
 //! A request as the access log has it.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
-use postern_config::RouteName;
+use postern_config::{CREDENTIAL_HEADERS, RouteName};
 use serde::Deserialize;
 
 use super::decision::Decision;
@@ -43,6 +44,9 @@ pub struct Record {
     #[serde(rename = "duration.first_byte")]
     first_byte: Option<f64>,
     trace_id: Option<String>,
+    /// Headers are among these.
+    #[serde(flatten)]
+    others: BTreeMap<String, serde_json::Value>,
 }
 
 impl Record {
@@ -52,8 +56,12 @@ impl Record {
         serde_json::from_str(line).ok()
     }
 
-    /// Formats the request, and below it what became of it.
-    pub fn text(&self, decision: Option<&Decision>) -> String {
+    fn header(&self, name: &str) -> Option<&str> {
+        self.others.get(&format!("http.request.header.{name}"))?.as_str()
+    }
+
+    /// Formats the request, and below it these of its headers and what became of it.
+    pub fn text(&self, headers: &[Header], decision: Option<&Decision>) -> String {
         let Self { time, method, scheme, host, port, path, status, client, duration, .. } = self;
         let is_default = matches!((scheme.as_str(), port), ("http", 80) | ("https", 443));
         let port = if is_default { String::new() } else { format!(":{port}") };
@@ -68,6 +76,9 @@ impl Record {
             paint(DIM, time),
             milliseconds(*duration)
         );
+        text.extend(headers.iter().filter_map(|Header { name, .. }| {
+            Some(format!("    {name}: {}\n", self.header(name)?.escape_debug()))
+        }));
         text += &match decision {
             Some(decision) => format!("    {decision}\n"),
             None => self.rule_text(),
@@ -111,6 +122,9 @@ pub struct Filter {
     /// Only requests with this method
     #[arg(long)]
     method: Option<String>,
+    /// Only requests with this header, which is then shown; may be repeated. The access log has to have it
+    #[arg(long = "header", short = 'H', value_name = "NAME[: VALUE]")]
+    pub headers: Vec<Header>,
     /// Only responses with this status code, or one of a class, as in 5xx
     #[arg(long, value_name = "CODE")]
     status: Option<Statuses>,
@@ -125,7 +139,41 @@ impl Filter {
         is(&self.host, &record.host)
             && is(&self.method, &record.method)
             && self.path.as_ref().is_none_or(|prefix| record.path.starts_with(prefix.as_str()))
+            && self.headers.iter().all(|header| header.is_in(record))
             && self.status.as_ref().is_none_or(|statuses| statuses.0.contains(&record.status))
+    }
+}
+
+/// A header that requests have to have.
+#[derive(Clone, Debug)]
+pub struct Header {
+    /// In lower case.
+    pub name: String,
+    /// Any if there is none.
+    value: Option<String>,
+}
+
+impl Header {
+    fn is_in(&self, record: &Record) -> bool {
+        record
+            .header(&self.name)
+            .is_some_and(|found| self.value.as_ref().is_none_or(|wanted| wanted == found))
+    }
+}
+
+impl FromStr for Header {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let (name, value) =
+            text.split_once(':').map_or((text, None), |(name, value)| (name, Some(value.trim().into())));
+        let name = name
+            .parse::<http::HeaderName>()
+            .map_err(|_| "use a name such as x-tenant, or `x-tenant: blue`")?;
+        if CREDENTIAL_HEADERS.contains(&name.as_str()) {
+            return Err("cookies and authorization are never shown");
+        }
+        Ok(Self { name: name.to_string(), value })
     }
 }
 

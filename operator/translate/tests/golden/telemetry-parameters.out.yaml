@@ -8,6 +8,8 @@ configs:
         - url.path
         isText: true
         minMilliseconds: 20
+        requestHeaders:
+        - x-tenant
         routes:
         - HTTPRoute/shop/menu
         statuses:
@@ -37,6 +39,8 @@ configs:
         - url.path
         isText: true
         minMilliseconds: 20
+        requestHeaders:
+        - x-tenant
         routes:
         - HTTPRoute/shop/menu
         statuses:
@@ -71,6 +75,8 @@ configs:
         - url.path
         isText: true
         minMilliseconds: 20
+        requestHeaders:
+        - x-tenant
         routes:
         - HTTPRoute/shop/menu
         statuses:
@@ -121,6 +127,8 @@ configs:
         - url.path
         isText: true
         minMilliseconds: 20
+        requestHeaders:
+        - x-tenant
         routes:
         - HTTPRoute/shop/menu
         statuses:

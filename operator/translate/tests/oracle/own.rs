@@ -163,6 +163,7 @@ fn everything() -> Value {
         }, "accessLog": {
             "format": "Text",
             "fields": ["time", "route"],
+            "requestHeaders": ["x-tenant"],
             "filter": { "statuses": ["404", "5xx"], "minMilliseconds": 20, "routes": ["HTTPRoute/shop/menu"] },
             "samplingRate": { "numerator": 10 },
             "provider": { "backendRef": { "name": "collector", "port": 4318 }, "protocol": "HTTP", "headersSecretName": "token" },

@@ -8,6 +8,8 @@ use crate::api::{Fraction, ObjectReference};
 
 /// A route as the access log names it.
 const ROUTE: &str = "^(GRPC|HTTP|TCP|TLS|UDP)Route/[-a-z0-9]+/[^/]+$";
+/// The name of a header, in lower case.
+const HEADER: &str = "^[-_.a-z0-9]+$";
 /// A status, or a class of them.
 const STATUS: &str = "^([1-5](xx|[0-9]{2})|0)$";
 
@@ -165,6 +167,10 @@ pub struct AccessLogParameters {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::access_log_fields")]
     pub fields: Option<Vec<String>>,
+    /// Headers of requests that are logged, in lower case; none by default. Cookies and authorization never are.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 16), inner(length(max = 256), regex(pattern = HEADER)))]
+    pub request_headers: Option<Vec<String>>,
     /// What is logged at all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filter: Option<AccessLogFilter>,

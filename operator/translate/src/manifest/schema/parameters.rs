@@ -4,7 +4,9 @@
 use postern_config::ACCESS_LOG_FIELDS;
 
 use super::super::tree::Node;
-use super::pattern::{AMOUNT, DNS_SUBDOMAIN, FIELD, LABEL_KEY, LABEL_VALUE, NETWORK, ROUTE_NAME, STATUS};
+use super::pattern::{
+    AMOUNT, DNS_SUBDOMAIN, FIELD, LABEL_KEY, LABEL_VALUE, LOGGED_HEADER, NETWORK, ROUTE_NAME, STATUS,
+};
 use super::references::{backend, fraction};
 use super::rules::{WithinField, violated, violating_items, violating_keys};
 use super::{
@@ -146,6 +148,7 @@ fn access_log() -> Schema {
     object([
         optional("format", string_enum(&["JSON", "Text"])),
         optional("fields", list(string_enum(ACCESS_LOG_FIELDS)).set()),
+        optional("requestHeaders", list(string().max(256).pattern(&LOGGED_HEADER)).max(16)),
         optional("filter", filter),
         optional("samplingRate", fraction()),
         optional("provider", provider()),
