@@ -1,6 +1,6 @@
 //! Reads manifests as a revision of the current Git repository has them.
 
-use std::path::Path;
+use std::path::{Component, Path};
 use std::process::Command;
 
 use super::folder::is_manifest;
@@ -17,32 +17,36 @@ pub fn split(argument: &Path) -> Option<(&str, &str)> {
 /// Fails with what Git says, if there is no manifest, and for links and submodules, whose content the revision does not have.
 pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
     let cannot = |why: String| format!("cannot read `{revision}:{path}`: {why}");
-    let content = |name: &str| blob(&format!("{revision}:./{name}"));
-    let file = |name: &str, text| InputFile { path: format!("{revision}:{name}").into(), text };
-    if let Ok(text) = content(path) {
-        return Ok(vec![file(path, Ok(text))]);
+    let listed = git(&["ls-tree", "-r", "-l", "-z", revision, "--", &format!("./{path}")]).map_err(cannot)?;
+    let mut files = Vec::new();
+    for (about, name) in listed.split('\0').filter_map(|entry| entry.split_once('\t')) {
+        let [mode, _, object, size] = Vec::from_iter(about.split_whitespace())[..] else { continue };
+        let whole = Path::new(".").join(name);
+        let below = whole.strip_prefix(Path::new(".").join(path)).unwrap_or(&whole);
+        if below
+            .components()
+            .any(|part| matches!(part, Component::Normal(part) if part.as_encoded_bytes().starts_with(b".")))
+        {
+            continue;
+        }
+        // The modes of ordinary files are 100644 and 100755.
+        if !mode.starts_with("100") {
+            return Err(cannot(format!(
+                "`{name}` is a link or a submodule: compare with a `git worktree` instead"
+            )));
+        }
+        if below.as_os_str().is_empty() || is_manifest(below) {
+            let is_too_large = size.parse().is_ok_and(|bytes: u64| bytes > MAX_BYTES);
+            let text =
+                if is_too_large { Err(too_large().to_string()) } else { git(&["cat-file", "blob", object]) };
+            files.push(InputFile { path: format!("{revision}:{name}").into(), text });
+        }
     }
-    let entries =
-        git(&["ls-tree", "-r", "-z", "--full-tree", &format!("{revision}:./{path}")]).map_err(cannot)?;
-    let entries = entries.split('\0').filter_map(|entry| entry.split_once('\t'));
-    let entries = entries.filter(|(_, name)| !name.split('/').any(|part| part.starts_with('.')));
-    // The modes of ordinary files are 100644 and 100755.
-    if let Some((_, name)) = entries.clone().find(|(mode, _)| !mode.starts_with("100")) {
-        return Err(cannot(format!(
-            "`{name}` is a link or a submodule: compare with a `git worktree` instead"
-        )));
+    if files.is_empty() {
+        Err(cannot("the revision has no .yaml, .yml or .json file there".into()))
+    } else {
+        Ok(files)
     }
-    let names = entries.map(|(_, name)| Path::new(path).join(name)).filter(|name| is_manifest(name));
-    let names = names.map(|name| name.display().to_string());
-    let files: Vec<_> = names.map(|name| file(&name, content(&name))).collect();
-    if files.is_empty() { Err(cannot("it has no .yaml, .yml or .json files".into())) } else { Ok(files) }
-}
-
-fn blob(name: &str) -> Result<String, String> {
-    if git(&["cat-file", "-s", name])?.trim().parse().is_ok_and(|bytes: u64| bytes > MAX_BYTES) {
-        return Err(too_large().to_string());
-    }
-    git(&["cat-file", "blob", name])
 }
 
 fn git(arguments: &[&str]) -> Result<String, String> {

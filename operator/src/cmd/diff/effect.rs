@@ -36,6 +36,11 @@ pub fn tables(config: &Config) -> (RouteTable<Effect>, Layer4Table<Effect>) {
 
 impl Effect {
     fn of_rule(config: &Config, rule: &RouteRule) -> Self {
+        let mut rule = rule.clone();
+        if let RuleAction::Forward { backends, .. } = &mut rule.action {
+            reduce(backends, |backend| &mut backend.weight);
+        }
+        let rule = &rule;
         let shares = describe::shares(config, rule, &BTreeSet::new());
         let answer = describe::answer(rule).map(|answer| answer.short());
         let mut parts = vec![answer.unwrap_or_else(|| table::shares(&shares))];
@@ -47,20 +52,16 @@ impl Effect {
             parts.extend(backend_request.map(|timeout| format!("backend request timeout {timeout:?}")));
         }
         parts.extend(describe::retry(rule).map(|retry| format!("retries {retry}")));
-        let mut action = rule.action.clone();
-        if let RuleAction::Forward { backends, .. } = &mut action {
-            reduce(backends.iter_mut().map(|backend| &mut backend.weight).collect());
-        }
-        Self { parts, settings: settings(&action, config, rule.backends()) }
+        Self { parts, settings: settings(&rule.action, config, rule.backends()) }
     }
 
     fn of_layer4_route(config: &Config, route: &Layer4Route) -> Self {
-        let shares = describe::layer4_shares(config, route, &BTreeSet::new());
+        let mut route = route.clone();
+        reduce(&mut route.backends, |backend| &mut backend.weight);
+        let shares = describe::layer4_shares(config, &route, &BTreeSet::new());
         let mut parts = vec![table::shares(&shares)];
         parts.extend(shares.iter().flat_map(backend_parts));
-        let mut backends = route.backends.clone();
-        reduce(backends.iter_mut().map(|backend| &mut backend.weight).collect());
-        Self { parts, settings: settings(&backends, config, route.backends()) }
+        Self { parts, settings: settings(&route.backends, config, route.backends()) }
     }
 
     /// Returns what a listener does with all its requests, whichever rule takes them.
@@ -100,10 +101,13 @@ fn backend_parts(share: &Share) -> Vec<String> {
     all.map(|part| format!("{name} {part}")).collect()
 }
 
-/// Replaces weights by the smallest ones that give the same shares.
-fn reduce(weights: Vec<&mut u32>) {
-    let divisor = weights.iter().fold(0, |divisor, weight| common_divisor(divisor, **weight)).max(1);
-    weights.into_iter().for_each(|weight| *weight /= divisor);
+/// Replaces weights by the smallest ones that give the same shares, and removes backends that get nothing while others do.
+fn reduce<B>(backends: &mut Vec<B>, weight: fn(&mut B) -> &mut u32) {
+    let divisor = backends.iter_mut().fold(0, |divisor, backend| common_divisor(divisor, *weight(backend)));
+    if divisor > 0 {
+        backends.retain_mut(|backend| *weight(backend) > 0);
+        backends.iter_mut().for_each(|backend| *weight(backend) /= divisor);
+    }
 }
 
 fn common_divisor(a: u32, b: u32) -> u32 {
@@ -147,9 +151,9 @@ mod tests {
     #[test]
     fn weights_are_compared_by_the_shares_that_they_give() {
         for (mut weights, reduced) in
-            [([90, 10], [9, 1]), ([9, 1], [9, 1]), ([0, 5], [0, 1]), ([0, 0], [0, 0])]
+            [(vec![90, 10], vec![9, 1]), (vec![0, 5], vec![1]), (vec![0, 0], vec![0, 0])]
         {
-            reduce(weights.iter_mut().collect());
+            reduce(&mut weights, |weight| weight);
             assert_eq!(weights, reduced);
         }
     }
