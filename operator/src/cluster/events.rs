@@ -1,5 +1,6 @@
 //! Publishes Events on the objects that users edit when a condition of them changes.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::ObjectReference;
@@ -7,7 +8,7 @@ use kube::Client;
 use kube::runtime::events::{Event, EventType, Recorder, Reporter};
 use postern_translate::api::{Condition, ConditionStatus};
 use tokio::sync::mpsc;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use crate::status::conditions::is_healthy;
 
@@ -29,6 +30,25 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_QUEUED: usize = 1_000;
 /// Maximum size of a note in bytes (events.k8s.io/v1).
 const MAX_NOTE: usize = 1_000;
+/// A namespace gets so many Events at once, and then one in each interval. One edit of a Secret can concern thousands of listeners.
+const BURST: u32 = 200;
+const INTERVAL: Duration = Duration::from_secs(1);
+
+/// When each namespace that had Events lately may have a whole burst again.
+#[derive(Default)]
+struct RateLimit(BTreeMap<Option<String>, Instant>);
+
+impl RateLimit {
+    fn admits(&mut self, regarding: &ObjectReference, now: Instant) -> bool {
+        self.0.retain(|_, recovered| *recovered > now);
+        let recovered = self.0.entry(regarding.namespace.clone()).or_insert(now);
+        let is_admitted = *recovered < now + BURST * INTERVAL;
+        if is_admitted {
+            *recovered += INTERVAL;
+        }
+        is_admitted
+    }
+}
 
 impl Notice {
     /// Creates a notice of type Warning.
@@ -54,8 +74,11 @@ impl Events {
         let recorder = Recorder::new(client, reporter);
         let (sender, mut queue) = mpsc::channel(MAX_QUEUED);
         tokio::spawn(async move {
+            let mut limit = RateLimit::default();
             while let Some((regarding, notice)) = queue.recv().await {
-                publish(&recorder, &regarding, notice).await;
+                if limit.admits(&regarding, Instant::now()) {
+                    publish(&recorder, &regarding, notice).await;
+                }
             }
         });
         Self(sender)
@@ -114,4 +137,23 @@ fn is_warning(condition: &Condition) -> Option<bool> {
         _ => false,
     };
     is_notable.then_some(is_warning)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn events_of_a_namespace_are_limited_and_take_nothing_from_others() {
+        let (mut limit, now) = (RateLimit::default(), Instant::now());
+        let mut admitted = |namespace: &str, at| -> u32 {
+            let regarding =
+                ObjectReference { namespace: Some(namespace.into()), ..ObjectReference::default() };
+            (0..5_000).map(|_| u32::from(limit.admits(&regarding, at))).sum()
+        };
+        assert_eq!(
+            [admitted("loud", now), admitted("calm", now), admitted("loud", now + 3 * INTERVAL)],
+            [BURST, BURST, 3]
+        );
+    }
 }

@@ -65,6 +65,11 @@ impl Usage {
         }
         for object in objects {
             let (before, after) = (amounts(old, &object), amounts(new, &object));
+            let age = |objects: &ObjectSet| objects.get(object.0, &object.1).map(|it| created(it.metadata()));
+            // Most edits leave everything in its place, and a namespace beyond its quota takes long to sort.
+            if before == after && age(old) == age(new) {
+                continue;
+            }
             let of = self.namespaces.entry(object.1.namespace.clone()).or_default();
             for (amount, (before, after)) in of.amounts.iter_mut().zip(before.into_iter().zip(after)) {
                 *amount = *amount + after - before;
