@@ -130,6 +130,12 @@ rbac:
   create: true
   # -- The only namespaces in which the operator may create data planes, and Services for XBackends. All when empty
   gatewayNamespaces: []
+  # -- Which Secrets the operator may read: all of the `cluster`, those of some `namespaces`, or only `named` ones
+  secrets: cluster
+  # -- For `namespaces`. They have to exist
+  secretNamespaces: []
+  # -- For `named`, each as NAMESPACE/NAME. The namespaces have to exist, the Secrets do not
+  secretNames: []
 
 admissionPolicy:
   # -- Let the API server refuse everything that the operator has no business to write, whatever its roles permit: objects that belong

@@ -2,7 +2,7 @@
   resources: [configmaps, services]
   verbs: [get, list, watch]
 - apiGroups: [""]
-  resources: [namespaces, secrets]
+  resources: [namespaces]
   verbs: [list, watch]
 - apiGroups: [certificates.k8s.io]
   resources: [clustertrustbundles]

@@ -66,6 +66,13 @@ spec:
             {{- range $name, $limit := .Values.quotas }}
             - --{{ $name }}-per-namespace={{ int $limit }}
             {{- end }}
+            {{- if ne .Values.rbac.secrets "cluster" }}
+            {{- range concat .Values.rbac.secretNamespaces .Values.rbac.secretNames }}
+            - --secrets={{ . }}
+            {{- else }}
+            - --secrets
+            {{- end }}
+            {{- end }}
             {{- if .Values.ingress.enabled }}
             - --ingress
             {{- end }}

@@ -8,6 +8,12 @@
 {{- fail "gatewayClass.parameters and gatewayClass.parametersRef are both set: a class refers to one object; set one of them" }}
 {{- end }}
 
+{{- range $list, $mode := dict "secretNamespaces" "namespaces" "secretNames" "named" }}
+{{- if and (get $.Values.rbac $list) (ne $.Values.rbac.secrets $mode) }}
+{{- fail (printf "rbac.%s limits nothing while rbac.secrets is %s; set rbac.secrets to %s" $list $.Values.rbac.secrets $mode) }}
+{{- end }}
+{{- end }}
+
 {{- /* `helm template` has no cluster to look at. Every cluster has kube-system. */ -}}
 {{- if lookup "v1" "Namespace" "" "kube-system" }}
 {{- if not (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass") }}

@@ -112,7 +112,7 @@ rules:
     resources: [configmaps, services]
     verbs: [get, list, watch]
   - apiGroups: [""]
-    resources: [namespaces, secrets]
+    resources: [namespaces]
     verbs: [list, watch]
   - apiGroups: [certificates.k8s.io]
     resources: [clustertrustbundles]
@@ -131,6 +131,9 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [postern.dev]
     resources: [posternparameters]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [secrets]
     verbs: [list, watch]
   # The current state of the data planes. Their Services and ConfigMaps are among the kinds above.
   - apiGroups: [apps]

@@ -210,7 +210,7 @@ rules:
     resources: [configmaps, services]
     verbs: [get, list, watch]
   - apiGroups: [""]
-    resources: [namespaces, secrets]
+    resources: [namespaces]
     verbs: [list, watch]
   - apiGroups: [certificates.k8s.io]
     resources: [clustertrustbundles]
@@ -390,6 +390,52 @@ rules:
     verbs: [get, update]
 
 ---
+# Source: postern/templates/rbac/secrets.yaml
+# Reads the Secrets that rbac.secrets leaves to the operator in this namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: postern-system:gate:secrets
+  namespace: "bakery"
+  labels:
+    app.kubernetes.io/name: postern
+    app.kubernetes.io/instance: postern
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/part-of: postern
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: postern-0.1.0
+    team: edge
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: ["web"]
+    verbs: [list, watch]
+
+---
+# Source: postern/templates/rbac/secrets.yaml
+# Reads the Secrets that rbac.secrets leaves to the operator in this namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: postern-system:gate:secrets
+  namespace: "cafe"
+  labels:
+    app.kubernetes.io/name: postern
+    app.kubernetes.io/instance: postern
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/part-of: postern
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: postern-0.1.0
+    team: edge
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: ["web","admin"]
+    verbs: [list, watch]
+
+---
 # Source: postern/templates/rbac/deployer.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -459,6 +505,56 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: gate
+subjects:
+  - kind: ServiceAccount
+    name: gatekeeper
+    namespace: postern-system
+
+---
+# Source: postern/templates/rbac/secrets.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: postern-system:gate:secrets
+  namespace: "bakery"
+  labels:
+    app.kubernetes.io/name: postern
+    app.kubernetes.io/instance: postern
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/part-of: postern
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: postern-0.1.0
+    team: edge
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: postern-system:gate:secrets
+subjects:
+  - kind: ServiceAccount
+    name: gatekeeper
+    namespace: postern-system
+
+---
+# Source: postern/templates/rbac/secrets.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: postern-system:gate:secrets
+  namespace: "cafe"
+  labels:
+    app.kubernetes.io/name: postern
+    app.kubernetes.io/instance: postern
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/part-of: postern
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: postern-0.1.0
+    team: edge
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: postern-system:gate:secrets
 subjects:
   - kind: ServiceAccount
     name: gatekeeper
@@ -573,6 +669,9 @@ spec:
             - --listeners-per-namespace=100
             - --routes-per-namespace=1000
             - --rules-per-namespace=2000000
+            - --secrets=cafe/web
+            - --secrets=cafe/admin
+            - --secrets=bakery/web
             - "--metrics-from=[{\"namespaceSelector\":{\"matchLabels\":{\"kubernetes.io/metadata.name\":\"monitoring\"}}}]"
             - --channel-address=[::]:15010
             - --channel-service=gate.postern-system.svc:15010

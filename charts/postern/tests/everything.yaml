@@ -37,7 +37,7 @@ operator:
   extraVolumes: [{ name: extra, emptyDir: {} }]
   extraVolumeMounts: [{ name: extra, mountPath: /extra }]
 serviceAccount: { name: gatekeeper, annotations: { example.com/role: gate } }
-rbac: { gatewayNamespaces: [cafe, bakery] }
+rbac: { gatewayNamespaces: [cafe, bakery], secrets: named, secretNames: [cafe/web, cafe/admin, bakery/web] }
 podDisruptionBudget: { minAvailable: 50% }
 networkPolicy:
   enabled: true

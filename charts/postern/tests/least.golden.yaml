@@ -98,6 +98,7 @@ spec:
             - --listeners-per-namespace=5000
             - --routes-per-namespace=25000
             - --rules-per-namespace=50000
+            - --secrets
             - --channel-address=[::]:15010
             - --channel-service=postern.postern-system.svc:15010
             - --admin=[::]:15021

@@ -3,5 +3,5 @@ gatewayClass: { create: false }
 leaderElection: { enabled: false }
 operator: { replicas: 1 }
 serviceAccount: { create: false, name: mine }
-rbac: { create: false }
+rbac: { create: false, secrets: namespaces }
 admissionPolicy: { enabled: false }

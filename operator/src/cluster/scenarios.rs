@@ -103,7 +103,7 @@ fn start_with(cluster: &Cluster, client: Client, image: &str, hosts: Hosts) -> R
         ..Settings::default()
     };
     let events = Events::new(client.clone(), CONTROLLER, "test");
-    tokio::spawn(cluster::watch::run(client.clone(), hosts.ingresses, state_to, telemetry.clone()));
+    tokio::spawn(cluster::watch::run(client.clone(), settings.clone(), state_to, telemetry.clone()));
     let refusals = refusals::run(acknowledged.clone(), desired.clone(), leads.clone(), events.clone());
     tokio::spawn(refusals);
     let inputs = Inputs { settings, cluster: state, acknowledged, workload_errors };

@@ -42,6 +42,9 @@ pub struct Settings {
     /// Serve so many listeners of a namespace at most: those of the oldest Gateways and ListenerSets
     #[arg(long, value_name = "NUMBER", default_value = "5000")]
     pub listeners_per_namespace: NonZeroUsize,
+    /// Read only the Secrets of this namespace, or only this Secret; may be repeated. Without a value, read none
+    #[arg(long, value_name = "NAMESPACE[/NAME]", num_args = 0..=1, require_equals = true)]
+    pub secrets: Option<Vec<snapshot::Scope>>,
     /// Serve Ingresses, too: those of the IngressClasses whose controller is postern.dev/ingress-controller
     #[arg(long)]
     pub ingress: bool,
@@ -164,6 +167,7 @@ impl Settings {
                 have_owners: self.host_owners,
                 cross_namespace_paths: self.cross_namespace_paths,
             },
+            secrets: self.secrets.clone(),
             ..snapshot::Settings::default()
         }
     }

@@ -2,19 +2,21 @@
 
 mod recent;
 mod reflector;
+mod scopes;
 mod state;
 mod trim;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures::StreamExt;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
 use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
 use postern_translate::kinds::KindInfo;
-use postern_translate::snapshot::Absence;
+use postern_translate::snapshot::{Absence, Scope, Settings};
 use reflector::{Event, Parsed, WatchEvent, reflect};
 pub use state::ClusterState;
 use tokio::sync::{mpsc, watch};
@@ -57,18 +59,19 @@ pub struct WatchTarget {
     pub managed: bool,
 }
 
-/// Watches until the runtime ends, with Ingresses or without. The first [`ClusterState`] is published when every kind has been
+/// Watches what the settings ask for until the runtime ends. The first [`ClusterState`] is published when every kind has been
 /// listed; those that are optional and that we may not read are left out.
 pub async fn run(
     client: Client,
-    has_ingresses: bool,
+    settings: Settings,
     sender: watch::Sender<Option<Arc<ClusterState>>>,
     telemetry: Telemetry,
 ) {
     let (events_to, mut events) = mpsc::channel(1024);
-    let mut discovered = discover::start(client.clone(), has_ingresses, telemetry.clone());
+    let mut discovered = discover::start(client.clone(), settings.hosts.ingresses, telemetry.clone());
     let mut store = Store {
         client,
+        secrets: settings.secrets,
         events: events_to,
         watches: BTreeMap::new(),
         state: ClusterState::default(),
@@ -108,6 +111,7 @@ pub async fn run(
 /// Applies the events of all watches to one state.
 struct Store {
     client: Client,
+    secrets: Option<Vec<Scope>>,
     events: mpsc::Sender<WatchEvent>,
     watches: BTreeMap<WatchTarget, Watch>,
     state: ClusterState,
@@ -160,8 +164,23 @@ impl Store {
     fn start(&mut self, target: WatchTarget, resource: ApiResource) {
         self.epoch += 1;
         let epoch = self.epoch;
+        let reflect = |scope| reflect(self.client.clone(), target, &resource, scope).boxed();
+        let mut stream = match self.secrets.as_ref().filter(|_| target.kind == "Secret") {
+            Some(all) => scopes::join(
+                all.iter().map(|scope| (scope.clone(), reflect(Some(scope)))).collect(),
+                self.telemetry.clone(),
+            )
+            .boxed(),
+            None => reflect(None),
+        };
         let events = self.events.clone();
-        let task = tokio::spawn(reflect(self.client.clone(), target, resource.clone(), epoch, events));
+        let task = tokio::spawn(async move {
+            while let Some(event) = stream.next().await {
+                if events.send(WatchEvent { target, epoch, event }).await.is_err() {
+                    return;
+                }
+            }
+        });
         let watch = Watch { resource, epoch, listed: Vec::new(), is_synced: false, unread: None, task };
         self.watches.insert(target, watch);
     }

@@ -66,7 +66,7 @@ async fn operate(settings: Settings) -> Result<Verdict, Failure> {
     })?;
     tracing::info!(admin = %bound, controller = settings.controller_name, "started");
 
-    tokio::spawn(cluster::watch::run(client.clone(), settings.ingress, state_to, telemetry.clone()));
+    tokio::spawn(cluster::watch::run(client.clone(), settings.translation(), state_to, telemetry.clone()));
     let events = Events::new(client.clone(), &settings.controller_name, &settings.name);
     let refusals = refusals::run(acknowledged.clone(), desired.clone(), leads.clone(), events.clone());
     tokio::spawn(refusals);

@@ -1,6 +1,7 @@
 //! All that translation looks at: the objects, who we are, and what the world answered.
 
 use std::collections::BTreeMap;
+use std::str::FromStr;
 use std::sync::Arc;
 
 use postern_config::{ObjectKey, RouteName};
@@ -58,6 +59,19 @@ impl Snapshot {
 }
 
 impl Settings {
+    /// Returns why a Secret is not there, and what to do.
+    pub(crate) fn why_no_secret(&self, key: &ObjectKey) -> &'static str {
+        match &self.secrets {
+            None => "does not exist: create it",
+            Some(scopes) if scopes.iter().any(|scope| scope.covers(key)) => {
+                "does not exist or cannot be read: create it, or see `postern check --cluster`"
+            }
+            Some(_) => {
+                "is not among those that the operator may read: have it added, see `rbac.secrets` of the chart"
+            }
+        }
+    }
+
     /// Returns whether Gateways of a class are ours; `None` is a class that does not exist.
     pub(crate) fn claims(&self, class: Option<&GatewayClassSpec>) -> bool {
         match class {
@@ -85,6 +99,40 @@ pub struct Settings {
     pub quotas: Quotas,
     /// Who gets the requests for a host.
     pub hosts: Hosts,
+    /// The only Secrets that are read; all if there is no list.
+    pub secrets: Option<Vec<Scope>>,
+}
+
+/// The objects of a namespace, or one of them: `NAMESPACE` or `NAMESPACE/NAME`.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Scope {
+    /// The namespace.
+    pub namespace: String,
+    /// The name; any if there is none.
+    pub name: Option<String>,
+}
+
+impl Scope {
+    /// Returns whether an object is among them.
+    pub fn covers(&self, key: &ObjectKey) -> bool {
+        self.namespace == key.namespace && self.name.as_ref().is_none_or(|name| *name == key.name)
+    }
+}
+
+impl FromStr for Scope {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let (namespace, name) =
+            text.split_once('/').map_or((text, None), |(namespace, name)| (namespace, Some(name)));
+        let is_name = |text: &str| {
+            !text.is_empty() && text.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.'))
+        };
+        if !is_name(namespace) || !name.is_none_or(is_name) {
+            return Err("use NAMESPACE or NAMESPACE/NAME");
+        }
+        Ok(Self { namespace: namespace.into(), name: name.map(Into::into) })
+    }
 }
 
 /// Who gets the requests for a host of a Gateway.
@@ -190,6 +238,7 @@ impl Default for Settings {
             crds: None,
             quotas: Quotas::default(),
             hosts: Hosts::default(),
+            secrets: None,
         }
     }
 }

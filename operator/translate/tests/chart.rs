@@ -20,6 +20,8 @@ fn rbac_reader_role_has_every_kind_that_is_watched() {
     let verbs = |info: &KindInfo| if is_got(info) { "get, list, watch" } else { "list, watch" };
     for (file, is_of_ingresses) in [("kinds.yaml", false), ("ingress-kinds.yaml", true)] {
         let watched = KINDS.iter().filter(|info| info.watched && info.is_of_ingresses() == is_of_ingresses);
+        // Secrets have roles of their own, by `rbac.secrets`.
+        let watched = watched.filter(|info| info.kind != "Secret");
         compare(file, &rules(watched.map(|info| (info.group, verbs(info), plural(info)))));
     }
 }

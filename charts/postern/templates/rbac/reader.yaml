@@ -7,6 +7,11 @@ metadata:
   labels: {{- include "postern.labels" . | nindent 4 }}
 rules:
   {{- .Files.Get "files/kinds.yaml" | trim | nindent 2 }}
+  {{- if eq .Values.rbac.secrets "cluster" }}
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [list, watch]
+  {{- end }}
   {{- if .Values.ingress.enabled }}
   {{- .Files.Get "files/ingress-kinds.yaml" | trim | nindent 2 }}
   {{- end }}

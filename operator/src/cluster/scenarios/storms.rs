@@ -130,7 +130,7 @@ async fn change_is_translated_at_once_while_another_namespace_storms() {
     let cluster = Cluster::default();
     cluster.put(SHOP);
     let (state_to, state) = watch::channel(None);
-    tokio::spawn(cluster_watch::run(cluster.client(), false, state_to, Telemetry::default()));
+    tokio::spawn(cluster_watch::run(cluster.client(), Default::default(), state_to, Telemetry::default()));
     let (desired_to, mut desired) = watch::channel(None);
     let (_acknowledged_to, acknowledged) = watch::channel(Acknowledgements::new());
     let (_errors_to, workload_errors) = watch::channel(WorkloadErrors::new());
@@ -163,7 +163,7 @@ async fn propagation_is_measured_from_the_first_change_that_waits_for_translatio
     let (cluster, gateway) = (Cluster::default(), ObjectKey::new("shop", "web"));
     cluster.put(SHOP);
     let (state_to, mut state) = watch::channel(None);
-    tokio::spawn(cluster_watch::run(cluster.client(), false, state_to, Telemetry::default()));
+    tokio::spawn(cluster_watch::run(cluster.client(), Default::default(), state_to, Telemetry::default()));
     let (current_to, current) = watch::channel(None);
     let (desired_to, mut desired) = watch::channel(None);
     let (_, sessions) = watch::channel(Some(SessionSecrets::new([])));

@@ -3,16 +3,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::StreamExt;
+use futures::stream::{self, BoxStream, Stream, StreamExt};
 use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
 use kube::runtime::watcher::{self, watcher};
 use kube::{Api, Client};
 use postern_config::ObjectKey;
 use postern_translate::kinds::{AnyObject, KindInfo, key};
-use postern_translate::snapshot::Absence;
+use postern_translate::snapshot::{Absence, Scope};
 use postern_translate::workload::MANAGED_BY;
-use tokio::sync::mpsc;
 use tokio::time::sleep;
 
 use super::WatchTarget;
@@ -67,55 +66,91 @@ pub enum Parsed {
     Malformed(ObjectKey),
 }
 
-/// Watches one kind until the receiver is gone.
-pub async fn reflect(
+impl Parsed {
+    /// Returns its namespace and name.
+    pub fn key(&self) -> ObjectKey {
+        match self {
+            Self::Input(object) => object.key(),
+            Self::Managed(key, _) | Self::Malformed(key) => key.clone(),
+        }
+    }
+}
+
+/// Returns the events of one kind, or of some of the Secrets. They do not end.
+pub fn reflect(
     client: Client,
     target: WatchTarget,
-    resource: ApiResource,
-    epoch: u64,
-    events: mpsc::Sender<WatchEvent>,
-) {
-    let api = Api::<DynamicObject>::all_with(client, &resource);
-    let mut stream = std::pin::pin!(watcher(api.clone(), config(target)));
-    // Failures in a row, and how many of the last were refusals.
-    let (mut failures, mut refusals) = (0_u32, 0_u32);
-    while let Some(event) = stream.next().await {
-        // A list that fails has begun, too.
-        if !matches!(event, Err(_) | Ok(watcher::Event::Init)) {
-            (failures, refusals) = (0, 0);
-        }
-        let event = match event {
-            Ok(watcher::Event::Init) => Event::Init,
-            Ok(watcher::Event::InitApply(object)) => Event::InitApply(parse(target, object)),
-            Ok(watcher::Event::InitDone) => Event::InitDone,
-            Ok(watcher::Event::Apply(object)) => Event::Apply(parse(target, object)),
-            Ok(watcher::Event::Delete(object)) => Event::Delete(key(&object.metadata)),
-            Err(error) => {
-                failures = failures.saturating_add(1);
-                refusals = if is_forbidden(&error) { refusals.saturating_add(1) } else { 0 };
-                if refusals > 0 {
-                    // The end of a list tells that it is permitted again; a watch that is resumed would tell nothing.
-                    stream.set(watcher(api.clone(), config(target)));
-                } else if failures == 2 {
-                    // Watches end now and then and are resumed at once; only a failure that lasts is worth a warning.
-                    tracing::warn!(kind = target.kind, %error, "cannot watch, will retry");
-                }
-                let (in_a_row, absence) = match refusals {
-                    0 => (failures, Absence::Failing),
-                    _ => (refusals, Absence::Forbidden),
-                };
-                let event = WatchEvent { target, epoch, event: Event::Unread(absence) };
-                if in_a_row >= MAX_FAILURES && events.send(event).await.is_err() {
-                    return;
-                }
-                tracing::debug!(kind = target.kind, %error, failures, "cannot watch, will retry");
-                sleep(backoff(failures)).await;
-                continue;
+    resource: &ApiResource,
+    scope: Option<&Scope>,
+) -> impl Stream<Item = Event> + use<> {
+    let api = match scope {
+        Some(scope) => Api::namespaced_with(client, &scope.namespace, resource),
+        None => Api::all_with(client, resource),
+    };
+    // RBAC permits lists and watches by `resourceNames` only with this selector.
+    let config = match scope.and_then(|scope| scope.name.as_ref()) {
+        Some(name) => config(target).fields(&format!("metadata.name={name},{EXCLUDED_SECRETS}")),
+        None => config(target),
+    };
+    let events = watcher(api.clone(), config.clone()).boxed();
+    let reflector = Reflector { target, api, config, events, failures: 0, refusals: 0, pause: None };
+    stream::unfold(reflector, |mut reflector| async { Some((reflector.next().await?, reflector)) })
+}
+
+struct Reflector {
+    target: WatchTarget,
+    api: Api<DynamicObject>,
+    config: watcher::Config,
+    events: BoxStream<'static, watcher::Result<watcher::Event<DynamicObject>>>,
+    /// Failures in a row, and how many of the last were refusals.
+    failures: u32,
+    refusals: u32,
+    /// How long the next attempt has to wait.
+    pause: Option<Duration>,
+}
+
+impl Reflector {
+    async fn next(&mut self) -> Option<Event> {
+        loop {
+            if let Some(pause) = self.pause.take() {
+                sleep(pause).await;
             }
-        };
-        if events.send(WatchEvent { target, epoch, event }).await.is_err() {
-            return;
+            let event = self.events.next().await?;
+            // A list that fails has begun, too.
+            if !matches!(event, Err(_) | Ok(watcher::Event::Init)) {
+                (self.failures, self.refusals) = (0, 0);
+            }
+            return Some(match event {
+                Ok(watcher::Event::Init) => Event::Init,
+                Ok(watcher::Event::InitApply(object)) => Event::InitApply(parse(self.target, object)),
+                Ok(watcher::Event::InitDone) => Event::InitDone,
+                Ok(watcher::Event::Apply(object)) => Event::Apply(parse(self.target, object)),
+                Ok(watcher::Event::Delete(object)) => Event::Delete(key(&object.metadata)),
+                Err(error) => match self.fail(&error) {
+                    Some(absence) => Event::Unread(absence),
+                    None => continue,
+                },
+            });
         }
+    }
+
+    /// Counts a failure. Returns what it means, if it lasts.
+    fn fail(&mut self, error: &watcher::Error) -> Option<Absence> {
+        let kind = self.target.kind;
+        self.failures = self.failures.saturating_add(1);
+        self.refusals = if is_forbidden(error) { self.refusals.saturating_add(1) } else { 0 };
+        self.pause = Some(backoff(self.failures));
+        tracing::debug!(kind, %error, failures = self.failures, "cannot watch, will retry");
+        if self.refusals > 0 {
+            // The end of a list tells that it is permitted again; a watch that is resumed would tell nothing.
+            self.events = watcher(self.api.clone(), self.config.clone()).boxed();
+            return (self.refusals >= MAX_FAILURES).then_some(Absence::Forbidden);
+        }
+        if self.failures == 2 {
+            // Watches end now and then and are resumed at once; only a failure that lasts is worth a warning.
+            tracing::warn!(kind, %error, "cannot watch, will retry");
+        }
+        (self.failures >= MAX_FAILURES).then_some(Absence::Failing)
     }
 }
 

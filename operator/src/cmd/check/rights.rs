@@ -8,6 +8,7 @@ use k8s_openapi::api::authorization::v1::{ResourceAttributes, SubjectAccessRevie
 use kube::api::{Api, PostParams};
 use kube::{Client, ResourceExt};
 use postern_translate::kinds::KindInfo;
+use postern_translate::snapshot::Scope;
 
 use super::installation::unread;
 use super::report::{Check, Problem};
@@ -27,6 +28,8 @@ struct Right {
     resource: String,
     /// Empty for all namespaces.
     namespace: String,
+    /// Empty for all objects.
+    name: String,
     verb: &'static str,
 }
 
@@ -40,14 +43,18 @@ pub async fn check(client: &Client, operators: &[Deployment], input: &Input) -> 
         Err(error) => return Check::skipped(NAME, unread("discover kinds", &error)),
     };
     let rights = needed(&found, input);
+    let mut asked = 0;
     let mut problems = Vec::new();
-    for account in operators.iter().map(account).collect::<BTreeSet<_>>() {
+    for operator in operators {
+        let (account, rights) =
+            (account(operator), rights.iter().cloned().chain(for_secrets(operator)).collect());
+        asked += BTreeSet::len(&rights);
         match denied(client, &account, &rights).await {
             Ok(denied) => problems.extend(described(&account, &denied)),
             Err(error) => return Check::skipped(NAME, unread("ask for the rights of others", &error)),
         }
     }
-    Check::new(NAME, format!("asked for {} of them", rights.len()), problems)
+    Check::new(NAME, format!("asked for {asked} of them"), problems)
 }
 
 /// Returns the name that the API server gives to the account of a Deployment.
@@ -65,6 +72,7 @@ fn needed(found: &Discovered, input: &Input) -> BTreeSet<Right> {
         group: "authentication.k8s.io".into(),
         resource: "tokenreviews".into(),
         namespace: String::new(),
+        name: String::new(),
         verb: "create",
     };
     let mut rights = BTreeSet::from([reviews]);
@@ -74,13 +82,14 @@ fn needed(found: &Discovered, input: &Input) -> BTreeSet<Right> {
             Some(info) => info.is_optional(),
             None => MANAGED_KINDS.iter().any(|managed| managed.kind == target.kind && managed.is_optional),
         };
-        if is_optional {
+        if is_optional || target.kind == "Secret" {
             continue;
         }
         let right = |part: &str, namespace: &str, verb| Right {
             group: resource.group.clone(),
             resource: format!("{}{part}", resource.plural),
             namespace: namespace.into(),
+            name: String::new(),
             verb,
         };
         rights.extend(["list", "watch"].map(|verb| right("", "", verb)));
@@ -95,6 +104,23 @@ fn needed(found: &Discovered, input: &Input) -> BTreeSet<Right> {
         }
     }
     rights
+}
+
+/// Returns the rights for the Secrets that an operator reads by its arguments.
+fn for_secrets(operator: &Deployment) -> Vec<Right> {
+    let pod = operator.spec.iter().flat_map(|spec| &spec.template.spec);
+    let arguments = pod.flat_map(|pod| &pod.containers).flat_map(|container| container.args.iter().flatten());
+    let given: Vec<&str> = arguments.filter_map(|argument| argument.strip_prefix("--secrets")).collect();
+    let everywhere = given.is_empty().then(|| Scope { namespace: String::new(), name: None });
+    let scopes = given.iter().filter_map(|value| value.strip_prefix('=')?.parse().ok()).chain(everywhere);
+    let right = |Scope { namespace, name }, verb| Right {
+        group: String::new(),
+        resource: "secrets".into(),
+        namespace,
+        name: name.unwrap_or_default(),
+        verb,
+    };
+    scopes.flat_map(|scope| [right(scope.clone(), "list"), right(scope, "watch")]).collect()
 }
 
 /// Returns which of the rights an account does not have. Fails if the API server does not say.
@@ -126,6 +152,7 @@ async fn is_permitted(
         resource: Some(resource.into()),
         subresource: Some(part.into()),
         namespace: Some(right.namespace.clone()),
+        name: Some(right.name.clone()),
         verb: Some(right.verb.into()),
         ..ResourceAttributes::default()
     };
@@ -141,20 +168,31 @@ async fn is_permitted(
 
 /// Returns a problem for each resource.
 fn described(account: &str, denied: &BTreeSet<&Right>) -> Vec<Problem> {
-    let mut verbs: BTreeMap<(&str, &str, &str), Vec<&str>> = BTreeMap::new();
-    for Right { group, resource, namespace, verb } in denied {
-        verbs.entry((group.as_str(), resource.as_str(), namespace.as_str())).or_default().push(verb);
+    let mut verbs: BTreeMap<[&str; 4], Vec<&str>> = BTreeMap::new();
+    for Right { group, resource, namespace, name, verb } in denied {
+        verbs.entry([group, resource, namespace, name]).or_default().push(verb);
     }
-    let problems = verbs.into_iter().map(|((group, resource, namespace), verbs)| {
+    let problems = verbs.into_iter().map(|([group, resource, namespace, name], verbs)| {
         let group = if group.is_empty() { String::new() } else { format!(" of API group `{group}`") };
-        let (place, fix) = match namespace {
-            "" => (String::new(), "permit it in a ClusterRole, as `rbac.create` of the chart does"),
-            _ => (
-                format!(" in namespace {namespace}, which has a Gateway"),
-                "add the namespace to `rbac.gatewayNamespaces`",
-            ),
+        let place_and_fix = match (namespace, resource) {
+            ("", _) => ": permit it in a ClusterRole, as `rbac.create` of the chart does".into(),
+            (_, "secrets") => format!(" in namespace {namespace}: run `{}`", binding(account, namespace, name)),
+            _ => format!(" in namespace {namespace}, which has a Gateway: add the namespace to `rbac.gatewayNamespaces`"),
         };
-        Problem::new(account, format!("may not {} `{resource}`{group}{place}: {fix}", verbs.join(" and ")))
+        Problem::new(account, format!("may not {} `{resource}`{group}{place_and_fix}", verbs.join(" and ")))
     });
     problems.collect()
+}
+
+/// Returns the commands that let an account read the Secrets of a namespace, or the one with this name.
+fn binding(account: &str, namespace: &str, name: &str) -> String {
+    let (role, only) = match name {
+        "" => ("postern-secrets".into(), String::new()),
+        _ => (format!("postern-secret-{name}"), format!(" --resource-name={name}")),
+    };
+    let account = account.trim_start_matches("system:serviceaccount:");
+    format!(
+        "kubectl create role {role} -n {namespace} --verb=list,watch --resource=secrets{only} && \
+         kubectl create rolebinding {role} -n {namespace} --role={role} --serviceaccount={account}"
+    )
 }

@@ -37,7 +37,7 @@ fn of_secret(
     // Whoever has the namespace of a Gateway can read what its data planes get.
     inputs.permit(Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace }, SECRET, key)?;
     let refuse = |why: &str| Reason::InvalidParameters.because(format!("Secret `{key}` {why}"));
-    let secret = inputs.get::<Secret>(key).ok_or_else(|| refuse("does not exist: create it"))?;
+    let secret = inputs.get::<Secret>(key).ok_or_else(|| refuse(inputs.settings.why_no_secret(key)))?;
     let text = certificates::entry(secret, HEADERS_ENTRY).map_err(|why| refuse(&why))?;
     let lines = text.trim_end().lines().map(|line| line.split_once(':').unwrap_or_default());
     headers(lines).map_err(|place| {

@@ -1,0 +1,2 @@
+# set rbac.secrets to named
+rbac: { secretNames: [cafe/web] }
