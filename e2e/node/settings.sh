@@ -1,4 +1,4 @@
-# Writes the configuration of containerd, the pod network, kubelet and kube-proxy.
+# Writes the configuration of containerd, the pod network, kubelet, kube-proxy and the audit log.
 mkdir -p "$state/cni"
 
 # Two kubelets in the same cgroup would remove each other's pods. Version 2 passes only named controllers on.
@@ -67,4 +67,12 @@ clusterCIDR: 10.244.0.0/16
 hostnameOverride: $name
 mode: nftables
 conntrack: {maxPerCore: 0, min: 0}
+Y
+
+# The suite `rights` compares what the operator asks for with its roles.
+cat >"$state/audit.yaml" <<Y
+apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived]
+rules: [{level: Metadata, userGroups: ["system:serviceaccounts:postern-system"]}]
 Y

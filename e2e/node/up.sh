@@ -43,6 +43,7 @@ start kube-apiserver "$bin/kubenode" kube-apiserver --etcd-servers=http://127.0.
   --service-account-key-file=pki/sa.pub --service-account-signing-key-file=pki/sa.key \
   --kubelet-client-certificate=pki/admin.crt --kubelet-client-key=pki/admin.key \
   --kubelet-certificate-authority=pki/ca.crt --kubelet-preferred-address-types=InternalIP \
+  --audit-policy-file=audit.yaml --audit-log-path=log/audit.json --audit-log-maxsize=1000 \
   --feature-gates=ClusterTrustBundle=true --runtime-config=certificates.k8s.io/v1beta1=true
 wait_for 60 "the API server" admin get --raw /readyz
 

@@ -34,7 +34,12 @@ impl Certificate {
 
     /// Returns the Secret `certificate` with it.
     pub fn secret(&self, namespace: &str) -> Value {
-        let mut secret = secret("certificate", &self.chain, &self.key);
+        self.named_secret(namespace, "certificate")
+    }
+
+    /// Returns a Secret with it.
+    pub fn named_secret(&self, namespace: &str, name: &str) -> Value {
+        let mut secret = secret(name, &self.chain, &self.key);
         secret["metadata"]["namespace"] = namespace.into();
         secret
     }

@@ -19,7 +19,7 @@ use crate::cluster::{Cluster, Error};
 use crate::load::{Load, Target, wait_for_response};
 use crate::manifests::echo;
 use crate::report::{Report, print_line};
-use crate::script::script;
+use crate::script::roll_back;
 use guide::Guide;
 use https::Client;
 
@@ -186,7 +186,7 @@ async fn is_told_of_a_conflict(cluster: &Cluster, ingress: &str) -> Result<bool,
 
 /// Leaves the installation as it was. The chart keeps its IngressClass.
 pub async fn stop_serving_ingresses(cluster: &Cluster) -> Result<(), Error> {
-    script("charts/helm", &["rollback", "postern", "--namespace", "postern-system", "--wait"]).await?;
+    roll_back(cluster).await?;
     let classes = Api::<IngressClass>::all(cluster.client.clone());
     match classes.delete(CLASS, &DeleteParams::default()).await {
         Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),

@@ -2,11 +2,13 @@
 
 mod change;
 mod client;
+mod fleet;
 mod foreign;
 mod gateway;
 mod ingresses;
 mod percentiles;
 mod usage;
+mod watched;
 
 use std::time::Duration;
 
@@ -43,6 +45,12 @@ pub struct Options {
     /// Also measure what so many Secrets cost the operator, and a storm of EndpointSlices, when nothing refers to them
     #[arg(long)]
     foreign: Option<usize>,
+    /// Measure beside so many other Gateways with two certificates each, whose data planes are simulated
+    #[arg(long)]
+    fleet: Option<usize>,
+    /// Also measure what `postern watch-request` costs a data plane under full load, in so many rounds
+    #[arg(long)]
+    watched: Option<usize>,
 }
 
 /// The namespace of the Gateway, its backend and its routes.
@@ -79,6 +87,12 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
 
     if let Some(count) = options.foreign {
         foreign::measure(cluster, count).await?;
+    }
+    if let Some(rounds) = options.watched {
+        watched::measure(cluster, report, rounds).await?;
+    }
+    if let Some(count) = options.fleet {
+        fleet::start(cluster, count).await?;
     }
     print_header();
     if let Some(count) = options.ingresses {

@@ -17,6 +17,7 @@ mod observability;
 mod parameters;
 mod report;
 mod request;
+mod rights;
 mod rollout;
 mod script;
 mod sessions;
@@ -60,6 +61,8 @@ enum Suite {
     Observability(observability::Options),
     /// The effects of PosternParameters on data planes
     Parameters,
+    /// That the operator uses all of its rights, and gets along with few Secrets
+    Rights,
     /// Session persistence, external authorization and external hosts
     Sessions(sessions::Options),
     /// Data planes and operators of different versions
@@ -95,6 +98,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Loss(options) => loss::run(&cluster, report, &options).await,
         Suite::Observability(options) => observability::run(&cluster, report, &options).await,
         Suite::Parameters => parameters::run(&cluster, report).await,
+        Suite::Rights => rights::run(&cluster, report).await,
         Suite::Sessions(options) => sessions::run(&cluster, report, &options).await,
         Suite::Skew(options) => skew::run(&cluster, report, &options).await,
         Suite::Tenants(options) => tenants::run(&cluster, report, &options).await,

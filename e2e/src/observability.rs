@@ -5,6 +5,7 @@ mod metrics;
 mod program;
 mod promtool;
 mod traces;
+mod trouble;
 
 use std::env;
 use std::fs;
@@ -19,7 +20,7 @@ use tokio::net::UdpSocket;
 use crate::cluster::{Cluster, Error};
 use crate::manifests::echo;
 use crate::report::Report;
-use crate::script::set_values;
+use crate::script::{roll_back, set_values};
 
 /// The size of the load.
 #[derive(Args)]
@@ -40,6 +41,8 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 struct Gateways {
     front: SocketAddr,
     web: SocketAddr,
+    /// Has little memory.
+    small: SocketAddr,
 }
 
 /// Runs the suite.
@@ -49,18 +52,27 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
         _ => fs::create_dir(folder())?,
     }
     let suite = async {
-        let result = run_all(cluster, report, options).await;
-        result.and(trace_changes(cluster, "").await)
+        let collector = own_address().await?;
+        // The operator is told to read Secrets for which it has no role, which a panel shows.
+        let secrets = format!(
+            "rbac.secrets=namespaces,rbac.secretNamespaces={{{NAMESPACE}}},operator.extraArgs={{--secrets=default}}"
+        );
+        set_values(cluster, &format!("operator.tracing.endpoint=http://{collector}:4317,{secrets}")).await?;
+        let result = run_all(cluster, report, options, collector).await;
+        result.and(roll_back(cluster).await)
     };
     cluster.with_namespace(NAMESPACE, suite).await
 }
 
-async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> Result<(), Error> {
+async fn run_all(
+    cluster: &Cluster,
+    report: &mut Report,
+    options: &Options,
+    collector: IpAddr,
+) -> Result<(), Error> {
     // What ends elsewhere could be in the trace of a change.
     cluster.wait_for_terminating_namespaces().await?;
     let jaeger = program::jaeger().await?;
-    let collector = own_address().await?;
-    trace_changes(cluster, &format!("http://{collector}:4317")).await?;
     let manifests = include_str!("observability/fixture.yaml").replace("COLLECTOR", &collector.to_string());
     cluster.apply(NAMESPACE, &(manifests + &echo("echo", 8080, 1))).await?;
     for deployment in ["echo", "calls"] {
@@ -69,7 +81,11 @@ async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     let address = async |name: &str| -> Result<SocketAddr, Error> {
         Ok(SocketAddr::new(cluster.address(NAMESPACE, name).await?.parse()?, 80))
     };
-    let gateways = Gateways { front: address("front").await?, web: address("web").await? };
+    let gateways = Gateways {
+        front: address("front").await?,
+        web: address("web").await?,
+        small: address("small").await?,
+    };
 
     traces::of_requests(report, &jaeger, &gateways).await?;
     let has_records = async || {
@@ -97,9 +113,4 @@ async fn own_address() -> Result<IpAddr, Error> {
     let socket = UdpSocket::bind("0.0.0.0:0").await?;
     socket.connect("192.0.2.1:9").await?;
     Ok(socket.local_addr()?.ip())
-}
-
-/// Has the operator send traces of changes to a collector, or to nobody, as docs/observability.md says.
-async fn trace_changes(cluster: &Cluster, endpoint: &str) -> Result<(), Error> {
-    set_values(cluster, &format!("operator.tracing.endpoint={endpoint}")).await
 }

@@ -18,6 +18,19 @@ pub async fn script(path: &str, arguments: &[&str]) -> Result<String, Error> {
     Err(String::from_utf8_lossy(&output.stderr).trim().replace('\n', ", ").into())
 }
 
+/// Takes back the last upgrade of the chart, and waits until the operator is as before.
+pub async fn roll_back(cluster: &Cluster) -> Result<(), Error> {
+    script("charts/helm", &["rollback", "postern", "--namespace", OPERATOR_NAMESPACE, "--wait"]).await?;
+    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await
+}
+
+/// Returns a command for the program `postern` beside this one, with the words of `line`.
+pub fn postern(line: &str) -> Result<Command, Error> {
+    let mut command = Command::new(std::env::current_exe()?.with_file_name("postern"));
+    command.args(line.split(' ')).kill_on_drop(true);
+    Ok(command)
+}
+
 /// Upgrades the chart with `NAME=VALUE,..`, and waits until the operator has them.
 pub async fn set_values(cluster: &Cluster, values: &str) -> Result<(), Error> {
     let upgrade = ["upgrade", "postern", "charts/postern", "--namespace", OPERATOR_NAMESPACE, "--wait"];

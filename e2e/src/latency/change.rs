@@ -62,7 +62,7 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 /// The label of the measured routes, whose statuses are watched.
 const MEASURED: &str = "postern-e2e-measured";
 /// The name of the route that is edited.
-const EDITED: &str = "edited";
+pub const EDITED: &str = "edited";
 
 impl Change {
     /// The writes of a round with one change of each kind: creations are undone, and deletions are prepared.

@@ -122,3 +122,16 @@ spec:
           env: [{ name: GRPC_ECHO_SERVER, value: "true" }]
           readinessProbe: { tcpSocket: { port: 3000 }, periodSeconds: 1 }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: { name: small }
+spec: { pod: { resources: { requests: { memory: 24Mi }, limits: { memory: 24Mi } } } }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: { name: small }
+spec:
+  gatewayClassName: postern
+  infrastructure: { parametersRef: { group: postern.dev, kind: PosternParameters, name: small } }
+  listeners: [{ name: http, port: 80, protocol: HTTP }]

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use tokio::net::UdpSocket;
 
 use super::program::Program;
-use super::{Gateways, HOST, NAMESPACE, TIMEOUT, folder, promtool, retried_path};
+use super::{Gateways, HOST, NAMESPACE, TIMEOUT, folder, promtool, retried_path, trouble};
 use crate::certificate::secret;
 use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
 use crate::load::{TCP_PORT, UDP_PORT};
@@ -20,11 +20,9 @@ use crate::request::get;
 
 const DASHBOARDS: &str = include_str!("../../../charts/postern/files/dashboards.yaml");
 const ALERTS: &str = include_str!("../../../charts/postern/files/alerts.yaml");
-/// Metrics that exist once there is the trouble that they count, which nothing here makes.
-const TROUBLE: [&str; 3] =
-    ["postern_connections_refused_total", "postern_contended_objects", "postern_forbidden_kinds"];
-/// The alerts whose causes are made while the operator runs. `PosternIsOverloaded` would need a data plane without memory.
-const CAUSED: [&str; 3] = ["PosternGatewayNotProgrammed", "PosternAnswersErrors", "PosternCertificateEnds"];
+/// The alerts whose causes are made while the operator runs.
+const CAUSED: [&str; 4] =
+    ["PosternGatewayNotProgrammed", "PosternAnswersErrors", "PosternIsOverloaded", "PosternCertificateEnds"];
 const NO_LEADER: &str = "PosternHasNoLeader";
 /// How long the certificate is valid. The alert is about the last seven days.
 const VALIDITY: Duration = Duration::from_secs(6 * 24 * 3600);
@@ -52,8 +50,15 @@ pub async fn run(cluster: &Cluster, report: &mut Report, gateways: &Gateways) ->
         send_all(gateways).await?;
         firing(&prometheus).await
     };
-    report.eventually("alerts fire for their causes", TIMEOUT, CAUSED, after_requests).await?;
-    panels_have_data(report, &prometheus, gateways).await?;
+    let checks = async {
+        report.eventually("alerts fire for their causes", TIMEOUT, CAUSED, after_requests).await?;
+        panels_have_data(report, &prometheus, gateways).await
+    };
+    tokio::select! {
+        checked = checks => checked?,
+        never = trouble::fill_memory(gateways.small) => match never {},
+        never = trouble::contend(cluster) => match never {},
+    }
     has_native_histograms_and_exemplars(report, &prometheus).await?;
     for Source { pod, address, .. } in &sources {
         promtool::check(report, pod, *address).await?;
@@ -107,7 +112,7 @@ async fn start(sources: &[Source]) -> Result<Program, Error> {
     Program::start("prometheus", &command, 9090, "/api/v1/query?query=1").await
 }
 
-/// Checks that each query of the dashboards has data, unless it is about trouble that is not there.
+/// Checks that each query of the dashboards has data.
 async fn panels_have_data(
     report: &mut Report,
     prometheus: &Program,
@@ -118,8 +123,7 @@ async fn panels_have_data(
         send_all(gateways).await?;
         let mut found = Vec::new();
         for expression in &queries {
-            let is_trouble = TROUBLE.iter().any(|metric| expression.contains(metric));
-            if query(prometheus, expression).await?.is_empty() && !is_trouble {
+            if query(prometheus, expression).await?.is_empty() {
                 found.push(expression.clone());
             }
         }
