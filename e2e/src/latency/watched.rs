@@ -13,7 +13,7 @@ use crate::report::{Report, print_line};
 use crate::script::postern;
 
 const CLIENTS: usize = 64;
-const ROUND: Duration = Duration::from_secs(3);
+const ROUND: Duration = Duration::from_secs(2);
 
 /// Sends requests with and without a watcher in turns, and prints the quartiles of how they compare.
 pub async fn measure(cluster: &Cluster, report: &mut Report, rounds: usize) -> Result<(), Error> {
@@ -26,11 +26,12 @@ pub async fn measure(cluster: &Cluster, report: &mut Report, rounds: usize) -> R
             .stdout(Stdio::null())
             .stderr(Stdio::piped())
             .spawn()?;
-        sleep(ROUND / 4).await;
+        sleep(ROUND / 8).await;
         let watched = load(cluster, &mut clients).await?;
         watcher.start_kill()?;
         counted += usize::from(
-            String::from_utf8(watcher.wait_with_output().await?.stderr)?.contains("requests are not shown"),
+            String::from_utf8(watcher.wait_with_output().await?.stderr)?
+                .contains("requests were not looked at"),
         );
         costs.push(watched.0 / alone.0);
         rates.push(watched.1 / alone.1);
@@ -42,7 +43,7 @@ pub async fn measure(cluster: &Cluster, report: &mut Report, rounds: usize) -> R
         let quartiles = Vec::from_iter((1..4).filter_map(|quarter| ratios.get(rounds * quarter / 4)));
         print_line(format_args!("{what}, watched / alone: {quartiles:.3?}"));
     }
-    report.check("requests that are not shown are counted", counted > 0, "none was");
+    report.check("requests that are left out are counted", counted > 0, "none was");
     let sent: usize = clients.iter().map(|client| client.requests).sum();
     report.equal(
         format_args!("none of {sent} requests fails"),

@@ -14,6 +14,7 @@ use postern_translate::workload::GATEWAY_LABEL;
 use tokio::sync::mpsc::Sender;
 use tokio::time::sleep;
 
+use super::quota::{self, Quota};
 use crate::input::live::access::unanswered;
 use crate::input::live::is_forbidden;
 use crate::output::failure::{Failure, Message};
@@ -30,17 +31,19 @@ pub struct Lines<'a> {
     pods: Api<Pod>,
     gateway: &'a ObjectKey,
     sender: Sender<String>,
+    /// How many lines of each pod are read in a second.
+    scan: u32,
     lost: Cell<u64>,
 }
 
 impl<'a> Lines<'a> {
     /// Prepares to send the lines of a Gateway; nothing is read yet.
-    pub fn new(client: &Client, gateway: &'a ObjectKey, sender: Sender<String>) -> Self {
+    pub fn new(client: &Client, gateway: &'a ObjectKey, scan: u32, sender: Sender<String>) -> Self {
         let pods = Api::namespaced(client.clone(), &gateway.namespace);
-        Self { pods, gateway, sender, lost: Cell::default() }
+        Self { pods, gateway, sender, scan, lost: Cell::default() }
     }
 
-    /// Returns how many lines were lost since the last call, because too many were waiting.
+    /// Returns how many lines were lost since the last call, because too many were written or waiting.
     pub fn take_lost(&self) -> u64 {
         self.lost.take()
     }
@@ -79,19 +82,32 @@ impl<'a> Lines<'a> {
         }
     }
 
+    /// Sends the lines of a pod until its log ends. Pauses where it has too many: each passes the kubelet and the API server.
     async fn follow_pod(&self, name: String) -> (String, kube::Result<()>) {
+        loop {
+            match self.read(&name).await {
+                Ok(Some(unread)) => self.lost.set(self.lost.get() + unread),
+                ended => return (name, ended.map(drop)),
+            }
+            sleep(quota::PERIOD).await;
+        }
+    }
+
+    /// Sends lines until their quota is used up, and returns how many a pause leaves out then; `None` if the log ends first.
+    async fn read(&self, pod: &str) -> kube::Result<Option<u64>> {
         let container = Some(CONTAINER.into());
         let params = LogParams { container, follow: true, tail_lines: Some(0), ..LogParams::default() };
-        let mut lines = match self.pods.log_stream(&name, &params).await {
-            Ok(log) => log.lines(),
-            Err(error) => return (name, Err(error)),
-        };
+        let (mut lines, mut quota) =
+            (self.pods.log_stream(pod, &params).await?.lines(), Quota::new(self.scan));
         while let Some(Ok(line)) = lines.next().await {
+            if let Some(unread) = quota.spend(&line) {
+                return Ok(Some(unread));
+            }
             if self.sender.try_send(line).is_err() {
                 self.lost.set(self.lost.get() + 1);
             }
         }
-        (name, Ok(()))
+        Ok(None)
     }
 
     fn forbidden(&self) -> Failure {

@@ -5,6 +5,7 @@
 
 mod decision;
 mod follow;
+mod quota;
 mod record;
 mod throttle;
 
@@ -36,6 +37,9 @@ pub struct Args {
     /// Show so many in a second at most, and count the others
     #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..))]
     rate: u32,
+    /// Read so many lines of each data plane's log in a second at most, and count the others
+    #[arg(long, value_name = "N", default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..))]
+    scan: u32,
     /// End after so many
     #[arg(long, value_name = "N")]
     requests: Option<u64>,
@@ -60,7 +64,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let client = &connection.client;
     connection.runtime.block_on(async {
         let (sender, receiver) = channel(follow::MAX_WAITING);
-        let lines = Lines::new(client, &args.gateway, sender);
+        let lines = Lines::new(client, &args.gateway, args.scan, sender);
         tokio::select! {
             failure = lines.follow() => Err(failure),
             () = refresh(client, &args.gateway, &table) => Ok(Verdict::Success),
@@ -113,9 +117,13 @@ async fn show(
     let mut left = args.requests.unwrap_or(u64::MAX);
     while left > 0 {
         let Some(line) = receiver.recv().await else { break };
+        if let lost @ 1.. = lines.take_lost() {
+            output::stderr(&output::as_warning(format!(
+                "about {lost} requests were not looked at: see --scan"
+            )));
+        }
         let Some(record) = Record::parse(&line).filter(|record| args.filter.wants(record)) else { continue };
         let Some(skipped) = throttle.admit(Instant::now()) else { continue };
-        let skipped = skipped + lines.take_lost();
         if skipped > 0 {
             output::stderr(&output::as_warning(format!("{skipped} requests are not shown: see --rate")));
         }
