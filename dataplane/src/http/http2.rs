@@ -37,6 +37,9 @@ const STREAM_WINDOW: u32 = 256 * 1024;
 const SEND_BUFFER: usize = 32 * 1024;
 /// How long a client may take to react to GOAWAY.
 const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a client that is sent away may take to read why. Closing with unread frames resets the connection, and the kernel
+/// drops what it has not sent yet.
+const LINGER: Duration = Duration::from_millis(500);
 
 /// Serves HTTP/2 until the connection ends, which also ends its streams.
 pub(crate) async fn serve_http2(conn: Conn, inbound: Arc<Inbound>) {
@@ -147,6 +150,7 @@ async fn calm(connection: &mut Connection, context: &ConnectionContext, reason: 
     connection.abrupt_shutdown(h2::Reason::ENHANCE_YOUR_CALM);
     // The client may have left no room for it.
     let _ = timeout(GOAWAY_TIMEOUT, poll_fn(|cx| connection.poll_closed(cx))).await;
+    sleep(LINGER).await;
 }
 
 /// Returns whether h2 has closed a connection because its client resets streams before they are accepted. Its other limits, which
