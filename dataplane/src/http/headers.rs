@@ -141,8 +141,7 @@ impl<'a> RequestHead<'a> {
 
     fn is_forwarded(&self, name: &HeaderName) -> bool {
         match *name {
-            header::HOST | header::CONTENT_LENGTH => false,
-            header::EXPECT => self.expect,
+            header::HOST | header::CONTENT_LENGTH | header::EXPECT => false,
             _ if self.forwarding.is_some() && is_forwarding_header(name) => false,
             _ => !is_hop_by_hop(name),
         }
@@ -183,6 +182,9 @@ impl<'a> RequestHead<'a> {
         }
         if let Some(forwarding) = self.forwarding {
             forwarding.write_http1(self.request, self.original_host, out);
+        }
+        if self.expect {
+            out.extend_from_slice(b"expect: 100-continue\r\n");
         }
         if let Some(protocol) = self.upgrade {
             out.extend_from_slice(b"connection: upgrade\r\n");

@@ -25,6 +25,7 @@ fn http2_request_to_an_http1_backend() {
             .header("cookie", "b=2")
             .header("te", "trailers")
             .header("expect", "100-continue")
+            .header("expect", "100-continue")
             .body("hello");
         let reply = h2c::ask(&sender, request.expect("a request")).await.expect("an answer");
         assert_eq!(reply.head.status, 200);
