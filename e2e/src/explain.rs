@@ -9,7 +9,6 @@ use std::{env, fs};
 use clap::Args;
 use kube::config::Kubeconfig;
 use serde_json::{Value, json};
-use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 
 use crate::channel::request_token;
@@ -17,6 +16,7 @@ use crate::cluster::{Cluster, Error, observe};
 use crate::manifests::{CLASS, echo, gateway};
 use crate::report::Report;
 use crate::request;
+use crate::script::{command, postern};
 
 /// Options of the suite.
 #[derive(Args)]
@@ -68,7 +68,7 @@ async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> R
 
     let program = match &options.program {
         Some(program) => program.clone(),
-        None => env::current_exe()?.with_file_name("postern"),
+        None => postern()?,
     };
     let mut found = String::new();
     for line in COMMANDS {
@@ -168,8 +168,7 @@ async fn ask(address: SocketAddr) {
 }
 
 async fn execute(program: &Path, line: &str, kubeconfig: Option<&Path>) -> Result<Output, Error> {
-    let mut command = Command::new(program);
-    command.args(line.split(' ')).kill_on_drop(true);
+    let mut command = command(program, line);
     if let Some(kubeconfig) = kubeconfig {
         command.arg("--kubeconfig").arg(kubeconfig);
     }

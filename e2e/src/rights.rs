@@ -10,7 +10,7 @@ use crate::certificate::Certificate;
 use crate::cluster::{Cluster, Error};
 use crate::manifests;
 use crate::report::Report;
-use crate::script::{postern, roll_back, script, set_values};
+use crate::script::{command, postern, roll_back, script, set_values};
 
 const NAMESPACE: &str = "postern-rights";
 /// The Secrets of the listeners, in their order: the chart has a role for the first, the operator is told to read the second
@@ -53,7 +53,7 @@ async fn named_secrets(cluster: &Cluster, report: &mut Report) -> Result<(), Err
         )
         .await?;
 
-    let says = String::from_utf8(postern("check --cluster")?.output().await?.stdout)?;
+    let says = String::from_utf8(command(&postern()?, "check --cluster").output().await?.stdout)?;
     let commands = says.split('`').find(|part| part.starts_with("kubectl create role"));
     report.check("`postern check` has the RoleBinding that is missing", commands.is_some(), &says);
     for command in commands.iter().flat_map(|commands| commands.split("&&")) {

@@ -1,5 +1,6 @@
 //! Scripts of the project, such as `charts/helm`.
 
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use tokio::process::Command;
@@ -24,11 +25,16 @@ pub async fn roll_back(cluster: &Cluster) -> Result<(), Error> {
     cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await
 }
 
-/// Returns a command for the program `postern` beside this one, with the words of `line`.
-pub fn postern(line: &str) -> Result<Command, Error> {
-    let mut command = Command::new(std::env::current_exe()?.with_file_name("postern"));
+/// Returns the program `postern` beside this one.
+pub fn postern() -> Result<PathBuf, Error> {
+    Ok(std::env::current_exe()?.with_file_name("postern"))
+}
+
+/// Returns a command with the words of `line`, which ends when nobody waits for it.
+pub fn command(program: &Path, line: &str) -> Command {
+    let mut command = Command::new(program);
     command.args(line.split(' ')).kill_on_drop(true);
-    Ok(command)
+    command
 }
 
 /// Upgrades the chart with `NAME=VALUE,..`, and waits until the operator has them.

@@ -38,7 +38,7 @@ pub(super) enum BodyError {
 ///
 /// [`BodyWriter::write`] accepts a chunk, [`BodyWriter::poll_flush`] sends it. Flushing is cancel safe.
 pub(super) enum BodyWriter {
-    /// `is_last` says that the connection is closed right after the body.
+    /// `has_trailers` says that the receiver takes trailers, and `is_last` that the connection is closed right after the body.
     H1 {
         conn: Conn,
         framing: Framing,
@@ -64,11 +64,6 @@ pub(super) enum EndStream {
 const HIGH_WATER_MARK: usize = 64 * 1024;
 
 impl BodyWriter {
-    /// `has_trailers` says whether the receiver takes trailers.
-    pub(super) fn h1(conn: Conn, framing: Framing, has_trailers: bool) -> Self {
-        Self::H1 { conn, framing, has_trailers, is_last: false }
-    }
-
     pub(super) fn h2(stream: SendStream<Bytes>, ended: bool) -> Self {
         Self::H2 { stream, chunk: Bytes::new(), end: if ended { EndStream::Sent } else { EndStream::Open } }
     }

@@ -240,7 +240,7 @@ impl<'a> ResponseHead<'a> {
 impl ResponseHead<'_> {
     /// Returns how the body is framed for HTTP/1.
     pub(super) fn framing(&self, head_only: bool, http10: bool, ended: bool) -> Framing {
-        if head_only || matches!(self.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED) {
+        if self.is_bodiless(head_only) {
             return Framing::None;
         }
         match self.length() {
@@ -249,6 +249,11 @@ impl ResponseHead<'_> {
             None if http10 => Framing::UntilClose,
             None => Framing::Chunked,
         }
+    }
+
+    /// Returns whether the response has no body, whatever its headers say (RFC 9110 section 6.4.1).
+    pub(super) fn is_bodiless(&self, head_only: bool) -> bool {
+        head_only || matches!(self.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED)
     }
 
     /// Returns the announced length. The codec has verified that it is a single number.

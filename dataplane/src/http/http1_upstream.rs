@@ -54,7 +54,8 @@ impl Http1Upstream {
         request: &RequestHead<'_>,
     ) -> (Self, BodyWriter) {
         conn.put(|out| request.write_http1(out));
-        let writer = BodyWriter::h1(conn.clone(), request.body, false);
+        let writer =
+            BodyWriter::H1 { conn: conn.clone(), framing: request.body, has_trailers: false, is_last: false };
         let upstream = Self {
             taken: conn.bytes_read(),
             conn,

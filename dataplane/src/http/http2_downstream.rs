@@ -92,9 +92,7 @@ impl Http2Downstream {
         head_only: bool,
         ended: bool,
     ) -> Result<BodyWriter, Fault> {
-        let ended = ended
-            || head_only
-            || matches!(response.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED);
+        let ended = ended || response.is_bodiless(head_only);
         let mut head = response.to_http2(head_only);
         head.headers_mut().entry(header::DATE).or_insert_with(get_cached_date);
         let stream = self.response.send_response(head, ended).map_err(|_| Fault::ClientGone)?;

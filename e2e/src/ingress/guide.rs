@@ -8,6 +8,7 @@ use std::{env, fs};
 use tokio::process::Command;
 
 use crate::cluster::Error;
+use crate::script::postern;
 
 const PAGE: &str = include_str!("../../../docs/moving.md");
 /// The programs that the page uses, for the cluster under test. Scripts are those of the current directory, since this program may
@@ -56,7 +57,7 @@ impl Guide {
         let output = Command::new("bash")
             .args(["-euo", "pipefail", "-c", &format!("{PROGRAMS}{commands}")])
             .env("ROOT", env::current_dir()?)
-            .env("POSTERN", env::current_exe()?.with_file_name("postern"))
+            .env("POSTERN", postern()?)
             .current_dir(&self.folder)
             .stdin(Stdio::null())
             .kill_on_drop(true)

@@ -10,7 +10,7 @@ use super::change::EDITED;
 use super::{Expected, NAMESPACE, PollingClient, Usage};
 use crate::cluster::{Cluster, Error};
 use crate::report::{Report, print_line};
-use crate::script::postern;
+use crate::script::{command, postern};
 
 const CLIENTS: usize = 64;
 const ROUND: Duration = Duration::from_secs(2);
@@ -22,7 +22,7 @@ pub async fn measure(cluster: &Cluster, report: &mut Report, rounds: usize) -> R
     let (mut costs, mut rates, mut counted) = (Vec::new(), Vec::new(), 0);
     for _ in 0..rounds {
         let alone = load(cluster, &mut clients).await?;
-        let mut watcher = postern(&format!("watch-request {NAMESPACE}/web"))?
+        let mut watcher = command(&postern()?, &format!("watch-request {NAMESPACE}/web"))
             .stdout(Stdio::null())
             .stderr(Stdio::piped())
             .spawn()?;

@@ -1,6 +1,7 @@
 //! Lists the manifests below a folder.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -46,7 +47,7 @@ impl Folder {
                     "more than {MAX_ENTRIES} entries: name smaller folders"
                 )));
             }
-            if entry.file_name().as_encoded_bytes().starts_with(b".") {
+            if is_hidden(&entry.file_name()) {
                 continue;
             }
             let path = entry.path();
@@ -63,6 +64,11 @@ impl Folder {
         }
         Ok(())
     }
+}
+
+/// Returns whether a file or folder is left out for its name.
+pub fn is_hidden(name: &OsStr) -> bool {
+    name.as_encoded_bytes().starts_with(b".")
 }
 
 /// Returns whether a file is named like a manifest.

@@ -3,7 +3,7 @@
 use std::path::{Component, Path};
 use std::process::Command;
 
-use super::folder::is_manifest;
+use super::folder::{is_hidden, is_manifest};
 use super::source::{InputFile, MAX_BYTES, too_large};
 
 /// Returns the revision and the path of `REVISION:PATH`, unless a file has this name.
@@ -23,10 +23,7 @@ pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
         let [mode, _, object, size] = Vec::from_iter(about.split_whitespace())[..] else { continue };
         let whole = Path::new(".").join(name);
         let below = whole.strip_prefix(Path::new(".").join(path)).unwrap_or(&whole);
-        if below
-            .components()
-            .any(|part| matches!(part, Component::Normal(part) if part.as_encoded_bytes().starts_with(b".")))
-        {
+        if below.components().any(|part| matches!(part, Component::Normal(part) if is_hidden(part))) {
             continue;
         }
         // The modes of ordinary files are 100644 and 100755.

@@ -42,13 +42,14 @@ pub async fn check(client: &Client, operators: &[Deployment], input: &Input) -> 
         Ok(found) => found,
         Err(error) => return Check::skipped(NAME, unread("discover kinds", &error)),
     };
-    let rights = needed(&found, input);
-    let mut asked = 0;
-    let mut problems = Vec::new();
+    let mut accounts = BTreeMap::new();
     for operator in operators {
-        let (account, rights) =
-            (account(operator), rights.iter().cloned().chain(for_secrets(operator)).collect());
-        asked += BTreeSet::len(&rights);
+        let rights = accounts.entry(account(operator)).or_insert_with(|| needed(&found, input));
+        rights.extend(for_secrets(operator));
+    }
+    let asked: usize = accounts.values().map(BTreeSet::len).sum();
+    let mut problems = Vec::new();
+    for (account, rights) in accounts {
         match denied(client, &account, &rights).await {
             Ok(denied) => problems.extend(described(&account, &denied)),
             Err(error) => return Check::skipped(NAME, unread("ask for the rights of others", &error)),

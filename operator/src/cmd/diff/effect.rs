@@ -150,9 +150,12 @@ mod tests {
 
     #[test]
     fn weights_are_compared_by_the_shares_that_they_give() {
-        for (mut weights, reduced) in
-            [(vec![90, 10], vec![9, 1]), (vec![0, 5], vec![1]), (vec![0, 0], vec![0, 0])]
-        {
+        for (mut weights, reduced) in [
+            (vec![90, 10], vec![9, 1]),
+            (vec![9, 1], vec![9, 1]),
+            (vec![0, 5], vec![1]),
+            (vec![0, 0], vec![0, 0]),
+        ] {
             reduce(&mut weights, |weight| weight);
             assert_eq!(weights, reduced);
         }
