@@ -16,13 +16,18 @@ start() {
   echo $! >"$file.pid"
 }
 
+# is_running NAME
+is_running() {
+  local file=$state/log/$1.pid
+  # The PID may belong to another process by now.
+  [ -f "$file" ] && [[ $(readlink "/proc/$(<"$file")/exe") == */@(kubenode|containerd)* ]]
+}
+
 # stop NAME [SIGNAL]
 stop() {
   local file=$state/log/$1.pid
-  [ -f "$file" ] || return 0
-  # The PID may belong to another process by now.
-  [[ $(readlink "/proc/$(cat "$file")/exe") != */@(kubenode|containerd)* ]] || kill "-${2:-TERM}" "$(cat "$file")" 2>/dev/null || true
-  rm "$file"
+  ! is_running "$1" || kill "-${2:-TERM}" "$(<"$file")" 2>/dev/null || true
+  rm -f "$file"
 }
 
 # kill_pod NAMESPACE POD: sends SIGKILL to the processes in its containers.
