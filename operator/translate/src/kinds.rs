@@ -62,20 +62,19 @@ macro_rules! objects {
             }
 
             /// Returns whether the set has the object already, statuses and the API server's own bookkeeping aside: both
-            /// translate to the same. Kinds without generations are compared as a whole: somebody may write a ConfigMap every
-            /// second, and change nothing that is read.
+            /// translate to the same. Supporting kinds are compared as a whole: the API server counts no generations of Secrets,
+            /// Services or ConfigMaps, and keeps for ever the one that a manifest brings along.
             pub fn is_unchanged(&self, object: &AnyObject) -> bool {
                 match object {
                     $($(AnyObject::$type(object) => {
-                        let before = self.$field.get(&key(&object.metadata));
-                        before.is_some_and(|before| match object.metadata.generation {
-                            Some(_) => is_same(&before.metadata, &object.metadata),
-                            None => {
-                                let mut object = api::$type::clone(object);
-                                object.metadata.resource_version = before.metadata.resource_version.clone();
-                                **before == object
-                            }
-                        })
+                        let Some(before) = self.$field.get(&key(&object.metadata)) else { return false };
+                        let is_counted = Role::$role != Role::Support && object.metadata.generation.is_some();
+                        let is_equal = || {
+                            let mut object = api::$type::clone(object);
+                            object.metadata.resource_version = before.metadata.resource_version.clone();
+                            **before == object
+                        };
+                        is_same(&before.metadata, &object.metadata) && (is_counted || is_equal())
                     })+)+
                 }
             }

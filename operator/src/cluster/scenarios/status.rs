@@ -274,3 +274,19 @@ async fn listener_set_whose_gateway_is_deleted_without_an_operator_loses_its_con
     let running = start(&cluster);
     running.until("it waits for a Gateway", |it| listener_set_is(it, "Accepted", "Unknown/Pending")).await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn secret_that_was_created_with_a_generation_is_renewed() {
+    let (cluster, running) = shop().await;
+    let pair = rcgen::generate_simple_self_signed(["a.test".to_owned()]).expect("a certificate");
+    let secret = |key: &str| {
+        json!({ "apiVersion": "v1", "kind": "Secret",
+            "metadata": { "name": "web", "namespace": "shop", "generation": 1 },
+            "stringData": { "tls.crt": pair.cert.pem(), "tls.key": key } })
+    };
+    cluster.put_object(secret(""));
+    cluster.put(&SHOP.replace("protocol: HTTP}", "protocol: HTTPS, tls: {certificateRefs: [{name: web}]}}"));
+    running.until("it is refused", |it| gateway_is(it, "ResolvedRefs", "False/ListenersNotResolved")).await;
+    cluster.put_object(secret(&pair.signing_key.serialize_pem()));
+    running.until("it is served", |it| gateway_is(it, "ResolvedRefs", "True/ResolvedRefs")).await;
+}
