@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Config, RouteRule, RuleAction, milliseconds};
+use crate::{Change, Config, RouteRule, RuleAction, milliseconds};
 
 /// Keeps a client on one endpoint of a backend for as long as the endpoint is there (GEP-1619).
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -71,16 +71,22 @@ impl SecretKey {
 }
 
 impl Config {
-    /// Returns whether a route or a backend has session persistence, which needs keys.
-    pub fn has_session_persistence(&self) -> bool {
+    /// Returns how many more routes and backends have session persistence, which needs keys, than in a configuration `before`.
+    /// Looks only at those that differ.
+    pub fn more_with_sessions_than(&self, before: &Self) -> isize {
+        fn more<K, V>(change: &Change<'_, K, V>, has: impl Fn(&V) -> bool) -> isize {
+            isize::from(change.new.is_some_and(&has)) - isize::from(change.old.is_some_and(&has))
+        }
         let in_rule = |rule: &RouteRule| match &rule.action {
             RuleAction::Forward { backends, .. } => {
                 backends.iter().any(|backend| backend.session_persistence.is_some())
             }
             RuleAction::Fail(_) => false,
         };
-        self.backends.values().any(|backend| backend.session_persistence.is_some())
-            || self.routes.values().flat_map(|route| &route.rules).any(in_rule)
+        let backends = before.backends.changes(&self.backends);
+        let backends = backends.map(|change| more(&change, |it| it.session_persistence.is_some()));
+        let routes = before.routes.changes(&self.routes);
+        backends.chain(routes.map(|change| more(&change, |it| it.rules.iter().any(in_rule)))).sum()
     }
 }
 

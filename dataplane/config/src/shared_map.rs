@@ -26,6 +26,18 @@ pub struct Change<'a, K, V> {
     pub new: Option<&'a V>,
 }
 
+impl<'a, K, V> Change<'a, K, V> {
+    /// Returns the value before and the value afterwards, as far as they exist.
+    pub fn values(&self) -> impl Iterator<Item = &'a V> + use<'a, K, V> {
+        self.old.into_iter().chain(self.new)
+    }
+
+    /// Returns whether the entry was added or removed, or a part of its value has changed.
+    pub fn differs_in<T: PartialEq>(&self, part: impl Fn(&'a V) -> T) -> bool {
+        self.old.map(&part) != self.new.map(&part)
+    }
+}
+
 impl<K, V> SharedMap<K, V> {
     /// Returns whether there is no entry.
     pub fn is_empty(&self) -> bool {

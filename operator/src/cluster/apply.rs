@@ -7,6 +7,7 @@ mod prune;
 mod record;
 mod replicas;
 mod rollout;
+mod settled;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,11 +21,11 @@ use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
 use object::{ApplyError, DesiredObject, Outcome, desired_object, objects};
 use postern_config::ObjectKey;
-use postern_translate::Plan;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
 use record::ApplyRecord;
 use rollout::Queue;
 use serde_json::json;
+use settled::Settled;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 
@@ -65,6 +66,8 @@ struct Work {
     under_way: FuturesUnordered<BoxFuture<'static, (ObjectRef, Results)>>,
     /// Results that came after their round.
     late: Vec<(ObjectRef, Results)>,
+    /// The workloads that need nothing.
+    settled: Settled,
 }
 
 impl Applier {
@@ -89,7 +92,7 @@ impl Applier {
         errors: watch::Sender<WorkloadErrors>,
     ) {
         let (mut backoff, mut retry_at) = (None, None);
-        let (mut work, mut found) = (Work::default(), WorkloadErrors::new());
+        let (mut work, mut found) = (Work::default(), WorkloadErrors::default());
         // The state of the last round, with its bundle.
         let mut last: Option<(Arc<DesiredState>, Option<String>)> = None;
         loop {
@@ -149,60 +152,10 @@ impl Applier {
         }
         let rollouts = Queue::new(desired, &self.records, errors, self.concurrent_rollouts);
         self.report(&rollouts);
-        // What waits was meant for an older state.
-        work.queue.clear();
-        let mut push = |owner: ObjectRef, objects| {
-            let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
-            let apply = async move { this.objects(&desired.cluster, objects, &leads).await };
-            work.queue.push(owner, apply.boxed());
-        };
-        for (key, plan) in &desired.translation.plans {
-            if let Some(workload) = &plan.workload {
-                let mut objects = objects(workload, ca);
-                objects.retain(|it| it.kind != "Deployment" || !rollouts.waiting.contains(&it.key));
-                push((GatewaySpec::KIND, key.clone()), objects);
-            }
-        }
-        for (key, service) in &desired.translation.pod_selectors {
-            let service = desired_object("Service", "v1", json!(service));
-            push((XBackendSpec::KIND, key.clone()), vec![service]);
-        }
+        self.enqueue(desired, ca, &rollouts, work, leads);
         errors.retain(|owner, _| work.queue.contains(owner));
         for (owner, results) in work.results().await {
-            let mut before = errors.remove(&owner).unwrap_or_default();
-            for (name, result) in results {
-                let (kind, object) = &name;
-                match result {
-                    Ok(Outcome::InSync) => {}
-                    // An object that was deleted right after the apply never comes back: no event would start a round.
-                    Ok(Outcome::Waiting) => retry = true,
-                    Ok(Outcome::Applied(record)) => {
-                        self.remember(name, record);
-                        retry = true;
-                    }
-                    Err(ApplyError::Foreign) => {
-                        let message = format!(
-                            "{kind} `{object}` exists and does not belong to this {}: delete or rename it",
-                            owner.0
-                        );
-                        errors.entry(owner.clone()).or_default().insert(name, message);
-                        retry = true;
-                    }
-                    Err(ApplyError::Rejected(why)) => {
-                        let message = format!("the API server rejects {kind} `{object}`: {why}");
-                        errors.entry(owner.clone()).or_default().insert(name, message);
-                        retry = true;
-                    }
-                    Err(ApplyError::Transient) => {
-                        tracing::warn!(kind, %object, "cannot apply, will retry");
-                        retry = true;
-                        // No answer does not take back the last one.
-                        if let Some(last) = before.remove(&name) {
-                            errors.entry(owner.clone()).or_default().insert(name, last);
-                        }
-                    }
-                }
-            }
+            retry |= self.record(&owner, results, errors);
         }
         retry |= !work.under_way.is_empty();
         let still_leads = *leads.borrow();
@@ -211,6 +164,73 @@ impl Applier {
         Arc::make_mut(&mut self.records)
             .retain(|name, record| !record.is_obsolete(managed.contains_key(name)));
         self.count_contended();
+        retry
+    }
+
+    /// Queues the objects of each owner, unless they are known to be as desired.
+    fn enqueue(
+        &self,
+        desired: &Arc<DesiredState>,
+        ca: Option<&str>,
+        rollouts: &Queue,
+        work: &mut Work,
+        leads: &watch::Receiver<bool>,
+    ) {
+        // What waits was meant for an older state.
+        work.queue.clear();
+        work.settled.follow(desired, ca);
+        let mut push = |owner: ObjectRef, objects| {
+            let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
+            let apply = async move { this.objects(&desired.cluster, objects, &leads).await };
+            work.queue.push(owner, apply.boxed());
+        };
+        for (key, plan) in &desired.translation.plans {
+            let Some(workload) = plan.workload.as_ref().filter(|it| !work.settled.contains(key, it)) else {
+                continue;
+            };
+            let mut objects = objects(workload, ca);
+            if objects.iter().all(|object| self.is_in_sync(&desired.cluster, object)) {
+                work.settled.insert(key, workload);
+                continue;
+            }
+            objects.retain(|it| it.kind != "Deployment" || !rollouts.waiting.contains(&it.key));
+            push((GatewaySpec::KIND, key.clone()), objects);
+        }
+        for (key, service) in &desired.translation.pod_selectors {
+            let service = desired_object("Service", "v1", json!(service));
+            push((XBackendSpec::KIND, key.clone()), vec![service]);
+        }
+    }
+
+    /// Records what came of the objects of an owner, and renews its errors. Returns whether to retry.
+    fn record(&mut self, owner: &ObjectRef, results: Results, errors: &mut WorkloadErrors) -> bool {
+        // Retry after an apply, too. An object that is deleted right afterwards never comes back: no event would start a round.
+        let retry = results.iter().any(|(_, result)| !matches!(result, Ok(Outcome::InSync)));
+        let mut found = BTreeMap::new();
+        for (name, result) in results {
+            let (kind, object) = &name;
+            let message = match result {
+                Ok(Outcome::InSync | Outcome::Waiting) => continue,
+                Ok(Outcome::Applied(record)) => {
+                    self.remember(name, record);
+                    continue;
+                }
+                Err(ApplyError::Foreign) => Some(format!(
+                    "{kind} `{object}` exists and does not belong to this {}: delete or rename it",
+                    owner.0
+                )),
+                Err(ApplyError::Rejected(why)) => {
+                    Some(format!("the API server rejects {kind} `{object}`: {why}"))
+                }
+                Err(ApplyError::Transient) => {
+                    tracing::warn!(kind, %object, "cannot apply, will retry");
+                    // No answer does not take back the last one.
+                    errors.get(owner).and_then(|before| before.get(&name)).cloned()
+                }
+            };
+            found.extend(message.map(|message| (name, message)));
+        }
+        errors.set(owner, Some(found).filter(|found| !found.is_empty()));
         retry
     }
 
@@ -260,9 +280,9 @@ impl Applier {
     }
 
     fn count_contended(&self) {
+        let contended = Vec::from_iter(self.records.iter().filter(|(_, record)| record.is_contended()));
         for ManagedKind { kind, .. } in MANAGED_KINDS {
-            let records =
-                self.records.iter().filter(|((of, _), record)| *of == kind && record.is_contended());
+            let records = contended.iter().filter(|((of, _), _)| *of == kind);
             let count = i64::try_from(records.count()).unwrap_or(i64::MAX);
             self.telemetry.contended.get_or_create(&KindLabel { kind }).set(count);
         }
@@ -296,17 +316,15 @@ impl Work {
 
 /// Returns whether workloads and all that they are compared with are the same. Most changes are of routes.
 fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {
-    let workloads = |plans: &BTreeMap<ObjectKey, Plan>| -> Vec<_> {
-        plans.values().map(|plan| plan.workload.as_ref().map(Arc::as_ptr)).collect()
-    };
     let (old, new) = (&before.cluster, &after.cluster);
+    let mut gateways = old.objects.gateways.changes(&new.objects.gateways);
+    let mut plans = before.translation.plans.changes(&after.translation.plans);
     old.resources == new.resources
         && old.managed.is_identical(&new.managed)
-        && old.objects.gateways.is_identical(&new.objects.gateways)
         && old.objects.gateway_classes.is_identical(&new.objects.gateway_classes)
         && is_same(&before.translation.pod_selectors, &after.translation.pod_selectors)
-        && before.translation.plans.keys().eq(after.translation.plans.keys())
-        && workloads(&before.translation.plans) == workloads(&after.translation.plans)
+        && !gateways.any(|change| change.differs_in(|it| (&it.metadata.uid, &it.spec.gateway_class_name)))
+        && !plans.any(|change| change.differs_in(|plan| &plan.workload))
 }
 
 fn is_same<K: PartialEq, V>(one: &BTreeMap<K, Arc<V>>, other: &BTreeMap<K, Arc<V>>) -> bool {

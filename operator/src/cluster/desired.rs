@@ -1,15 +1,17 @@
 //! The desired configuration of each Gateway, with its version.
 
-use std::collections::BTreeMap;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use postern_config::wire::{self, Update};
-use postern_config::{Config, Inventory, ObjectKey, VersionedConfig};
+use postern_config::{Inventory, ObjectKey, VersionedConfig};
 use tokio::sync::watch;
+use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 
-use crate::cluster::observe::{Generations, listener_sets};
-use crate::cluster::session_keys::SessionSecrets;
+use crate::cluster::observe::{Generations, listener_sets, parents};
+use crate::cluster::session_keys::{Keyless, SessionSecrets};
 use crate::cluster::tracker::Tracker;
 use crate::cluster::translation::DesiredState;
 
@@ -18,8 +20,8 @@ use crate::cluster::translation::DesiredState;
 pub struct DesiredConfig {
     /// The configuration.
     pub config: VersionedConfig,
-    /// As it was translated, without session keys.
-    pub translated: Arc<Config>,
+    /// As it was translated.
+    pub translated: Keyless,
     /// The digests of the configuration before.
     pub before: Inventory,
     /// What leads from there to this one, once a data plane needs it.
@@ -41,8 +43,12 @@ impl DesiredConfig {
     }
 }
 
-/// The desired configuration of every Gateway; `None` before the cluster is known.
-pub type DesiredConfigs = Option<BTreeMap<ObjectKey, Arc<DesiredConfig>>>;
+/// The desired configuration of every Gateway; `None` before the cluster is known. Each has a channel of its own, so that a change
+/// wakes only the streams that it is for.
+pub type DesiredConfigs = Option<BTreeMap<ObjectKey, watch::Sender<Arc<DesiredConfig>>>>;
+
+/// Some Gateways, each with its configuration if it has one.
+pub type SomeConfigs = Vec<(ObjectKey, Option<Arc<DesiredConfig>>)>;
 
 /// Publishes the desired configuration of every Gateway until the operator ends.
 ///
@@ -53,76 +59,111 @@ pub async fn publish(
     desired: watch::Sender<DesiredConfigs>,
     tracker: Arc<Tracker>,
 ) {
-    let mut published = 0;
+    let mut published = Arc::<DesiredState>::default();
+    let mut has_new_keys = false;
     loop {
-        let has_new_keys = sessions.has_changed().unwrap_or(false);
-        let newest = current.borrow_and_update().clone().zip(sessions.borrow_and_update().clone());
-        if let Some((newest, sessions)) = newest {
+        let secrets = {
+            let secrets = sessions.borrow_and_update();
+            has_new_keys |= secrets.has_changed();
+            secrets.clone()
+        };
+        let newest = current.borrow_and_update().clone();
+        if let Some((newest, secrets)) = newest.zip(secrets) {
             tracker.telemetry.traces.publishing(newest.cluster.revision);
-            let since = newest.cluster.changed_after(published);
-            published = newest.cluster.revision;
-            let before = desired.borrow().clone();
-            let refresh = move || refresh(before.as_ref(), &newest, since, &sessions, has_new_keys);
-            let refreshed = tokio::task::spawn_blocking(refresh).await;
-            if let Ok((newest, true)) = refreshed {
-                tracker.set_desired(&newest);
-                desired.send_replace(Some(newest));
+            let since = newest.cluster.changed_after(published.cluster.revision);
+            let mut changed = Changed::between(&published, &newest);
+            changed.gateways.extend(newest.translation.plans.keys().take_while(|_| has_new_keys).cloned());
+            let (state, before) = (newest.clone(), desired.subscribe());
+            let refreshed = match changed.gateways.is_empty() {
+                true => Ok(Vec::new()),
+                false => {
+                    spawn_blocking(move || changed.refresh(&before.borrow(), &state, since, &secrets)).await
+                }
+            };
+            if let Ok(refreshed) = refreshed {
+                tracker.set_desired(&refreshed);
+                desired.send_if_modified(|all| replace(all, refreshed));
+                (published, has_new_keys) = (newest, false);
             }
         }
         tokio::select! {
             changed = current.changed() => if changed.is_err() { return },
-            Ok(()) = sessions.changed() => {}
+            Ok(()) = sessions.changed() => has_new_keys = true,
         }
     }
 }
 
-/// Returns the desired configurations, reusing those that did not change, and whether any of them differs from `before`.
-/// `since` is when the first change that is new in `current` was observed, and `has_new_keys` says whether the secrets are others than
-/// before.
-fn refresh(
-    before: Option<&BTreeMap<ObjectKey, Arc<DesiredConfig>>>,
-    current: &DesiredState,
-    since: Option<Instant>,
-    sessions: &SessionSecrets,
-    has_new_keys: bool,
-) -> (BTreeMap<ObjectKey, Arc<DesiredConfig>>, bool) {
-    let mut changed = before.is_none_or(|before| before.len() != current.translation.plans.len());
-    let mut desired = BTreeMap::new();
-    let mut sets = listener_sets(&current.cluster.objects, |set| set.metadata.generation);
-    for (key, plan) in &current.translation.plans {
-        let gateway = current.cluster.objects.gateways.get(key);
-        let generation = gateway.and_then(|gateway| gateway.metadata.generation);
-        let old = before.and_then(|before| before.get(key)).cloned().unwrap_or_default();
-        let is_translated_anew = has_new_keys || !Arc::ptr_eq(&old.translated, &plan.config);
-        let config = match is_translated_anew {
-            true => old.config.updated(&sessions.add_to(key, &plan.config)),
-            false => old.config.clone(),
-        };
-        let listener_sets = sets.remove(key).unwrap_or_default();
-        let is_same =
-            !is_translated_anew && (generation, &listener_sets) == (old.generation, &old.listener_sets);
-        let is_known = before.is_some_and(|before| before.contains_key(key));
-        changed |= !is_same || !is_known;
-        let desired_config = match is_same {
-            true => old,
-            false => Arc::new(DesiredConfig {
-                config,
-                translated: plan.config.clone(),
+/// The Gateways that may need another configuration.
+struct Changed {
+    gateways: BTreeSet<ObjectKey>,
+    /// Those among them whose ListenerSets have other generations.
+    by_listener_sets: BTreeSet<ObjectKey>,
+}
+
+impl Changed {
+    fn between(before: &DesiredState, now: &DesiredState) -> Self {
+        let (old, new) = (&before.cluster.objects, &now.cluster.objects);
+        let sets = old.listener_sets.changes(&new.listener_sets);
+        let sets =
+            sets.filter(|change| change.differs_in(|it| (it.metadata.generation, &it.spec.parent_ref)));
+        let by_listener_sets = BTreeSet::from_iter(sets.flat_map(parents));
+        let gateways = old.gateways.changes(&new.gateways);
+        let edited =
+            gateways.filter(|change| change.differs_in(|it| it.metadata.generation)).map(|it| it.key);
+        let planned = before.translation.plans.changed_keys(&now.translation.plans);
+        Self { gateways: planned.chain(edited).chain(&by_listener_sets).cloned().collect(), by_listener_sets }
+    }
+
+    /// Returns their configurations. `since` is when the first change that is new in `state` was observed.
+    fn refresh(
+        &self,
+        before: &DesiredConfigs,
+        state: &DesiredState,
+        since: Option<Instant>,
+        secrets: &SessionSecrets,
+    ) -> SomeConfigs {
+        let objects = &state.cluster.objects;
+        let sets = LazyCell::new(|| listener_sets(objects, |set| set.metadata.generation));
+        let config = |key: &ObjectKey| {
+            let plan = state.translation.plans.get(key)?;
+            let old = before.as_ref().and_then(|all| Some(all.get(key)?.borrow().clone()));
+            let listener_sets = match &old {
+                Some(old) if !self.by_listener_sets.contains(key) => old.listener_sets.clone(),
+                _ => sets.get(key).cloned().unwrap_or_default(),
+            };
+            let old = old.unwrap_or_default();
+            let translated = old.translated.updated(plan.config.clone());
+            Some(Arc::new(DesiredConfig {
+                config: old.config.updated(&secrets.add_to(key, &translated)),
+                translated,
                 before: old.config.inventory.clone(),
                 update: OnceLock::new(),
-                generation,
+                generation: objects.gateways.get(key).and_then(|gateway| gateway.metadata.generation),
                 listener_sets,
                 since,
-            }),
+            }))
         };
-        desired.insert(key.clone(), desired_config);
+        self.gateways.iter().map(|key| (key.clone(), config(key))).collect()
     }
-    (desired, changed)
+}
+
+/// Sends each configuration to the streams of its Gateway. Returns whether there are other Gateways than before.
+fn replace(all: &mut DesiredConfigs, some: SomeConfigs) -> bool {
+    let mut has_others = all.is_none();
+    let all = all.get_or_insert_default();
+    for (key, config) in some {
+        match (all.get(&key), config) {
+            (Some(channel), Some(config)) => _ = channel.send_replace(config),
+            (None, Some(config)) => has_others |= all.insert(key, watch::Sender::new(config)).is_none(),
+            (_, None) => has_others |= all.remove(&key).is_some(),
+        }
+    }
+    has_others
 }
 
 #[cfg(test)]
 mod tests {
-    use postern_config::{Authority, Digest, ResourceKey};
+    use postern_config::{Authority, Config, Digest, ResourceKey};
 
     use super::*;
 

@@ -206,9 +206,9 @@ fn report(translation: &mut Translation, snapshot: &Snapshot, kind: &str, key: &
     let (conditions, generation) = match kind {
         GatewaySpec::KIND => {
             let Some(gateway) = objects.gateways.get(key) else { return };
-            let present = || gateway.status.clone().unwrap_or_default();
+            let present = || Arc::new(gateway.status.clone().unwrap_or_default());
             let status = statuses.gateways.entry(key.clone()).or_insert_with(present);
-            (&mut status.conditions, gateway.metadata.generation)
+            (&mut Arc::make_mut(status).conditions, gateway.metadata.generation)
         }
         ListenerSetSpec::KIND => {
             let Some(set) = objects.listener_sets.get(key) else { return };

@@ -117,14 +117,13 @@ fn gateway(current: &DesiredState, account: &ObjectKey, uid: Option<&str>) -> Op
     if uid.is_none() || made.metadata.uid.as_deref() != uid {
         return None;
     }
-    let of_namespace = current.translation.plans.keys().filter(|key| key.namespace == account.namespace);
     let is_its = |key: &&ObjectKey| {
         current.cluster.objects.gateways.get(*key).is_some_and(|gateway| {
             workload_name(&current.cluster, key, gateway) == *account
                 && workload::is_of(&made.metadata, gateway)
         })
     };
-    of_namespace.clone().find(is_its).cloned()
+    current.translation.plans.keys().filter(|key| key.namespace == account.namespace).find(is_its).cloned()
 }
 
 fn pod(user: &UserInfo) -> String {

@@ -1,14 +1,15 @@
 //! What the cluster reports back for each Gateway: addresses of its Service, ready pods, and acknowledgements of data planes.
 
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::api::DynamicObject;
-use postern_config::{ObjectKey, ResourceKey, RouteName};
+use postern_config::{Change, ObjectKey, ResourceKey, RouteName, SharedMap};
 use postern_translate::api::{Condition, ConditionStatus, Gateway, GatewaySpec, Kind, ListenerSet};
 use postern_translate::kinds::ObjectSet;
-use postern_translate::snapshot::{Observed, ObservedGateway, RequestedAddresses};
+use postern_translate::snapshot::{ObservedGateway, RequestedAddresses};
 use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
 
 use crate::cluster::ObjectRef;
@@ -35,35 +36,78 @@ pub struct Acknowledged {
 pub type Generations = Arc<BTreeMap<ObjectKey, i64>>;
 
 /// Acknowledgements by Gateway.
-pub type Acknowledgements = BTreeMap<ObjectKey, Acknowledged>;
+pub type Acknowledgements = SharedMap<ObjectKey, Acknowledged>;
 
 /// Errors of applying objects, by the Gateway or XBackend that they are for and by the object itself.
-pub type WorkloadErrors = BTreeMap<ObjectRef, BTreeMap<ObjectRef, String>>;
+pub type WorkloadErrors = SharedMap<ObjectRef, BTreeMap<ObjectRef, String>>;
 
-/// Collects what is known of every Gateway, for the controller of this name.
-pub fn observed(
-    controller: &str,
-    cluster: &ClusterState,
-    acknowledged: &Acknowledgements,
-    workload_errors: &WorkloadErrors,
-) -> Observed {
-    let programmed = |set: &ListenerSet| last_programmed_generation(&set.status.as_ref()?.conditions);
-    let sets = LazyCell::new(|| listener_sets(&cluster.objects, programmed));
-    let observe = |(key, gateway): (&ObjectKey, &Arc<Gateway>)| {
-        let status = gateway.status.as_ref();
-        let from_status = || Acknowledged {
-            generation: status.and_then(|status| last_programmed_generation(&status.conditions)),
-            listener_sets: sets.get(key).cloned().unwrap_or_default(),
-            ..Acknowledged::default()
-        };
-        let acknowledged = acknowledged.get(key).cloned().unwrap_or_else(from_status);
-        let name = workload_name(cluster, key, gateway);
-        let deployment = deployment(cluster, &name, gateway);
+/// All that the cluster and data planes report at one instant.
+#[derive(Default)]
+pub struct Reports {
+    /// The watched objects.
+    pub cluster: Arc<ClusterState>,
+    /// What data planes have acknowledged.
+    pub acknowledged: Acknowledgements,
+    /// Errors of applying workloads.
+    pub workload_errors: WorkloadErrors,
+}
+
+impl Reports {
+    /// Brings up to date what the controller of this name has `observed` of every Gateway in the reports `before`.
+    pub fn observe(
+        &self,
+        controller: &str,
+        before: &Self,
+        observed: &mut SharedMap<ObjectKey, ObservedGateway>,
+    ) {
+        let objects = &self.cluster.objects;
+        let programmed = |set: &ListenerSet| last_programmed_generation(&set.status.as_ref()?.conditions);
+        let sets = LazyCell::new(|| listener_sets(objects, programmed));
+        for key in self.concerned_gateways(before) {
+            let now = objects.gateways.get(&key).map(|gateway| {
+                let status = gateway.status.as_ref();
+                let acknowledged = self.acknowledged.get(&key).cloned().unwrap_or_else(|| Acknowledged {
+                    generation: status.and_then(|status| last_programmed_generation(&status.conditions)),
+                    listener_sets: sets.get(&key).cloned().unwrap_or_default(),
+                    ..Acknowledged::default()
+                });
+                self.of_gateway(controller, &key, gateway, acknowledged)
+            });
+            observed.set(&key, now);
+        }
+    }
+
+    /// Returns the Gateways of which anything else may be reported than `before`.
+    fn concerned_gateways(&self, before: &Self) -> BTreeSet<ObjectKey> {
+        let (old, new) = (&before.cluster.objects, &self.cluster.objects);
+        let mut keys = BTreeSet::from_iter(old.gateways.changed_keys(&new.gateways).cloned());
+        if old.gateway_classes != new.gateway_classes {
+            keys.extend(new.gateways.keys().cloned());
+        }
+        keys.extend(old.listener_sets.changes(&new.listener_sets).flat_map(parents));
+        let services = old.services.changes(&new.services).flat_map(|change| change.values());
+        let managed =
+            before.cluster.managed.changes(&self.cluster.managed).flat_map(|change| change.values());
+        keys.extend(services.map(|it| &it.metadata).chain(managed.map(|it| &it.metadata)).flat_map(owners));
+        keys.extend(before.acknowledged.changed_keys(&self.acknowledged).cloned());
+        keys.extend(before.workload_errors.changed_keys(&self.workload_errors).map(|(_, key)| key.clone()));
+        keys
+    }
+
+    fn of_gateway(
+        &self,
+        controller: &str,
+        key: &ObjectKey,
+        gateway: &Gateway,
+        acknowledged: Acknowledged,
+    ) -> ObservedGateway {
+        let name = workload_name(&self.cluster, key, gateway);
+        let deployment = deployment(&self.cluster, &name, gateway);
         let is_ready = deployment.is_some_and(|deployment| ready_replicas(deployment) > 0);
-        let (addresses, further) = workload::addresses(&cluster.objects, &name, gateway);
-        let errors = workload_errors.get(&(GatewaySpec::KIND, key.clone()));
+        let (addresses, further) = workload::addresses(&self.cluster.objects, &name, gateway);
+        let errors = self.workload_errors.get(&(GatewaySpec::KIND, key.clone()));
         let (obstacles, obstacle) = address_obstacles(errors, &workload::other_services(&name, gateway));
-        let observed = ObservedGateway {
+        ObservedGateway {
             has_workload: deployment.is_some_and(|deployment| is_made_by(controller, deployment)),
             addresses,
             requested: Some(RequestedAddresses { further, obstacles }),
@@ -73,20 +117,19 @@ pub fn observed(
             refused_listeners: acknowledged.refused_listeners,
             refused_routes: acknowledged.refused_routes,
             obstacle,
-        };
-        (key.clone(), observed)
-    };
-    Observed::Known(cluster.objects.gateways.iter().map(observe).collect())
+        }
+    }
 }
 
-/// Returns whether two states of the cluster tell the same about every Gateway, so that nothing has to be collected again.
-pub fn tells_the_same(one: &ClusterState, other: &ClusterState) -> bool {
-    let (old, new) = (&one.objects, &other.objects);
-    one.managed.is_identical(&other.managed)
-        && old.gateway_classes.is_identical(&new.gateway_classes)
-        && old.gateways.is_identical(&new.gateways)
-        && old.listener_sets.is_identical(&new.listener_sets)
-        && old.services.is_identical(&new.services)
+/// Returns the Gateways that a ListenerSet names before a change and after it.
+pub fn parents(change: Change<'_, ObjectKey, Arc<ListenerSet>>) -> impl Iterator<Item = ObjectKey> {
+    change.values().filter_map(move |set| set.spec.parent_ref.gateway(&change.key.namespace))
+}
+
+/// Returns the names of an object's owners.
+pub fn owners(metadata: &ObjectMeta) -> impl Iterator<Item = ObjectKey> {
+    let namespace = metadata.namespace.as_deref().unwrap_or_default();
+    metadata.owner_references.iter().flatten().map(move |owner| ObjectKey::new(namespace, &owner.name))
 }
 
 /// Divides the errors of a Gateway's workload: those of Services for single addresses, by their places, and the first of all others.

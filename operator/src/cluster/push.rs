@@ -184,7 +184,7 @@ impl<A: Authenticate> ConfigService for Service<A> {
         tracing::info!(%gateway, pod, "data plane subscribed");
         // At most one message is buffered here.
         let (updates, mut sent) = mpsc::channel(1);
-        let session = Session { gateway, peer, desired: shared.desired.clone(), updates };
+        let session = Session { gateway, peer, desired: shared.desired.clone(), own: None, updates };
         let task = tokio::spawn(session.run(request.into_inner(), end(expires)));
         let task = AbortOnDrop::new(task, self.streams.clone());
         Ok(Response::new(Box::pin(stream::poll_fn(move |cx| {
@@ -239,6 +239,8 @@ struct Session {
     gateway: ObjectKey,
     peer: Peer,
     desired: watch::Receiver<DesiredConfigs>,
+    /// The configuration of its Gateway, once it has been read.
+    own: Option<watch::Receiver<Arc<DesiredConfig>>>,
     updates: mpsc::Sender<Result<Update, Status>>,
 }
 
@@ -279,6 +281,7 @@ impl Session {
                 () = sleep_until(ack_deadline.unwrap_or(end)), if ack_deadline.is_some() => return Err(late()),
                 () = self.updates.closed() => return Ok(()),
                 changed = self.desired.changed() => if changed.is_err() { return Ok(()) },
+                Some(()) = async { self.own.as_mut()?.changed().await.ok() } => {}
                 report = reports.message() => {
                     let Some(report) = report? else { return Ok(()) };
                     rate_limit.count()?;
@@ -298,8 +301,9 @@ impl Session {
     fn desired(&mut self) -> Result<Option<Arc<DesiredConfig>>, Status> {
         let desired = self.desired.borrow_and_update();
         let Some(desired) = desired.as_ref() else { return Ok(None) };
-        let desired = desired.get(&self.gateway).cloned();
-        desired.map(Some).ok_or_else(|| Status::permission_denied("the Gateway is gone"))
+        let own =
+            desired.get(&self.gateway).ok_or_else(|| Status::permission_denied("the Gateway is gone"))?;
+        Ok(Some(self.own.insert(own.subscribe()).borrow_and_update().clone()))
     }
 
     async fn send(&self, held: &Inventory, desired: &DesiredConfig) -> Result<(), Status> {

@@ -27,8 +27,11 @@ pub async fn run(
     let mut known = BTreeSet::new();
     while acknowledged.changed().await.is_ok() {
         let acknowledged = acknowledged.borrow_and_update().clone();
-        let refused = acknowledged.into_iter().flat_map(|(gateway, acknowledged)| {
-            acknowledged.refused.into_iter().map(move |(resource, why)| (gateway.clone(), resource, why))
+        let refused = acknowledged.iter().flat_map(|(gateway, acknowledged)| {
+            acknowledged
+                .refused
+                .iter()
+                .map(move |(resource, why)| (gateway.clone(), resource.clone(), why.clone()))
         });
         let refused: BTreeSet<_> = refused.collect();
         let (leads, desired) = (*leads.borrow(), desired.borrow().clone());

@@ -93,8 +93,8 @@ fn start_with(cluster: &Cluster, client: Client, image: &str, hosts: Hosts) -> R
     let (state_to, state) = watch::channel(None);
     let (desired_to, desired) = watch::channel(None);
     let (translations_to, _) = watch::channel(None);
-    let (errors_to, workload_errors) = watch::channel(WorkloadErrors::new());
-    let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::new());
+    let (errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
+    let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
     let (leads_to, leads) = watch::channel(true);
     let (ca_to, ca) = watch::channel(Some("bundle".to_owned()));
     let settings = Settings {

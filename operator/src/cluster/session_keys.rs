@@ -20,6 +20,21 @@ struct SessionSecret {
     is_current: bool,
 }
 
+/// A configuration as it was translated, without session keys.
+#[derive(Clone, Debug, Default)]
+pub struct Keyless {
+    config: Arc<Config>,
+    /// The number of its routes and backends that need keys.
+    users: isize,
+}
+
+impl Keyless {
+    /// Returns the configuration that follows this one.
+    pub fn updated(&self, config: Arc<Config>) -> Self {
+        Self { users: self.users + config.more_with_sessions_than(&self.config), config }
+    }
+}
+
 impl SessionSecrets {
     /// Derives secrets from keys with their names, of which one is current. Nothing that is derived tells of those keys.
     pub fn new<'a>(keys: impl IntoIterator<Item = (String, &'a [u8], bool)>) -> Self {
@@ -29,8 +44,9 @@ impl SessionSecrets {
     }
 
     /// Returns the configuration of a Gateway with its session keys. Without session persistence, it needs none.
-    pub fn add_to<'a>(&self, gateway: &ObjectKey, config: &'a Config) -> Cow<'a, Config> {
-        if !config.has_session_persistence() {
+    pub fn add_to<'a>(&self, gateway: &ObjectKey, keyless: &'a Keyless) -> Cow<'a, Config> {
+        let config = &*keyless.config;
+        if keyless.users == 0 {
             return Cow::Borrowed(config);
         }
         let keys = self.0.iter().map(|secret| (secret.name.clone(), Arc::new(secret.key(gateway))));
@@ -71,7 +87,10 @@ mod tests {
 
     fn keys(authority: &Authority, gateway: &str) -> Vec<(SecretKey, bool)> {
         let gateway = ObjectKey::new("shop", gateway);
-        let config = authority.session_secrets().add_to(&gateway, &config(true)).into_owned();
+        let config = authority
+            .session_secrets()
+            .add_to(&gateway, &Keyless::default().updated(config(true).into()))
+            .into_owned();
         config.session_keys.values().map(|key| (key.secret.clone(), key.is_current)).collect()
     }
 
@@ -82,8 +101,11 @@ mod tests {
         assert_eq!(keys(&authority, "web"), keys(&authority.clone(), "web"));
         assert_ne!(keys(&authority, "web"), keys(&authority, "api"));
         assert_ne!(keys(&authority, "web"), keys(&other, "web"));
-        let without = config(false);
-        assert_eq!(*authority.session_secrets().add_to(&ObjectKey::new("shop", "web"), &without), without);
+        let without = Keyless::default().updated(config(true).into()).updated(config(false).into());
+        assert_eq!(
+            *authority.session_secrets().add_to(&ObjectKey::new("shop", "web"), &without),
+            config(false)
+        );
     }
 
     #[test]

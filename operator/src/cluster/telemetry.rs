@@ -2,7 +2,6 @@
 
 mod objects;
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
@@ -10,7 +9,7 @@ use axum::Router;
 use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
 use axum::routing::get;
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, SharedMap};
 use postern_dataplane::ProcessStats;
 use postern_translate::Translation;
 use prometheus_client::collector::Collector;
@@ -229,7 +228,7 @@ impl Telemetry {
     }
 
     /// Replaces the expiry times of all certificates, in seconds since 1970, by Secret.
-    pub fn set_expiries(&self, certificates: &BTreeMap<ObjectKey, i64>) {
+    pub fn set_expiries(&self, certificates: &SharedMap<ObjectKey, i64>) {
         // The lock keeps a scrape from seeing half of them.
         let _registry = self.registry.lock().expect("nothing panics while it registers");
         self.expiries.clear();

@@ -12,7 +12,7 @@ use postern_config::{
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::cluster::desired::DesiredConfig;
+use crate::cluster::desired::{DesiredConfig, SomeConfigs};
 use crate::cluster::observe::{Acknowledged, Acknowledgements, Generations};
 use crate::cluster::telemetry::Telemetry;
 
@@ -35,6 +35,8 @@ struct GatewayTracker {
     versions: VecDeque<KnownVersion>,
     /// The desired configuration.
     desired: VersionedConfig,
+    /// Whether the Gateway is still ours.
+    exists: bool,
     next: u64,
 }
 
@@ -96,45 +98,24 @@ impl Tracker {
         Some(Peer { tracker: Arc::clone(self), gateway: gateway.clone(), number })
     }
 
-    /// Sets the desired configurations. Those of most Gateways are as before.
-    pub fn set_desired(&self, desired: &BTreeMap<ObjectKey, Arc<DesiredConfig>>) {
+    /// Sets the desired configurations of some Gateways.
+    pub fn set_desired(&self, some: &SomeConfigs) {
+        if some.is_empty() {
+            return;
+        }
         let mut gateways = self.lock();
-        let is_new = |(key, desired): &(&ObjectKey, &Arc<DesiredConfig>)| {
-            let newest = gateways.get(*key).and_then(|tracked| tracked.versions.back());
-            !newest.is_some_and(|newest| newest.is_of(desired))
-        };
-        let changed: Vec<_> = desired.iter().filter(is_new).collect();
-        for &(key, desired_config) in &changed {
+        for (key, desired) in some {
             let tracked = gateways.entry(key.clone()).or_default();
-            let version = &desired_config.config.version;
-            let is_new = tracked.versions.back().is_none_or(|newest| newest.version != *version);
-            let before = tracked.versions.back().and_then(|newest| newest.since).filter(|_| !is_new);
-            tracked.versions.retain(|old| old.version != *version);
-            // Without connected data planes there is no propagation to measure.
-            let since =
-                desired_config.since.filter(|_| is_new && tracked.serving().next().is_some()).or(before);
-            tracked.versions.push_back(KnownVersion {
-                version: version.clone(),
-                generation: desired_config.generation,
-                listener_sets: desired_config.listener_sets.clone(),
-                since,
-            });
-            if tracked.versions.len() > MAX_VERSIONS {
-                tracked.forget_oldest();
-            }
-            tracked.desired = desired_config.config.clone();
-            if is_new {
-                self.telemetry.traces.pushed(key, version, tracked.serving_pods());
+            tracked.exists = desired.is_some();
+            let Some(desired) = desired else { continue };
+            if tracked.add_version(desired) {
+                self.telemetry.traces.pushed(key, &desired.config.version, tracked.serving_pods());
             }
             // Data planes that follow a faster replica have it already.
             self.observe_acknowledgements(key, tracked);
+            self.publish(&gateways, key);
         }
-        let is_gone = |key: &ObjectKey, tracked: &mut GatewayTracker| {
-            !desired.contains_key(key) && tracked.peers.is_empty()
-        };
-        let gone: Vec<_> = gateways.extract_if(.., is_gone).collect();
-        let changed = changed.into_iter().map(|(key, _)| key).chain(gone.iter().map(|(key, _)| key));
-        changed.for_each(|key| self.publish(&gateways, key));
+        gateways.retain(|_, tracked| tracked.exists || !tracked.peers.is_empty());
     }
 
     fn lock(&self) -> MutexGuard<'_, Gateways> {
@@ -162,24 +143,34 @@ impl Tracker {
         let now = gateways.get(key).and_then(GatewayTracker::acknowledged);
         self.acknowledged.send_if_modified(|published| {
             let is_changed = published.get(key) != now.as_ref();
-            match now {
-                Some(now) => drop(published.insert(key.clone(), now)),
-                None => drop(published.remove(key)),
-            }
+            published.set(key, now);
             is_changed
         });
     }
 }
 
-impl KnownVersion {
-    /// Returns whether it is that of a desired configuration, and for the same generations.
-    fn is_of(&self, desired: &DesiredConfig) -> bool {
-        self.version == desired.config.version
-            && (self.generation, &self.listener_sets) == (desired.generation, &desired.listener_sets)
-    }
-}
-
 impl GatewayTracker {
+    /// Makes a configuration the desired one. Returns whether its version is another than before.
+    fn add_version(&mut self, desired: &DesiredConfig) -> bool {
+        let version = &desired.config.version;
+        let is_new = self.versions.back().is_none_or(|newest| newest.version != *version);
+        let before = self.versions.back().and_then(|newest| newest.since).filter(|_| !is_new);
+        self.versions.retain(|old| old.version != *version);
+        // Without connected data planes there is no propagation to measure.
+        let since = desired.since.filter(|_| is_new && self.serving().next().is_some()).or(before);
+        self.versions.push_back(KnownVersion {
+            version: version.clone(),
+            generation: desired.generation,
+            listener_sets: desired.listener_sets.clone(),
+            since,
+        });
+        if self.versions.len() > MAX_VERSIONS {
+            self.forget_oldest();
+        }
+        self.desired = desired.config.clone();
+        is_new
+    }
+
     /// Returns the state of each data plane that serves a configuration.
     fn serving(&self) -> impl Iterator<Item = &ClientState> {
         self.peers.values().map(|peer| &peer.state).filter(|it| it.version.is_some())
@@ -236,13 +227,14 @@ impl GatewayTracker {
         let Config { listeners, routes, layer4_routes, .. } = config;
         let failed_listeners = listeners
             .iter()
+            .take_while(|_| !failed.is_empty())
             .filter_map(|(name, listener)| Some((name.clone(), (*failed.get(&listener.port)?).clone())));
         let refused = self.refused();
         let reason = |keys: Vec<ResourceKey>| {
             keys.into_iter().find_map(|key| Some(format!("{key}: {}", refused.get(&key)?)))
         };
         // There may be thousands of routes, and of listeners for hosts of Ingresses, and hardly ever a refusal.
-        let of_listeners = listeners.iter().filter(|_| !refused.is_empty());
+        let of_listeners = listeners.iter().take_while(|_| !refused.is_empty());
         let refused_listeners = of_listeners.filter_map(|(name, listener)| {
             Some((name.clone(), reason(listener_resources(config, name, listener))?))
         });
@@ -376,20 +368,20 @@ mod tests {
             let config = VersionedConfig::new(&config);
             DesiredConfig { config, generation: Some(generation), ..DesiredConfig::default() }
         };
-        let (sender, acknowledged) = watch::channel(Acknowledgements::new());
+        let (sender, acknowledged) = watch::channel(Acknowledgements::default());
         let tracker = Tracker::new(sender, Telemetry::default());
         let generation = || acknowledged.borrow().get(&gateway).and_then(|it| it.generation);
         let first = desired(0, 1);
         let version = Some(first.config.version.clone());
-        tracker.set_desired(&[(gateway.clone(), Arc::new(first))].into());
+        tracker.set_desired(&vec![(gateway.clone(), Some(Arc::new(first)))]);
         let peer = tracker.join(&gateway, "web-1").expect("there is room");
         peer.report(ClientState { version, ..ClientState::default() });
         for number in 1..3 * MAX_VERSIONS {
-            tracker.set_desired(&[(gateway.clone(), Arc::new(desired(number, 1)))].into());
+            tracker.set_desired(&vec![(gateway.clone(), Some(Arc::new(desired(number, 1))))]);
             assert_eq!(generation(), Some(1), "after {number} changes");
         }
         for number in 1_000..=1_000 + MAX_VERSIONS {
-            tracker.set_desired(&[(gateway.clone(), Arc::new(desired(number, 2)))].into());
+            tracker.set_desired(&vec![(gateway.clone(), Some(Arc::new(desired(number, 2))))]);
         }
         assert_eq!(generation(), None, "it has not followed an edit");
     }

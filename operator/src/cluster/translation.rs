@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, SharedMap};
 use postern_translate::api::{Kind, XBackendSpec};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{Observed, Settings, Snapshot};
@@ -15,7 +15,7 @@ use tokio::time::{self, timeout};
 
 use crate::cluster::budget::Budget;
 use crate::cluster::guarded::{Suspects, guarded};
-use crate::cluster::observe::{Acknowledgements, WorkloadErrors, observed, tells_the_same};
+use crate::cluster::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::cluster::telemetry::Telemetry;
 use crate::cluster::watch::ClusterState;
 
@@ -50,20 +50,16 @@ pub struct Outputs {
 
 /// Translates after every change until an input ends. In a storm, changes wait for each other, for as long as `budget` says.
 pub async fn run(mut inputs: Inputs, outputs: Outputs, mut budget: Budget, telemetry: Telemetry) {
-    let (mut last, mut seen) = (Last::default(), Seen::default());
+    let (mut last, mut seen, mut observed) = (Last::default(), Reports::default(), SharedMap::default());
     while let Some(namespaces) = inputs.next(&seen, &budget).await {
         let Some(cluster) = inputs.cluster.borrow_and_update().clone() else { continue };
-        let has_reports = seen.read_reports(&mut inputs);
-        // Most changes are of objects that say nothing about the state of a Gateway.
-        let is_as_before =
-            last.translation.is_some() && !has_reports && tells_the_same(&seen.cluster, &cluster);
-        let observed = if is_as_before {
-            last.observed.clone()
-        } else {
-            let Seen { acknowledged, workload_errors, .. } = &seen;
-            observed(&inputs.settings.controller_name, &cluster, acknowledged, workload_errors)
+        let reports = Reports {
+            cluster: cluster.clone(),
+            acknowledged: inputs.acknowledged.borrow_and_update().clone(),
+            workload_errors: inputs.workload_errors.borrow_and_update().clone(),
         };
-        seen.cluster = cluster.clone();
+        reports.observe(&inputs.settings.controller_name, &seen, &mut observed);
+        seen = reports;
         let snapshot = Snapshot {
             objects: cluster.objects.clone(),
             absent_kinds: cluster.absent_kinds(),
@@ -72,7 +68,7 @@ pub async fn run(mut inputs: Inputs, outputs: Outputs, mut budget: Budget, telem
                 crds: Some(cluster.crds.clone()),
                 ..inputs.settings.clone()
             },
-            observed,
+            observed: Observed::Known(observed.clone()),
             obstacles: obstacles(&seen.workload_errors),
         };
         // Our own status writes come back as changes; they need no new translation.
@@ -100,7 +96,7 @@ pub async fn run(mut inputs: Inputs, outputs: Outputs, mut budget: Budget, telem
 
 impl Inputs {
     /// Waits for changes until it is their turn; returns the namespaces that they are in, or `None` once an input has ended.
-    async fn next(&mut self, seen: &Seen, budget: &Budget) -> Option<BTreeSet<String>> {
+    async fn next(&mut self, seen: &Reports, budget: &Budget) -> Option<BTreeSet<String>> {
         self.changed().await.ok()?;
         loop {
             let namespaces = self.changed_namespaces(seen);
@@ -126,45 +122,13 @@ impl Inputs {
     }
 
     /// Returns the namespaces in which anything is not as it was read last.
-    fn changed_namespaces(&self, seen: &Seen) -> BTreeSet<String> {
+    fn changed_namespaces(&self, seen: &Reports) -> BTreeSet<String> {
         let cluster = self.cluster.borrow();
         let (acknowledged, errors) = (self.acknowledged.borrow(), self.workload_errors.borrow());
         let of_objects = cluster.iter().flat_map(|cluster| cluster.recent.since(&seen.cluster.recent));
-        let of_gateways = differences(&acknowledged, &seen.acknowledged).map(|gateway| &gateway.namespace);
-        let of_workloads = differences(&errors, &seen.workload_errors).map(|(_, owner)| &owner.namespace);
+        let of_gateways = acknowledged.changed_keys(&seen.acknowledged).map(|gateway| &gateway.namespace);
+        let of_workloads = errors.changed_keys(&seen.workload_errors).map(|(_, owner)| &owner.namespace);
         of_objects.chain(of_gateways).chain(of_workloads).cloned().collect()
-    }
-}
-
-/// Returns the keys whose values are different in two maps, or in only one of them. Some come twice.
-fn differences<'a, K: Ord, V: PartialEq>(
-    one: &'a BTreeMap<K, V>,
-    other: &'a BTreeMap<K, V>,
-) -> impl Iterator<Item = &'a K> {
-    // Most of the time, there are thousands of keys and no difference.
-    let keys = (one != other).then(|| one.keys().chain(other.keys()));
-    keys.into_iter().flatten().filter(move |key| one.get(*key) != other.get(*key))
-}
-
-/// The inputs as they were read last.
-#[derive(Default)]
-struct Seen {
-    cluster: Arc<ClusterState>,
-    acknowledged: Acknowledgements,
-    workload_errors: WorkloadErrors,
-}
-
-impl Seen {
-    /// Reads what data planes and the API server report; returns whether that is anything new.
-    fn read_reports(&mut self, inputs: &mut Inputs) -> bool {
-        let acknowledged = inputs.acknowledged.borrow_and_update();
-        let errors = inputs.workload_errors.borrow_and_update();
-        let is_new = (&*acknowledged, &*errors) != (&self.acknowledged, &self.workload_errors);
-        if is_new {
-            self.acknowledged.clone_from(&acknowledged);
-            self.workload_errors.clone_from(&errors);
-        }
-        is_new
     }
 }
 

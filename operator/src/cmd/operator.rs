@@ -50,8 +50,8 @@ async fn operate(settings: Settings) -> Result<Verdict, Failure> {
     let (state_to, state) = watch::channel(None);
     let (desired_to, desired) = watch::channel(None);
     let (translations_to, translations) = watch::channel(None);
-    let (errors_to, workload_errors) = watch::channel(WorkloadErrors::new());
-    let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::new());
+    let (errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
+    let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
     let (ca_to, ca) = watch::channel(None);
     let (tls_to, tls) = watch::channel(None);
     let (sessions_to, sessions) = watch::channel(None);

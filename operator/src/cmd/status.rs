@@ -89,7 +89,7 @@ fn class_table(objects: &ObjectSet, translation: &Translation) -> String {
     table.render()
 }
 
-fn gateway_table(objects: &ObjectSet, gateways: &[(&ObjectKey, &GatewayStatus)]) -> String {
+fn gateway_table(objects: &ObjectSet, gateways: &[(&ObjectKey, &Arc<GatewayStatus>)]) -> String {
     let mut table = Table::new(["GATEWAY", "CLASS", "ADDRESS", "ACCEPTED", "PROGRAMMED"]);
     for (key, status) in gateways {
         let class = objects.gateways.get(*key).map_or("", |gateway| &gateway.spec.gateway_class_name);
@@ -119,7 +119,7 @@ fn listener_set_table(objects: &ObjectSet, sets: &[(&ObjectKey, &Arc<ListenerSet
 
 fn listener_table(
     objects: &ObjectSet,
-    gateways: &[(&ObjectKey, &GatewayStatus)],
+    gateways: &[(&ObjectKey, &Arc<GatewayStatus>)],
     sets: &[(&ObjectKey, &Arc<ListenerSetStatus>)],
 ) -> String {
     let title =

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, SharedMap};
 use postern_dataplane::{AccessLogOutput, Applied, Binds, Plane, Settings};
 use postern_translate::Plan;
 
@@ -41,7 +41,7 @@ impl DataPlanes {
     /// Applies the plans. Data planes of Gateways that are gone are drained in the background.
     ///
     /// Fails if a thread cannot be started.
-    pub async fn apply(&mut self, plans: &BTreeMap<ObjectKey, Plan>) -> io::Result<AppliedPlans> {
+    pub async fn apply(&mut self, plans: &SharedMap<ObjectKey, Plan>) -> io::Result<AppliedPlans> {
         let gone = Vec::from_iter(self.planes.extract_if(.., |gateway, _| !plans.contains_key(gateway)));
         for (_, plane) in gone {
             tokio::spawn(plane.drain(DRAIN_TIMEOUT));

@@ -5,7 +5,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use postern_config::{ListenerName, ObjectKey, Protocol};
+use postern_config::{ListenerName, ObjectKey, Protocol, SharedMap};
 use postern_dataplane::Applied;
 use postern_translate::api::GatewayStatusAddress;
 use postern_translate::kinds::ObjectSet;
@@ -159,9 +159,9 @@ impl Reloader {
         let objects = &snapshot.objects;
         let mut old = stamp::present(objects);
         old.gateway_classes.append(&mut self.statuses.gateway_classes);
-        old.gateways.append(&mut self.statuses.gateways);
-        old.listener_sets.append(&mut self.statuses.listener_sets);
-        old.routes.extend(self.statuses.routes.iter().map(|(name, status)| (name.clone(), status.clone())));
+        old.gateways.extend(std::mem::take(&mut *self.statuses.gateways));
+        old.listener_sets.extend(std::mem::take(&mut *self.statuses.listener_sets));
+        old.routes.extend(std::mem::take(&mut *self.statuses.routes));
         self.statuses = stamp::stamped(translation.statuses.clone(), &old, stamp::now());
         let Some(pages) = &self.pages else { return };
         let configs = translation
@@ -259,9 +259,9 @@ fn attached_routes(statuses: &Statuses, gateway: &ObjectKey, listener: &Listener
 /// Converts the state of the data planes into observations for translation.
 fn observed(
     objects: &ObjectSet,
-    plans: &BTreeMap<ObjectKey, Plan>,
+    plans: &SharedMap<ObjectKey, Plan>,
     served: &AppliedPlans,
-) -> BTreeMap<ObjectKey, ObservedGateway> {
+) -> SharedMap<ObjectKey, ObservedGateway> {
     let generations = objects.listener_sets.iter();
     let generations = generations.filter_map(|(key, set)| Some((key.clone(), set.metadata.generation?)));
     let generations: Arc<BTreeMap<_, _>> = Arc::new(generations.collect());

@@ -33,7 +33,9 @@ pub fn present(objects: &ObjectSet) -> Statuses {
     let listener_sets = objects.listener_sets.iter();
     Statuses {
         gateway_classes: classes.collect(),
-        gateways: gateways.filter_map(|(key, it)| Some((key.clone(), it.status.clone()?))).collect(),
+        gateways: gateways
+            .filter_map(|(key, it)| Some((key.clone(), Arc::new(it.status.clone()?))))
+            .collect(),
         listener_sets: listener_sets
             .filter_map(|(key, it)| Some((key.clone(), Arc::new(it.status.clone()?))))
             .collect(),
@@ -62,15 +64,16 @@ pub fn pair(new: &mut Statuses, old: &Statuses, change: Change<'_>) {
         let old = old.gateway_classes.get(name).map_or(&[][..], |old| &old.conditions);
         change(&mut status.conditions, old);
     }
-    for (key, status) in &mut new.gateways {
+    new.gateways.for_each_mut(|key, status| {
+        let status = Arc::make_mut(status);
         let old = old.gateways.get(key).map(|old| (&*old.conditions, &*old.listeners));
         pair_with_listeners((&mut status.conditions, &mut status.listeners), old, change);
-    }
-    for (key, status) in &mut new.listener_sets {
+    });
+    new.listener_sets.for_each_mut(|key, status| {
         let status = Arc::make_mut(status);
         let old = old.listener_sets.get(key).map(|old| (&*old.conditions, &*old.listeners));
         pair_with_listeners((&mut status.conditions, &mut status.listeners), old, change);
-    }
+    });
     new.routes.for_each_mut(|name, status| {
         let old = old.routes.get(name).map_or(&[][..], |old| &old.parents);
         pair_entries(&mut Arc::make_mut(status).parents, old, change);
@@ -125,7 +128,7 @@ pub fn list(objects: &ObjectSet, statuses: &Statuses, wanted: impl Fn(&str) -> b
         items.push(item(object, statuses.gateway_classes.get(&key.name)));
     }
     for (key, object) in chosen(&objects.gateways, &wanted) {
-        items.push(item(object, statuses.gateways.get(key)));
+        items.push(item(object, statuses.gateways.get(key).map(Arc::as_ref)));
     }
     for (key, object) in chosen(&objects.listener_sets, &wanted) {
         items.push(item(object, statuses.listener_sets.get(key).map(Arc::as_ref)));

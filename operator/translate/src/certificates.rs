@@ -21,7 +21,7 @@ pub const CERTIFICATE_ENTRIES: [&str; 3] = ["tls.crt", "tls.key", "ca.crt"];
 pub const MAX_CERTIFICATE_ENTRY: usize = 64 * 1024;
 
 /// A certificate with its key.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct Pair {
     /// Chain and key.
     pub(crate) certificate: Arc<Certificate>,

@@ -6,7 +6,7 @@ use postern_config::{CertificateKey, Config, ObjectKey};
 
 use crate::api::{Gateway, GatewaySpec, ParametersReference, ProtocolType};
 use crate::certificates::{self, Pair};
-use crate::inputs::{Inputs, Memo};
+use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::listener_sets::{self, ListenerSets, OurListenerSet};
 use crate::listeners::{self, OurListener};
 use crate::parameters::GatewayParameters;
@@ -17,6 +17,9 @@ use crate::{classes, clients, parameters, telemetry, unsupported, workload};
 
 /// All Gateways by name, with what follows from those that are ours.
 pub(crate) type Gateways = Memo<ObjectKey, Option<OurGateway>>;
+
+/// What a refresh has changed of them.
+pub(crate) type RefreshedGateways = Refreshed<ObjectKey, Option<OurGateway>>;
 
 /// A Gateway of ours.
 #[derive(Debug)]
@@ -46,6 +49,13 @@ impl OurGateway {
     pub(crate) fn all_listeners(&self) -> impl Iterator<Item = &Arc<OurListener>> {
         self.listeners.iter().chain(self.listener_sets.iter().flat_map(|set| &set.listeners))
     }
+
+    /// Returns the Gateway, whose name is `key`, and its ListenerSets, each with its listeners.
+    fn parents(&self, key: &ObjectKey) -> impl Iterator<Item = (ParentKey, &Vec<Arc<OurListener>>)> {
+        let sets =
+            self.listener_sets.iter().map(|set| (ParentKey::listener_set(set.key.clone()), &set.listeners));
+        std::iter::once((ParentKey::gateway(key.clone()), &self.listeners)).chain(sets)
+    }
 }
 
 /// Returns the Gateways that are ours.
@@ -53,15 +63,18 @@ pub(crate) fn ours(gateways: &Gateways) -> impl Iterator<Item = (&ObjectKey, &Ou
     gateways.iter().filter_map(|(key, gateway)| Some((key, gateway.as_ref()?)))
 }
 
-/// Returns the parents that routes can attach to.
-pub(crate) fn parents(gateways: &Gateways) -> Parents {
-    let offers = |listeners: &[Arc<OurListener>]| listeners.iter().map(|it| it.offer.clone()).collect();
-    let parents = ours(gateways).flat_map(|(key, gateway)| {
-        let sets = gateway.listener_sets.iter();
-        let sets = sets.map(|set| (ParentKey::listener_set(set.key.clone()), offers(&set.listeners)));
-        std::iter::once((ParentKey::gateway(key.clone()), offers(&gateway.listeners))).chain(sets)
-    });
-    parents.collect()
+/// Returns the parents that routes can attach to after a refresh, given those before it.
+pub(crate) fn parents(before: &Parents, refreshed: &RefreshedGateways, gateways: &Gateways) -> Parents {
+    let mut parents = before.clone();
+    for (key, gateway) in &refreshed.outdated {
+        gateway.iter().flat_map(|it| it.parents(key)).for_each(|(parent, _)| _ = parents.remove(&parent));
+    }
+    for (key, gateway) in refreshed.results(gateways) {
+        for (parent, listeners) in gateway.iter().flat_map(|it| it.parents(key)) {
+            parents.insert(parent, listeners.iter().map(|it| it.offer.clone()).collect());
+        }
+    }
+    parents
 }
 
 /// The listeners of all Gateways, each judged by itself; none of those that are not ours.

@@ -23,8 +23,8 @@ const MAX_WARNINGS: usize = 16;
 #[derive(Debug, Default)]
 pub(crate) struct IngressOutcomes {
     pub(crate) all: SharedMap<ObjectKey, Arc<IngressOutcome>>,
-    /// The addresses of our Gateways that they were made with.
-    addresses: BTreeMap<ObjectKey, Vec<GatewayStatusAddress>>,
+    /// The statuses of our Gateways that they were made with.
+    gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
 }
 
 impl IngressOutcomes {
@@ -32,13 +32,12 @@ impl IngressOutcomes {
     pub(crate) fn refresh(
         &mut self,
         (ingresses, routes, owners): (&Ingresses, &RouteResults, &Owners),
-        gateways: &BTreeMap<ObjectKey, GatewayStatus>,
+        gateways: &SharedMap<ObjectKey, Arc<GatewayStatus>>,
         mut changed: BTreeSet<ObjectKey>,
         touched: &Touched,
     ) {
-        let addresses = gateways.iter().map(|(key, status)| (key, &status.addresses));
-        if !addresses.clone().eq(&self.addresses) {
-            self.addresses = addresses.map(|(key, addresses)| (key.clone(), addresses.clone())).collect();
+        let before = std::mem::replace(&mut self.gateways, gateways.clone());
+        if before.changes(gateways).any(|it| it.differs_in(|status| &status.addresses)) {
             changed.extend(ingresses.iter().map(|(key, _)| key.clone()));
         }
         changed.extend(
@@ -73,7 +72,7 @@ impl IngressOutcomes {
         let mut addresses = Vec::new();
         let mut warnings = BTreeSet::new();
         if let Some(gateway) = &ingress.gateway {
-            let of_gateway = self.addresses.get(gateway)?;
+            let of_gateway = &self.gateways.get(gateway)?.addresses;
             if judge((ingress, gateway), routes, owners, &mut refusals, &mut warnings) {
                 addresses = of_gateway.iter().map(address).collect();
             }

@@ -20,7 +20,7 @@ use crate::refusal::{Reason, Refusal, one_of};
 use crate::{backends, clients, unsupported};
 
 /// A listener of a Gateway of ours, or of a ListenerSet of such a Gateway.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct OurListener {
     /// What it offers to routes.
     pub(crate) offer: Arc<ParentListener>,

@@ -13,7 +13,7 @@ use crate::refusal::{Reason, Refusal};
 const NAME_LABEL: &str = "kubernetes.io/metadata.name";
 
 /// `allowedRoutes.namespaces` of a listener, or `allowedListeners.namespaces` of a Gateway.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) enum AllowedNamespaces {
     /// All of them.
     All,

@@ -1,16 +1,16 @@
 //! Parents as routes see them: the listeners that a `parentRef` can lead to.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use postern_config::{Hostname, ListenerName, ObjectKey, RouteKind};
+use postern_config::{Hostname, ListenerName, ObjectKey, RouteKind, SharedMap};
 
 use crate::api::{GROUP, GatewaySpec, Kind, ListenerSetSpec, ParentReference, SectionName};
 use crate::namespaces::AllowedNamespaces;
 
 /// The listeners of our parents, in the order of their objects.
-pub(crate) type Parents = BTreeMap<ParentKey, Vec<Arc<ParentListener>>>;
+pub(crate) type Parents = SharedMap<ParentKey, Arc<[Arc<ParentListener>]>>;
 
 /// Kind, namespace and name of an object that has listeners.
 #[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
@@ -71,7 +71,7 @@ pub fn listener_set_of(listener: &ListenerName) -> Option<ObjectKey> {
 
 /// A listener as routes see it. A route depends on nothing else of its parents, and is translated again when one of these
 /// fields changes.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct ParentListener {
     /// The listener.
     pub(crate) key: ListenerKey,

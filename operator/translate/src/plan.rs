@@ -5,7 +5,7 @@ mod assembly;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{BackendKey, ObjectKey};
+use postern_config::{BackendKey, ObjectKey, SharedMap};
 
 use self::assembly::Assembly;
 use crate::gateways::Gateways;
@@ -18,7 +18,7 @@ use crate::translation::Plan;
 /// The plans of our Gateways. What changes in one is exchanged, and the rest is kept.
 #[derive(Debug, Default)]
 pub(crate) struct Plans {
-    of_gateways: BTreeMap<ObjectKey, Plan>,
+    of_gateways: SharedMap<ObjectKey, Plan>,
     assemblies: BTreeMap<ObjectKey, Assembly>,
     backends: ServedBackends,
     /// The Gateways that forward to each backend.
@@ -95,7 +95,7 @@ impl Plans {
     }
 
     /// Returns the plans by Gateway.
-    pub(crate) fn all(&self) -> &BTreeMap<ObjectKey, Plan> {
+    pub(crate) fn all(&self) -> &SharedMap<ObjectKey, Plan> {
         &self.of_gateways
     }
 }

@@ -24,9 +24,8 @@ pub(crate) type Touched = BTreeMap<ObjectKey, BTreeSet<RouteName>>;
 /// Returns the routes that a refresh has changed, with the Gateways that serve them, or did.
 pub(crate) fn touched(refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) -> Touched {
     let before = refreshed.outdated.iter().map(|(name, result)| (name, result));
-    let now = refreshed.made.iter().filter_map(|name| Some((name, routes.peek(name)?)));
     let mut touched = Touched::new();
-    for (name, result) in before.chain(now) {
+    for (name, result) in before.chain(refreshed.results(routes)) {
         for (gateway, _) in &result.served {
             touched.entry(gateway.clone()).or_default().insert(name.clone());
         }

@@ -1,6 +1,5 @@
 //! What all routes come to: their statuses, their remarks, and how many each listener has. It follows the routes that change.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use postern_config::{ObjectKey, RouteName, SharedMap};
@@ -15,20 +14,21 @@ use crate::snapshot::Observed;
 use crate::status;
 use crate::translation::Note;
 
+/// How many routes are attached to each listener that has any.
+pub(crate) type AttachedRoutes = SharedMap<ListenerKey, i32>;
+
 /// The totals as if no route lost a host or were refused by data planes. Few are, and those are looked at each time.
 #[derive(Debug, Default)]
 pub(crate) struct RouteTotals {
     statuses: SharedMap<RouteName, Arc<RouteStatus>>,
     notes: SharedMap<RouteName, Vec<Note>>,
-    attached: SharedMap<ListenerKey, i32>,
+    attached: AttachedRoutes,
 }
 
 impl RouteTotals {
     /// Follows a refresh of the routes.
     pub(crate) fn refresh(&mut self, refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) {
-        let before = refreshed.outdated.iter().map(|(_, result)| (result, -1));
-        let now = refreshed.made.iter().filter_map(|name| Some((routes.peek(name)?, 1)));
-        for (result, more) in before.chain(now) {
+        for (result, more) in refreshed.balance(routes) {
             for listener in &result.attached_listeners {
                 let count = self.attached.get(&listener.key).unwrap_or(&0) + more;
                 self.attached.set(&listener.key, (count > 0).then_some(count));
@@ -51,12 +51,12 @@ impl RouteTotals {
     }
 
     /// Returns the `attachedRoutes` of listeners.
-    pub(crate) fn attached(&self, routes: &RouteResults, owners: &Owners) -> BTreeMap<&ListenerKey, i32> {
-        let mut attached: BTreeMap<_, _> = self.attached.iter().map(|(key, count)| (key, *count)).collect();
+    pub(crate) fn attached(&self, routes: &RouteResults, owners: &Owners) -> AttachedRoutes {
+        let mut attached = self.attached.clone();
         for (gateway, name, _) in owners.losses().filter(|(.., loss)| loss.is_total()) {
             let listeners = routes.peek(name).into_iter().flat_map(|result| &result.attached_listeners);
             for listener in listeners.filter(|listener| listener.gateway == *gateway) {
-                attached.get_mut::<ListenerKey>(&listener.key).into_iter().for_each(|count| *count -= 1);
+                attached.get_mut(&listener.key).into_iter().for_each(|count| *count -= 1);
             }
         }
         attached

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 use std::sync::Arc;
 
-use postern_config::{ObjectKey, RouteName};
+use postern_config::{ObjectKey, RouteName, SharedMap};
 use serde_json::Value;
 
 use crate::api::{Gateway, GatewayClassSpec, GatewayStatusAddress};
@@ -250,7 +250,7 @@ pub enum Observed {
     #[default]
     Assumed,
     /// What is known of each Gateway.
-    Known(BTreeMap<ObjectKey, ObservedGateway>),
+    Known(SharedMap<ObjectKey, ObservedGateway>),
 }
 
 /// What is known of one Gateway.

@@ -17,7 +17,7 @@ use crate::workload::Workload;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Translation {
     /// What to run for each Gateway that is ours.
-    pub plans: BTreeMap<ObjectKey, Plan>,
+    pub plans: SharedMap<ObjectKey, Plan>,
     /// The Services that find the pods of XBackends, by XBackend. Empty without a cluster.
     pub pod_selectors: BTreeMap<ObjectKey, Arc<Service>>,
     /// The statuses that we want, in full: an object that is not here has no status of ours.
@@ -25,7 +25,7 @@ pub struct Translation {
     /// Remarks that have no place in a status, in the order of kind and name.
     pub notes: Vec<Note>,
     /// When the served certificates expire, in seconds since 1970, by Secret.
-    pub expiries: BTreeMap<ObjectKey, i64>,
+    pub expiries: SharedMap<ObjectKey, i64>,
 }
 
 /// What to run for one Gateway.
@@ -55,9 +55,9 @@ pub struct Statuses {
     /// Of the GatewayClasses that name our controller, by name.
     pub gateway_classes: BTreeMap<String, GatewayClassStatus>,
     /// Of the Gateways that are ours.
-    pub gateways: BTreeMap<ObjectKey, GatewayStatus>,
+    pub gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
     /// Of the ListenerSets of Gateways that are ours.
-    pub listener_sets: BTreeMap<ObjectKey, Arc<ListenerSetStatus>>,
+    pub listener_sets: SharedMap<ObjectKey, Arc<ListenerSetStatus>>,
     /// Of the routes with a parentRef to one of these; only the entries of those parents.
     pub routes: SharedMap<RouteName, Arc<RouteStatus>>,
     /// Of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of those

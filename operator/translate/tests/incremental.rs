@@ -180,7 +180,7 @@ fn renewed_certificate_makes_no_new_workload() {
     let (mut snapshot, mut translator) = (shop(), Translator::default());
     snapshot.settings.infrastructure = Some(Infrastructure::default());
     let mut plan =
-        |snapshot: &Snapshot| translator.translate(snapshot).plans.into_values().next().expect("it");
+        |snapshot: &Snapshot| translator.translate(snapshot).plans.values().next().cloned().expect("it");
     let before = plan(&snapshot);
     let mut secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata("cert", "shop"),
         "stringData": { "tls.crt": "@certificate renewed", "tls.key": "@key renewed" } });

@@ -108,6 +108,12 @@ proptest! {
                 true => snapshot.objects.remove(object["kind"].as_str().expect("a kind"), &parsed.key()),
                 false => _ = snapshot.objects.insert(parsed),
             }
+            // Now and then, another Gateway is the one of which anything is known.
+            if index.index(1 << 16) % 4 == 0 {
+                let blocked = ObservedGateway { obstacle: Some("a stranger".into()), ..ObservedGateway::default() };
+                let gateway = snapshot.objects.gateways.keys().nth(index.index(4));
+                snapshot.observed = Observed::Known(gateway.map(|key| (key.clone(), blocked)).into_iter().collect());
+            }
             prop_assert_eq!(translator.translate(&snapshot), translate(&snapshot), "after {}", object);
         }
     }
@@ -323,20 +329,17 @@ fn without(config: &Config, route: &RouteName) -> Config {
 }
 
 /// The statuses of Gateways but for their counts of routes: a route that is not accepted any more does not count.
-fn uncounted(translation: &Translation) -> BTreeMap<ObjectKey, postern_translate::api::GatewayStatus> {
+fn uncounted(translation: &Translation) -> SharedMap<ObjectKey, Arc<postern_translate::api::GatewayStatus>> {
     let mut gateways = translation.statuses.gateways.clone();
-    for listener in gateways.values_mut().flat_map(|gateway| &mut gateway.listeners) {
-        listener.attached_routes = 0;
-    }
+    gateways
+        .for_each_mut(|_, it| Arc::make_mut(it).listeners.iter_mut().for_each(|it| it.attached_routes = 0));
     gateways
 }
 
 /// The same of ListenerSets.
-fn uncounted_sets(translation: &Translation) -> BTreeMap<ObjectKey, Arc<ListenerSetStatus>> {
+fn uncounted_sets(translation: &Translation) -> SharedMap<ObjectKey, Arc<ListenerSetStatus>> {
     let mut sets = translation.statuses.listener_sets.clone();
-    for listener in sets.values_mut().flat_map(|set| &mut Arc::make_mut(set).listeners) {
-        listener.attached_routes = 0;
-    }
+    sets.for_each_mut(|_, it| Arc::make_mut(it).listeners.iter_mut().for_each(|it| it.attached_routes = 0));
     sets
 }
 

@@ -8,7 +8,7 @@ use postern_config::ObjectKey;
 use postern_translate::workload::{CA_KEY, Workload};
 use serde_json::{Value, json};
 
-use super::drift::drift;
+use super::drift::{Drift, drift};
 use super::record::ApplyRecord;
 use super::{Applier, delete_params, rollout};
 use crate::cluster::MANAGER;
@@ -34,6 +34,11 @@ impl DesiredObject {
         let uid = &self.value["metadata"]["ownerReferences"][0]["uid"];
         present.owner_references.iter().flatten().any(|owner| *uid == owner.uid.as_str())
     }
+
+    /// Returns whether an apply would repair nothing of a drift.
+    fn tolerates(&self, drifted: &[Drift], last: Option<&ApplyRecord>) -> bool {
+        drifted.is_empty() || last.is_some_and(|record| record.explains(&self.hash, drifted))
+    }
 }
 
 /// The result for an object.
@@ -57,6 +62,13 @@ pub enum ApplyError {
 }
 
 impl Applier {
+    /// Returns whether an object exists and is as desired.
+    pub(super) fn is_in_sync(&self, cluster: &ClusterState, desired: &DesiredObject) -> bool {
+        let name = (desired.kind, desired.key.clone());
+        let present = cluster.managed.get(&name).filter(|present| desired.has_owner_of(&present.metadata));
+        present.is_some_and(|it| desired.tolerates(&drift(it, &desired.value), self.records.get(&name)))
+    }
+
     /// Applies one object if it has drifted.
     pub(super) async fn object(
         &self,
@@ -76,8 +88,7 @@ impl Applier {
         }
         let drifted = present.map(|present| drift(present, &desired.value)).unwrap_or_default();
         let record = self.records.get(&name);
-        let is_explained = || record.is_some_and(|record| record.explains(&desired.hash, &drifted));
-        if present.is_some() && (drifted.is_empty() || is_explained()) {
+        if present.is_some() && desired.tolerates(&drifted, record) {
             return Ok(Outcome::InSync);
         }
         if record.is_some_and(|record| record.must_wait(base.as_ref(), &desired.hash)) {

@@ -58,7 +58,7 @@ async fn follows_routes(cluster: &Cluster, running: &Running, name: &str) {
     ));
     let is_served = |_: &Cluster| {
         let desired = running.desired.borrow().clone().expect("a translation");
-        let plan = desired.translation.plans.get(&"shop/web".parse().expect("a key"));
+        let plan = desired.translation.plans.get(&postern_config::ObjectKey::new("shop", "web"));
         plan.is_some_and(|plan| plan.config.routes.keys().any(|route| route.key.name == name))
     };
     running.until("the new route is served", is_served).await;

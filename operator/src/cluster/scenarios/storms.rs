@@ -132,8 +132,8 @@ async fn change_is_translated_at_once_while_another_namespace_storms() {
     let (state_to, state) = watch::channel(None);
     tokio::spawn(cluster_watch::run(cluster.client(), Default::default(), state_to, Telemetry::default()));
     let (desired_to, mut desired) = watch::channel(None);
-    let (_acknowledged_to, acknowledged) = watch::channel(Acknowledgements::new());
-    let (_errors_to, workload_errors) = watch::channel(WorkloadErrors::new());
+    let (_acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
+    let (_errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
     let inputs = Inputs { settings: Settings::default(), cluster: state, acknowledged, workload_errors };
     let outputs = Outputs { desired: desired_to, translations: watch::Sender::default() };
     // By the clock of the test, translations take no time. After this one, changes of its namespace wait for a second.
@@ -177,8 +177,12 @@ async fn propagation_is_measured_from_the_first_change_that_waits_for_translatio
         let snapshot = Snapshot { objects: cluster.objects.clone(), ..Snapshot::default() };
         let translation = Arc::new(translate(&snapshot));
         current_to.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
-        desired.changed().await.expect("it is published");
-        desired.borrow_and_update().as_ref().and_then(|all| all[&gateway].since).expect("it is measured")
+        sleep(Duration::from_millis(1)).await;
+        desired
+            .borrow_and_update()
+            .as_ref()
+            .and_then(|all| all[&gateway].borrow().since)
+            .expect("it is measured")
     };
     let limit = Duration::from_secs(20);
     timeout(limit, translate_with(1)).await.expect("the first state is translated");

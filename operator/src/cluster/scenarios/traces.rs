@@ -38,8 +38,11 @@ async fn start_data_planes(running: &Running) {
     tokio::spawn(publish(running.desired.clone(), sessions, desired_to, tracker));
     let key = gateway.clone();
     tokio::spawn(async move {
-        while desired.changed().await.is_ok() {
-            let version = desired.borrow_and_update().as_ref().map(|all| all[&key].config.version.clone());
+        let all = desired.wait_for(Option::is_some).await.expect("it is published").clone();
+        let mut own = all.unwrap_or_default()[&key].subscribe();
+        own.mark_changed();
+        while own.changed().await.is_ok() {
+            let version = Some(own.borrow_and_update().config.version.clone());
             for peer in &peers {
                 peer.report(ClientState { version: version.clone(), ..ClientState::default() });
             }

@@ -11,7 +11,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::core::discovery::ApiResource;
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec, Object};
-use postern_translate::kinds::{AnyRoute, ObjectSet};
+use postern_translate::kinds::AnyRoute;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
@@ -52,11 +52,11 @@ impl StatusWriter {
         if let Some((count, first)) = self.failed.take() {
             tracing::warn!(count, first, "could not write statuses, will retry");
         }
-        let last = self.last.take();
-        self.classes_and_gateways(last.as_deref(), &desired);
-        self.listener_sets(last.as_deref(), &desired);
-        self.descendants(last.as_deref(), &desired);
-        let last = last.unwrap_or_default();
+        let last = self.last.take().unwrap_or_default();
+        self.classes(&last, &desired);
+        self.gateways(&last, &desired);
+        self.listener_sets(&last, &desired);
+        self.descendants(&last, &desired);
         self.routes(&last, &desired);
         self.ingresses(&last, &desired);
         // What is left of these are objects that are gone.
@@ -70,51 +70,47 @@ impl StatusWriter {
         self.last = Some(desired);
     }
 
-    fn classes_and_gateways(&mut self, last: Option<&DesiredState>, desired: &DesiredState) {
+    fn classes(&mut self, last: &DesiredState, desired: &DesiredState) {
         let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
         for (key, class) in &objects.gateway_classes {
             let status = statuses.gateway_classes.get(&key.name);
-            let is_settled = last.is_some_and(|last| {
-                is_same(last.cluster.objects.gateway_classes.get(key), Some(class))
-                    && last.translation.statuses.gateway_classes.get(&key.name) == status
-            });
+            let is_settled =
+                last.cluster.objects.gateway_classes.get(key).is_some_and(|it| Arc::ptr_eq(it, class))
+                    && last.translation.statuses.gateway_classes.get(&key.name) == status;
             if !is_settled || self.is_due(GatewayClassSpec::KIND, key) {
                 self.add(desired, Target::new(key, class), status.cloned().map(Arc::new));
             }
         }
-        for (key, gateway) in &objects.gateways {
-            let status = statuses.gateways.get(key);
-            let is_settled = last.is_some_and(|last| {
-                is_same(last.cluster.objects.gateways.get(key), Some(gateway))
-                    && last.translation.statuses.gateways.get(key) == status
-            });
-            if !is_settled || self.is_due(GatewaySpec::KIND, key) {
-                self.add(desired, Target::new(key, gateway), status.cloned().map(Arc::new));
-            }
+    }
+
+    fn gateways(&mut self, last: &DesiredState, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects.gateways, &desired.translation.statuses.gateways);
+        let mut keys = self.due_of(GatewaySpec::KIND);
+        keys.extend(last.cluster.objects.gateways.changed_keys(objects).cloned());
+        keys.extend(last.translation.statuses.gateways.changed_keys(statuses).cloned());
+        for (key, gateway) in keys.iter().filter_map(|key| objects.get_key_value(key)) {
+            self.add(desired, Target::new(key, gateway), statuses.get(key).cloned());
         }
     }
 
-    fn listener_sets(&mut self, last: Option<&DesiredState>, desired: &DesiredState) {
-        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
-        for (key, set) in &objects.listener_sets {
-            let status = statuses.listener_sets.get(key);
-            let former = last.and_then(|last| last.translation.statuses.listener_sets.get(key));
-            let before = last.and_then(|last| last.cluster.objects.listener_sets.get(key));
-            // Without a status of ours, it depends on its Gateway whether the last one has to be taken back.
-            let is_parent_same = || {
-                let gateway = set.spec.parent_ref.gateway(&key.namespace);
-                let exists = |objects: &ObjectSet| {
-                    gateway.as_ref().is_some_and(|it| objects.gateways.contains_key(it))
-                };
-                last.is_some_and(|last| exists(&last.cluster.objects) == exists(objects))
-            };
-            let is_settled = is_same(before, Some(set))
-                && is_same(former, status)
-                && (status.is_some() || is_parent_same());
-            if !is_settled || self.is_due(ListenerSetSpec::KIND, key) {
-                let retracted = || orphaned(set, objects).map(Arc::new);
-                self.add(desired, Target::new(key, set), status.cloned().or_else(retracted));
-            }
+    fn listener_sets(&mut self, last: &DesiredState, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses.listener_sets);
+        let mut keys = self.due_of(ListenerSetSpec::KIND);
+        keys.extend(last.cluster.objects.listener_sets.changed_keys(&objects.listener_sets).cloned());
+        keys.extend(last.translation.statuses.listener_sets.changed_keys(statuses).cloned());
+        // Without a status of ours, it depends on whether its Gateway exists if the last one has to be taken back.
+        if last
+            .cluster
+            .objects
+            .gateways
+            .changes(&objects.gateways)
+            .any(|it| it.old.is_none() || it.new.is_none())
+        {
+            keys.extend(objects.listener_sets.keys().filter(|key| !statuses.contains_key(*key)).cloned());
+        }
+        for (key, set) in keys.iter().filter_map(|key| objects.listener_sets.get_key_value(key)) {
+            let retracted = || orphaned(set, objects).map(Arc::new);
+            self.add(desired, Target::new(key, set), statuses.get(key).cloned().or_else(retracted));
         }
     }
 
@@ -137,17 +133,15 @@ impl StatusWriter {
         }
     }
 
-    fn descendants(&mut self, last: Option<&DesiredState>, desired: &DesiredState) {
+    fn descendants(&mut self, last: &DesiredState, desired: &DesiredState) {
         let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
         for descendant in objects.descendants() {
             let (kind, key) = (descendant.kind, descendant.key);
             let name = (kind, key.clone());
             let status = statuses.descendants.get(&name);
-            let is_settled = last.is_some_and(|last| {
-                let before = last.cluster.objects.descendant(kind, key);
-                before.is_some_and(|before| std::ptr::eq(before.metadata, descendant.metadata))
-                    && last.translation.statuses.descendants.get(&name) == status
-            });
+            let before = last.cluster.objects.descendant(kind, key);
+            let is_settled = before.is_some_and(|before| std::ptr::eq(before.metadata, descendant.metadata))
+                && last.translation.statuses.descendants.get(&name) == status;
             if !is_settled || self.is_due(kind, key) {
                 let target = Target { kind, key, metadata: descendant.metadata, status: descendant.status };
                 // One without an effect on our Gateways loses our entries.
@@ -160,6 +154,11 @@ impl StatusWriter {
     fn due(&self) -> impl Iterator<Item = &ObjectRef> {
         let now = Instant::now();
         self.again.iter().filter(move |(_, again)| again.at <= now).map(|(name, _)| name)
+    }
+
+    /// Returns those of one kind.
+    fn due_of(&self, kind: &str) -> BTreeSet<ObjectKey> {
+        self.due().filter(|(other, _)| *other == kind).map(|(_, key)| key.clone()).collect()
     }
 
     /// Returns whether it is time to compare an object again.
@@ -261,12 +260,5 @@ fn regarding(resource: &ApiResource, kind: &str, metadata: &ObjectMeta) -> Objec
         namespace: metadata.namespace.clone(),
         uid: metadata.uid.clone(),
         ..ObjectReference::default()
-    }
-}
-
-fn is_same<T>(one: Option<&Arc<T>>, other: Option<&Arc<T>>) -> bool {
-    match (one, other) {
-        (Some(one), Some(other)) => Arc::ptr_eq(one, other),
-        (one, other) => one.is_none() && other.is_none(),
     }
 }

@@ -49,7 +49,7 @@ fn desired(routes: usize) -> Arc<DesiredState> {
     let mut desired = DesiredState { cluster: Arc::new(cluster), translation: Arc::default() };
     let statuses = &mut Arc::make_mut(&mut desired.translation).statuses;
     let status = GatewayStatus { attached_listener_sets: Some(1), ..GatewayStatus::default() };
-    statuses.gateways.insert(gateway().1, status);
+    statuses.gateways.insert(gateway().1, Arc::new(status));
     Arc::new(desired)
 }
 
@@ -87,7 +87,7 @@ async fn status_that_changes_while_it_waits_keeps_its_turn() {
         let (newer, object) = (ObjectKey::new("shop", "a"), gateways[&gateway().1].clone());
         gateways.set(&newer, (count > 1).then_some(object));
         let status = GatewayStatus { attached_listener_sets: Some(count), ..GatewayStatus::default() };
-        statuses.extend([(newer, status.clone()), (gateway().1, status)]);
+        statuses.extend([(newer, status.clone().into()), (gateway().1, status.into())]);
         writer.counted_at.clear();
         writer.compare(Arc::new(desired));
     }

@@ -20,7 +20,7 @@ use super::{Input, Inputs, Question, Refreshed};
 pub(crate) struct Former {
     settings: Option<(Settings, BTreeMap<&'static str, Absence>)>,
     objects: ObjectSet,
-    parents: Parents,
+    pub(crate) parents: Parents,
     parsed: Parsed,
     usage: Usage,
     pub(super) slices: Slices,
@@ -100,11 +100,7 @@ impl Changes {
 
     /// Compares the parents, too.
     pub(crate) fn with_parents(mut self, former: &Former, inputs: &Inputs<'_>) -> Self {
-        let (old, new) = (&former.parents, &inputs.parents);
-        if old != new {
-            let changed = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key));
-            self.note(changed.map(Subject::Parent));
-        }
+        self.note(former.parents.changed_keys(&inputs.parents).map(Subject::Parent));
         self
     }
 

@@ -23,7 +23,18 @@ pub(crate) struct Refreshed<K, V> {
     pub(crate) made: Vec<K>,
 }
 
-impl<K, V> Refreshed<K, V> {
+impl<K: Clone + Ord, V> Refreshed<K, V> {
+    /// Returns the new results.
+    pub(crate) fn results<'a>(&'a self, all: &'a Memo<K, V>) -> impl Iterator<Item = (&'a K, &'a V)> {
+        self.made.iter().filter_map(|key| Some((key, all.peek(key)?)))
+    }
+
+    /// Returns what to take from a total and what to add to it: the outdated results with -1, then the new ones with 1.
+    pub(crate) fn balance<'a>(&'a self, all: &'a Memo<K, V>) -> impl Iterator<Item = (&'a V, i32)> {
+        let before = self.outdated.iter().map(|(_, result)| (result, -1));
+        before.chain(self.results(all).map(|(_, result)| (result, 1)))
+    }
+
     /// Returns the keys of all results that came, went or were made anew. Some come twice.
     pub(crate) fn keys(&self) -> impl Iterator<Item = &K> {
         self.outdated.iter().map(|(key, _)| key).chain(&self.made)

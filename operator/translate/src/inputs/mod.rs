@@ -59,7 +59,7 @@ impl<'a> Inputs<'a> {
             absent_kinds: &snapshot.absent_kinds,
             objects: &snapshot.objects,
             observed: &snapshot.observed,
-            parents: Parents::new(),
+            parents: Parents::default(),
             grants: OnceCell::new(),
             listener_sets: OnceCell::new(),
             slices: former.slices.clone(),
@@ -115,7 +115,7 @@ impl<'a> Inputs<'a> {
     /// Returns the listeners of a parent of ours.
     pub(crate) fn parent(&self, key: &ParentKey) -> Option<&[Arc<ParentListener>]> {
         self.read(Subject::Parent(key));
-        self.parents.get(key).map(Vec::as_slice)
+        self.parents.get(key).map(Arc::as_ref)
     }
 
     /// Returns the ListenerSets that name a Gateway as their parent, in the order of precedence: the oldest first, then by name.

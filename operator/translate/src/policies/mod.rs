@@ -8,7 +8,7 @@ pub(crate) mod backend_traffic;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use postern_config::{BackendKey, ObjectKey, Transport};
+use postern_config::{BackendKey, ObjectKey, SharedMap, Transport};
 
 use crate::api::{DescendantSpec, Object, PolicyTargetReference};
 use crate::backends;
@@ -77,10 +77,10 @@ impl<'a> Attached<'a> {
     pub(crate) fn ancestors<'p>(
         &self,
         inputs: &Inputs<'_>,
-        plans: &'p BTreeMap<ObjectKey, Plan>,
+        plans: &'p SharedMap<ObjectKey, Plan>,
     ) -> BTreeMap<&'a ObjectKey, Ancestors<'p>> {
         let mut ancestors: BTreeMap<&'a ObjectKey, Ancestors<'p>> = BTreeMap::new();
-        for (gateway, plan) in plans.iter().filter(|_| !self.0.is_empty()) {
+        for (gateway, plan) in plans.iter().take_while(|_| !self.0.is_empty()) {
             for backend in plan.config.backends.keys() {
                 for (policy, refusal) in self.judge(inputs, backend) {
                     let before = ancestors.entry(policy).or_default().entry(gateway).or_default();

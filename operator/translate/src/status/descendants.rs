@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::{BackendKind, ObjectKey};
+use postern_config::{BackendKind, ObjectKey, SharedMap};
 
 use super::conditions::{ConditionType, Conditions};
 use crate::api::{
@@ -37,7 +37,7 @@ struct Problems<'a> {
 pub(crate) fn backend_tls(
     inputs: &Inputs<'_>,
     policies: &BackendTlsPolicies<'_>,
-    plans: &BTreeMap<ObjectKey, Plan>,
+    plans: &SharedMap<ObjectKey, Plan>,
 ) -> Statuses {
     of_kind::<BackendTlsPolicySpec>(inputs, &policies.attached, plans, |key| {
         let setting = policies.settings.get(inputs, key);
@@ -52,7 +52,7 @@ pub(crate) fn backend_tls(
 pub(crate) fn backend_traffic(
     inputs: &Inputs<'_>,
     policies: &BackendTrafficPolicies<'_>,
-    plans: &BTreeMap<ObjectKey, Plan>,
+    plans: &SharedMap<ObjectKey, Plan>,
 ) -> Statuses {
     let refusals = inputs.all::<BackendTrafficPolicy>().keys();
     let refusals: BTreeMap<&ObjectKey, Refusal> =
@@ -84,11 +84,12 @@ pub(crate) fn telemetry(inputs: &Inputs<'_>, gateways: &Gateways) -> Statuses {
 pub(crate) fn x_backends(
     inputs: &Inputs<'_>,
     destinations: &Destinations,
-    plans: &BTreeMap<ObjectKey, Plan>,
+    plans: &SharedMap<ObjectKey, Plan>,
     obstacles: &BTreeMap<ObjectKey, String>,
 ) -> Statuses {
     let mut ancestors: BTreeMap<&ObjectKey, Ancestors<'_>> = BTreeMap::new();
-    for (gateway, plan) in plans {
+    let has_any = !inputs.all::<XBackend>().is_empty();
+    for (gateway, plan) in plans.iter().take_while(|_| has_any) {
         // XBackends come last in the order of keys.
         let last = plan.config.backends.keys().rev().take_while(|key| key.kind == BackendKind::XBackend);
         last.for_each(|key| drop(ancestors.entry(&key.object).or_default().insert(gateway, None)));
@@ -116,7 +117,7 @@ pub(crate) fn x_backends(
 fn of_kind<'p, S: DescendantSpec>(
     inputs: &Inputs<'_>,
     attached: &Attached<'_>,
-    plans: &BTreeMap<ObjectKey, Plan>,
+    plans: &SharedMap<ObjectKey, Plan>,
     problems: impl Fn(&ObjectKey) -> Problems<'p>,
 ) -> Statuses
 where

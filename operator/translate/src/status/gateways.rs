@@ -1,63 +1,30 @@
 //! The status of a Gateway and of its listeners: whether they are valid, and what was observed of them.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
 
 use super::conditions::{ConditionType, Conditions};
-use super::kept::Kept;
 use crate::addresses::Assignment;
 use crate::api::{GROUP, GatewayStatus, GatewayStatusAddress, ListenerStatus, RouteGroupKind, UnknownFields};
 use crate::clients;
-use crate::gateways::{self, Gateways, OurGateway};
+use crate::gateways::OurGateway;
 use crate::listeners::OurListener;
-use crate::parents::{Exposure, ListenerKey};
+use crate::parents::Exposure;
 use crate::refusal::{Reason, Refusal, quoted};
+use crate::route_totals::AttachedRoutes;
 use crate::snapshot::{Channel, Observed, ObservedGateway};
 
 /// The message where every reference leads somewhere.
 const RESOLVED: &str = "all references are resolved";
 
-/// The statuses of our Gateways. Those that have changed themselves have to be forgotten.
-pub(crate) type GatewayStatuses = Kept<Basis, GatewayStatus>;
-
-/// What the status of a Gateway is made of, beside the Gateway itself.
-#[derive(Debug, PartialEq)]
-pub(crate) struct Basis {
-    /// `None` where nobody was asked.
-    observed: Option<ObservedGateway>,
-    attached_routes: Vec<i32>,
-}
-
-/// Brings the statuses up to date.
-pub(crate) fn refresh(
-    statuses: &mut GatewayStatuses,
-    gateways: &Gateways,
-    observed: &Observed,
-    attached_routes: &BTreeMap<&ListenerKey, i32>,
-    channel: Channel,
-) {
-    statuses.refresh(gateways::ours(gateways).map(|(key, gateway)| {
-        let attached = gateway.listeners.iter().map(|listener| attached_routes.get(&listener.offer.key));
-        let basis = Basis {
-            observed: match observed {
-                Observed::Known(all) => Some(all.get(key).cloned().unwrap_or_default()),
-                Observed::Assumed => None,
-            },
-            attached_routes: attached.map(|count| count.copied().unwrap_or_default()).collect(),
-        };
-        (key, basis, move |_: &Basis| status(key, gateway, observed, attached_routes, channel))
-    }));
-}
-
 /// Returns the status of a Gateway whose listeners have so many routes attached.
-fn status(
+pub(super) fn status(
     key: &ObjectKey,
     ours: &OurGateway,
     observed: &Observed,
-    attached_routes: &BTreeMap<&ListenerKey, i32>,
+    attached_routes: &AttachedRoutes,
     channel: Channel,
 ) -> GatewayStatus {
     let (observed, mut assignment, not_yet) = observe(key, ours, observed);

@@ -1,25 +1,22 @@
 //! The status of a ListenerSet and of its listeners.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
+
+use postern_config::ObjectKey;
 
 use super::conditions::{ConditionType, Conditions};
 use super::gateways::{entry, names, not_programmed, observe, why};
-use super::kept::Kept;
 use crate::api::{Condition, ListenerSetStatus};
-use crate::gateways::{self, Gateways, OurGateway};
+use crate::gateways::OurGateway;
 use crate::listener_sets::OurListenerSet;
 use crate::listeners::OurListener;
-use crate::parents::ListenerKey;
 use crate::refusal::{Reason, Refusal};
+use crate::route_totals::AttachedRoutes;
 use crate::snapshot::{Observed, ObservedGateway};
 
-/// The statuses of all ListenerSets of our Gateways.
-pub(crate) type ListenerSetStatuses = Kept<Basis, Arc<ListenerSetStatus>>;
-
 /// What the status of a ListenerSet is made of.
-#[derive(Debug)]
-pub(crate) struct Basis {
+#[derive(Debug, PartialEq)]
+pub(super) struct Basis {
     generation: Option<i64>,
     refusal: Option<Refusal>,
     listeners: Vec<Arc<OurListener>>,
@@ -30,26 +27,22 @@ pub(crate) struct Basis {
     states: Vec<Option<Refusal>>,
 }
 
-/// Brings the statuses up to date.
-pub(crate) fn refresh(
-    statuses: &mut ListenerSetStatuses,
-    gateways: &Gateways,
+/// Returns what finds the basis of each ListenerSet of a Gateway.
+pub(super) fn bases(
+    key: &ObjectKey,
+    gateway: &OurGateway,
     observed: &Observed,
-    attached_routes: &BTreeMap<&ListenerKey, i32>,
-) {
+    attached_routes: &AttachedRoutes,
+) -> impl Fn(&OurListenerSet) -> Basis {
     let asked = matches!(observed, Observed::Known(_));
-    let parents = gateways::ours(gateways).filter(|(_, gateway)| !gateway.listener_sets.is_empty());
-    statuses.refresh(parents.flat_map(|(key, gateway)| {
-        let (observed, _, gateway_not_yet) = observe(key, gateway, observed);
-        gateway.listener_sets.iter().map(move |set| {
-            let not_yet = match &gateway_not_yet {
-                Some(refusal) => Some(Reason::ParentNotProgrammed.because(refusal.message.as_str())),
-                None => asked.then(|| behind(set, &observed)).flatten(),
-            };
-            let basis = Basis::new(gateway, set, not_yet, &observed, attached_routes);
-            (&set.key, basis, move |basis: &Basis| Arc::new(status(set, basis)))
-        })
-    }));
+    let (observed, _, gateway_not_yet) = observe(key, gateway, observed);
+    move |set| {
+        let not_yet = match &gateway_not_yet {
+            Some(refusal) => Some(Reason::ParentNotProgrammed.because(refusal.message.as_str())),
+            None => asked.then(|| behind(set, &observed)).flatten(),
+        };
+        Basis::new(gateway, set, not_yet, &observed, attached_routes)
+    }
 }
 
 /// Returns why a ListenerSet is not programmed while data planes lag behind it.
@@ -65,7 +58,7 @@ impl Basis {
         set: &OurListenerSet,
         not_yet: Option<Refusal>,
         observed: &ObservedGateway,
-        attached_routes: &BTreeMap<&ListenerKey, i32>,
+        attached_routes: &AttachedRoutes,
     ) -> Self {
         let attached =
             |it: &Arc<OurListener>| attached_routes.get(&it.offer.key).copied().unwrap_or_default();
@@ -84,19 +77,8 @@ impl Basis {
     }
 }
 
-impl PartialEq for Basis {
-    /// Listeners that were made again are taken for different, which costs less than to compare them.
-    fn eq(&self, other: &Self) -> bool {
-        let Self { generation, refusal, listeners, attached_routes, not_yet, states } = self;
-        (generation, refusal, not_yet) == (&other.generation, &other.refusal, &other.not_yet)
-            && *attached_routes == other.attached_routes
-            && *states == other.states
-            && listeners.len() == other.listeners.len()
-            && listeners.iter().zip(&other.listeners).all(|(one, other)| Arc::ptr_eq(one, other))
-    }
-}
-
-fn status(set: &OurListenerSet, basis: &Basis) -> ListenerSetStatus {
+/// Returns the status of a ListenerSet.
+pub(super) fn status(set: &OurListenerSet, basis: &Basis) -> ListenerSetStatus {
     let entries = basis.listeners.iter().zip(&basis.states).zip(&basis.attached_routes);
     let entries = entries.map(|((listener, state), attached)| {
         entry(&set.object.metadata, listener, state.as_ref(), *attached)

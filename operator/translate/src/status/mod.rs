@@ -4,8 +4,8 @@ mod classes;
 mod conditions;
 mod descendants;
 mod gateways;
-mod kept;
 mod listener_sets;
+mod parents;
 mod routes;
 
 pub(crate) use classes::status as class;
@@ -14,6 +14,5 @@ pub(crate) use descendants::{
     backend_tls as backend_tls_policies, backend_traffic as backend_traffic_policies,
     telemetry as telemetry_policies, x_backends,
 };
-pub(crate) use gateways::{GatewayStatuses, refresh as refresh_gateways};
-pub(crate) use listener_sets::{ListenerSetStatuses, refresh as refresh_listener_sets};
+pub(crate) use parents::ParentStatuses;
 pub(crate) use routes::{refuse as refuse_route, status as route, take_hosts, unserved as unserved_route};

@@ -68,7 +68,7 @@ impl World {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("an address");
         let (current, seen) = watch::channel(None);
-        let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::new());
+        let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
         let (_, tls) = watch::channel(Some(authority.server_config().expect("a certificate")));
         let (_, sessions) = watch::channel(Some(authority.session_secrets()));
         let reviews = TokenReviewer::new(api_server(), seen.clone());

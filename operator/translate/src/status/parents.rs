@@ -1,0 +1,86 @@
+//! The statuses of Gateways and ListenerSets. There may be thousands, so only those are made again that a change concerns.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_config::{ObjectKey, SharedMap};
+
+use super::listener_sets::{self, Basis};
+use crate::api::{GatewayStatus, ListenerSetStatus};
+use crate::gateways::{Gateways, OurGateway, RefreshedGateways};
+use crate::inputs::Inputs;
+use crate::parents::ParentKey;
+use crate::route_totals::AttachedRoutes;
+use crate::snapshot::Observed;
+
+/// The statuses, and what they were made of beside the objects.
+#[derive(Debug, Default)]
+pub(crate) struct ParentStatuses {
+    pub(crate) gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
+    pub(crate) listener_sets: SharedMap<ObjectKey, Arc<ListenerSetStatus>>,
+    bases: BTreeMap<ObjectKey, Basis>,
+    observed: Observed,
+    attached: AttachedRoutes,
+}
+
+impl ParentStatuses {
+    /// Follows a refresh of the Gateways, what was observed, and the routes that are attached.
+    pub(crate) fn refresh(
+        &mut self,
+        inputs: &Inputs<'_>,
+        (gateways, refreshed): (&Gateways, &RefreshedGateways),
+        observed: &Observed,
+        attached: &AttachedRoutes,
+    ) {
+        let observed_before = std::mem::replace(&mut self.observed, observed.clone());
+        let attached_before = std::mem::replace(&mut self.attached, attached.clone());
+        let mut changed = BTreeSet::from_iter(refreshed.keys());
+        match (&observed_before, observed) {
+            (Observed::Assumed, Observed::Assumed) => {}
+            (Observed::Known(before), Observed::Known(now)) => changed.extend(before.changed_keys(now)),
+            _ => changed.extend(gateways.iter().map(|(key, _)| key)),
+        }
+        let counted = BTreeSet::from_iter(attached_before.changed_keys(attached).map(|it| &it.parent));
+        let of_counted = counted.iter().filter_map(|it| Some(&inputs.parent(it)?.first()?.gateway));
+        let counted_names = BTreeSet::from_iter(counted.iter().map(|parent| &parent.key));
+        for key in changed.union(&of_counted.collect()) {
+            let Some(Some(gateway)) = gateways.peek(key) else {
+                self.gateways.remove(*key);
+                continue;
+            };
+            let status = super::gateways::status(key, gateway, observed, attached, inputs.settings.channel);
+            self.gateways.set(key, Some(Arc::new(status)));
+            let is_changed = changed.contains(key);
+            self.refresh_listener_sets(key, gateway, |set| is_changed || counted_names.contains(set));
+        }
+        self.prune_listener_sets(inputs, refreshed);
+    }
+
+    fn refresh_listener_sets(
+        &mut self,
+        key: &ObjectKey,
+        gateway: &OurGateway,
+        is_concerned: impl Fn(&ObjectKey) -> bool,
+    ) {
+        let basis_of = listener_sets::bases(key, gateway, &self.observed, &self.attached);
+        for set in gateway.listener_sets.iter().filter(|set| is_concerned(&set.key)) {
+            let basis = basis_of(set);
+            if self.bases.get(&set.key) != Some(&basis) {
+                self.listener_sets.set(&set.key, Some(Arc::new(listener_sets::status(set, &basis))));
+            }
+            // Replace an equal one, too, which would keep a second copy of its listeners.
+            self.bases.insert(set.key.clone(), basis);
+        }
+    }
+
+    /// Removes the statuses of the ListenerSets that have left our Gateways.
+    fn prune_listener_sets(&mut self, inputs: &Inputs<'_>, refreshed: &RefreshedGateways) {
+        let gateways = refreshed.outdated.iter().flat_map(|(_, gateway)| gateway);
+        for set in gateways.flat_map(|gateway| &gateway.listener_sets) {
+            if inputs.parent(&ParentKey::listener_set(set.key.clone())).is_none() {
+                self.listener_sets.remove(&set.key);
+                self.bases.remove(&set.key);
+            }
+        }
+    }
+}
