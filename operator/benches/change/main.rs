@@ -1,20 +1,32 @@
 //! What one change costs the operator and its data plane, step by step: `cargo bench -p postern --bench change`.
 
+mod operator;
 mod worlds;
+
+/// The API server of the operator's tests.
+#[path = "../../src/cluster"]
+mod cluster {
+    #[expect(dead_code, unused_imports, reason = "nothing fails here")]
+    pub mod fake;
+
+    pub const MANAGER: &str = "postern";
+}
 
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::Write;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use clap::Parser;
 use postern_config::wire::{self, IncomingUpdate};
-use postern_config::{Config, Inventory, ObjectKey, VersionedConfig};
+use postern_config::{Config, Inventory, ObjectKey, SharedMap, VersionedConfig};
 use postern_dataplane::{Binds, Plane, Settings};
-use postern_translate::Translator;
 use postern_translate::api::RouteStatus;
 use postern_translate::kinds::{AnyObject, ObjectSet};
 use postern_translate::snapshot::{Infrastructure, Quotas, Snapshot};
+use postern_translate::{Plan, Translator};
 use serde_json::Value;
 use tokio::runtime::Runtime;
 use worlds::{World, shop, worlds};
@@ -28,19 +40,36 @@ const CHANGES: usize = 40;
 const CALM: Duration = Duration::from_millis(15);
 
 /// All objects are in one namespace.
-const QUOTAS: Quotas = Quotas { routes: 100_000, rules: 100_000, expressions: 0, listeners: 10_000 };
+const QUOTAS: Quotas = Quotas { routes: 100_000, rules: 100_000, expressions: 10_000, listeners: 10_000 };
 
 /// What is done for a change, in this order.
 const STEPS: [&str; 6] = ["read", "translate", "desired", "update", "take", "apply"];
 
+/// Prints what a change costs in each world
+#[derive(Parser)]
+struct Options {
+    /// Measure only the worlds whose names contain one of these
+    worlds: Vec<String>,
+    /// Run this program as the operator. Repeat it to compare builds
+    #[arg(long, default_value = env!("CARGO_BIN_EXE_postern"))]
+    program: Vec<PathBuf>,
+    /// What `cargo bench` passes
+    #[arg(long, hide = true)]
+    bench: bool,
+}
+
 fn main() -> Result<(), Box<dyn Error>> {
+    let options = Options::parse();
     postern_dataplane::install_crypto();
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let mut out = std::io::stdout();
-    writeln!(out, "{}", memory()?)?;
-    writeln!(out, "milliseconds, median/90 %  {}  all", STEPS.join("  "))?;
-    for world in worlds()? {
-        let times = measure(&runtime, &world)?;
+    let runtime = || tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let (mut out, mut worlds) = (std::io::stdout(), worlds()?);
+    match options.worlds.as_slice() {
+        [] => writeln!(out, "{}", memory()?)?,
+        parts => worlds.retain(|world| parts.iter().any(|part| world.name.contains(part))),
+    }
+    writeln!(out, "milliseconds, median/90 %  {}  all  | mean of each operator", STEPS.join("  "))?;
+    for world in worlds {
+        let times = measure(&runtime()?, &world)?;
         let of = |mut times: Vec<Duration>| {
             times.sort();
             let ms = |share: usize| times[times.len() * share / 100].as_secs_f64() * 1e3;
@@ -48,7 +77,12 @@ fn main() -> Result<(), Box<dyn Error>> {
         };
         let all = of(times.iter().map(|steps| steps.iter().sum()).collect());
         let steps = (0..STEPS.len()).map(|step| of(times.iter().map(|steps| steps[step]).collect()));
-        writeln!(out, "{}  {}  {all}", world.name, steps.collect::<Vec<_>>().join("  "))?;
+        write!(out, "{}  {}  {all}  |", world.name, steps.collect::<Vec<_>>().join("  "))?;
+        for program in &options.program {
+            let time = runtime()?.block_on(operator::measure(program, &world))?;
+            write!(out, " {:.2}", time.as_secs_f64() * 1e3)?;
+        }
+        writeln!(out)?;
     }
     Ok(())
 }
@@ -80,6 +114,7 @@ fn memory() -> Result<String, Box<dyn Error>> {
 struct Path {
     objects: ObjectSet,
     translator: Translator,
+    plans: SharedMap<ObjectKey, Plan>,
     /// The configurations of all Gateways.
     desired: BTreeMap<ObjectKey, VersionedConfig>,
     holds: Inventory,
@@ -94,6 +129,7 @@ fn measure(runtime: &Runtime, world: &World) -> Result<Vec<[Duration; STEPS.len(
     let mut path = Path {
         objects: ObjectSet::default(),
         translator: Translator::default(),
+        plans: SharedMap::default(),
         desired: BTreeMap::new(),
         holds: Inventory::default(),
         held: Arc::default(),
@@ -127,7 +163,8 @@ impl Path {
         }
         let translation = self.translator.translate(&snapshot);
         let translate = lap();
-        for (gateway, plan) in &translation.plans {
+        let before = std::mem::replace(&mut self.plans, translation.plans);
+        for (gateway, plan) in before.changes(&self.plans).filter_map(|it| Some((it.key, it.new?))) {
             let known = self.desired.entry(gateway.clone()).or_default();
             *known = known.updated(&plan.config);
         }

@@ -52,12 +52,51 @@ pub fn worlds() -> Result<Vec<World>, Box<dyn Error>> {
     worlds.push(World::new("a route beside 5000 of its hostname".into(), paths, |it| path_route(5, it)));
     let ingresses = || shop(0, 1).chain([ingress_class()]).chain((0..5_000).map(|index| ingress(index, 0)));
     worlds.push(World::new("an Ingress beside 5000".into(), ingresses, |it| ingress(5, it)));
-    for (what, change) in [("a route", edit), ("a Secret that no listener names", secret)] {
+    let new: Change = |revision| route(100 + revision, 0, "backend-0");
+    let port: Change =
+        |it| gateway("web-5", &[json!({ "name": "a", "port": 1_000 + it, "protocol": "HTTP" })]);
+    for (what, change) in [
+        ("a route", edit),
+        ("a new route", new),
+        ("a port", port),
+        ("a Secret that no listener names", secret),
+    ] {
         let others = gateways()?;
         let objects = move || shop(10, 1).chain(others.clone());
         worlds.push(World::new(format!("{what} beside {GATEWAYS} Gateways"), objects, change));
     }
+    for (what, change) in
+        [("a route", edit), ("a ListenerSet", |it| listener_set(5, it)), ("their certificate", certificate)]
+    {
+        let objects = || shop(10, 1).chain(listener_sets());
+        worlds.push(World::new(format!("{what} beside 4992 listeners"), objects, change));
+    }
     Ok(worlds)
+}
+
+/// A Gateway with as many listeners as a namespace may have, which share a certificate.
+fn listener_sets() -> impl Iterator<Item = Value> {
+    let mut parent = gateway("large", &[json!({ "name": "http", "port": 80, "protocol": "HTTP" })]);
+    parent["spec"]["allowedListeners"] = json!({ "namespaces": { "from": "Same" } });
+    [parent, certificate(0)].into_iter().chain((0..78).map(|index| listener_set(index, 0)))
+}
+
+/// A ListenerSet whose hostnames name its revision.
+fn listener_set(index: usize, revision: usize) -> Value {
+    let listeners = (0..64).map(|place| {
+        json!({ "name": format!("l-{place}"), "port": 443, "protocol": "HTTPS",
+            "hostname": format!("{place}-{index}-{revision}.example.com"), "tls": { "certificateRefs": [{ "name": "shared" }] } })
+    });
+    json!({ "apiVersion": GROUP, "kind": "ListenerSet",
+        "metadata": { "name": format!("s-{index}"), "namespace": "shop", "generation": revision + 1 },
+        "spec": { "parentRef": { "name": "large" }, "listeners": Vec::from_iter(listeners) } })
+}
+
+fn certificate(revision: usize) -> Value {
+    let pair =
+        rcgen::generate_simple_self_signed([format!("{revision}.example.com")]).expect("a certificate");
+    json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "shared", "namespace": "shop" },
+        "stringData": { "tls.crt": pair.cert.pem(), "tls.key": pair.signing_key.serialize_pem() } })
 }
 
 /// A Gateway with so many routes, which share so many Services.
