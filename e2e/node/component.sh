@@ -27,6 +27,8 @@ is_running() {
 stop() {
   local file=$state/log/$1.pid
   ! is_running "$1" || kill "-${2:-TERM}" "$(<"$file")" 2>/dev/null || true
+  # The next one needs its ports.
+  while [ "${2:-}" = KILL ] && is_running "$1"; do sleep 0.1; done
   rm -f "$file"
 }
 

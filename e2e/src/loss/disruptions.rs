@@ -132,6 +132,17 @@ async fn api_server_stopped(fixture: &Fixture, report: &mut Report) -> Result<()
         converged = fixture.check_convergence("after-api-server").await;
     }
     report.succeeded(format_args!("a new route answers {} after its start", seconds(start)), converged);
+    restart_controllers().await
+}
+
+/// Gives the controllers of Kubernetes fresh caches. After an outage, each of their watches waits for up to two minutes. Pods that
+/// change meanwhile use up the retries of the EndpointSlice controller, which then leaves a removed one in its Service. Elsewhere,
+/// the controller manager and the scheduler end with their Lease; on this node they have none.
+async fn restart_controllers() -> Result<(), Error> {
+    for component in ["controller-manager", "scheduler", "proxy"] {
+        node(&["stop", component]).await?;
+        node(&["start", component]).await?;
+    }
     Ok(())
 }
 
