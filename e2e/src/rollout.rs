@@ -42,10 +42,14 @@ impl Cluster {
                 && self.pods_of(namespace, deployment).await?.len() == replicas(&current))
         });
         if is_complete.await? {
-            Ok(())
-        } else {
-            Err(format!("Deployment {deployment} is not rolled out within {TIMEOUT:?}").into())
+            return Ok(());
         }
+        // Say who has last spoken about each pod: kubelet, or the controller of nodes.
+        let pods = self.pods_of(namespace, deployment).await?.into_iter();
+        let pods =
+            Vec::from_iter(pods.map(|pod| (pod.metadata.name, pod.status.and_then(|it| it.conditions))));
+        let state = json!({ "status": deployments.get(deployment).await?.status, "pods": pods });
+        Err(format!("Deployment {deployment} is not rolled out within {TIMEOUT:?}: {state}").into())
     }
 
     /// Scales a Deployment, and waits until that is done.

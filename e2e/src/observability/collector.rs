@@ -49,6 +49,8 @@ pub async fn run(
         (Trouble::Nothing, "works"),
         (Trouble::Hangs, "hangs"),
         (Trouble::IsSlow, "is slow"),
+        // Show what comes of the place in this list alone.
+        (Trouble::Nothing, "works again"),
         (Trouble::IsGone, "is gone"),
     ] {
         let load = Load::start(target.clone(), rate);
@@ -61,7 +63,7 @@ pub async fn run(
         report.equal(format_args!("no request is lost while the collector {state}"), outcome.lost.len(), 0);
         let (p99, _) = outcome.quantile(0.99);
         let memory = usage.resident_mib();
-        if trouble == Trouble::Nothing {
+        if usual.0.is_zero() {
             usual = (p99, memory);
             continue;
         }
