@@ -1,6 +1,7 @@
 //! Publishes Events on the objects that users edit when a condition of them changes.
 
 use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::ObjectReference;
@@ -14,7 +15,11 @@ use crate::status::conditions::is_healthy;
 
 /// Publishes Events in the background. An Event that cannot be published soon is dropped: conditions say the same.
 #[derive(Clone)]
-pub struct Events(mpsc::Sender<(ObjectReference, Notice)>);
+pub struct Events {
+    queue: mpsc::Sender<(ObjectReference, Notice)>,
+    /// Applies before the queue, which one namespace would otherwise fill.
+    limit: Arc<Mutex<RateLimit>>,
+}
 
 /// Something to tell the author of an object.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -74,20 +79,18 @@ impl Events {
         let recorder = Recorder::new(client, reporter);
         let (sender, mut queue) = mpsc::channel(MAX_QUEUED);
         tokio::spawn(async move {
-            let mut limit = RateLimit::default();
             while let Some((regarding, notice)) = queue.recv().await {
-                if limit.admits(&regarding, Instant::now()) {
-                    publish(&recorder, &regarding, notice).await;
-                }
+                publish(&recorder, &regarding, notice).await;
             }
         });
-        Self(sender)
+        Self { queue: sender, limit: Arc::default() }
     }
 
     /// Queues notices about an object.
     pub fn publish(&self, regarding: &ObjectReference, notices: Vec<Notice>) {
-        for notice in notices {
-            let _ = self.0.try_send((regarding.clone(), notice));
+        let mut limit = self.limit.lock().unwrap_or_else(PoisonError::into_inner);
+        for notice in notices.into_iter().take_while(|_| limit.admits(regarding, Instant::now())) {
+            let _ = self.queue.try_send((regarding.clone(), notice));
         }
     }
 }
@@ -142,6 +145,20 @@ fn is_warning(condition: &Condition) -> Option<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::fake::Cluster;
+
+    #[tokio::test(start_paused = true)]
+    async fn burst_of_one_namespace_leaves_room_in_the_queue() {
+        let cluster = Cluster::default();
+        let events = Events::new(cluster.client(), "example.com/test", "test");
+        for (namespace, count) in [("loud", 2 * MAX_QUEUED), ("calm", 1)] {
+            let regarding =
+                ObjectReference { namespace: Some(namespace.into()), ..ObjectReference::default() };
+            events.publish(&regarding, vec![Notice::warning("Invalid", "it is".into()); count]);
+        }
+        tokio::time::sleep(TIMEOUT).await;
+        assert!(cluster.all("events").iter().any(|event| event["metadata"]["namespace"] == "calm"));
+    }
 
     #[test]
     fn events_of_a_namespace_are_limited_and_take_nothing_from_others() {

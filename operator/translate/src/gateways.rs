@@ -9,7 +9,7 @@ use crate::certificates::{self, Pair};
 use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::listener_sets::{self, ListenerSets, OurListenerSet};
 use crate::listeners::{self, OurListener};
-use crate::parameters::GatewayParameters;
+use crate::parameters::{Found, GatewayParameters};
 use crate::parents::{Exposure, ParentKey, Parents};
 use crate::refusal::{Reason, Refusal};
 use crate::translation::{Note, Plan};
@@ -100,9 +100,10 @@ pub(crate) fn resolve(
     if !classes::claim(inputs, key, spec) {
         return None;
     }
-    let (parameters, invalid) = match parameters(inputs, key, spec) {
+    let class = classes::parameters(inputs, key, spec);
+    let (parameters, invalid) = match class.clone().and_then(|class| parameters(inputs, key, spec, class)) {
         Ok(parameters) => (parameters, None),
-        Err(refusal) => (GatewayParameters::fallback(classes::parameters(inputs, key, spec)), Some(refusal)),
+        Err(refusal) => (GatewayParameters::fallback(class.clone()), Some(refusal)),
     };
     // A Gateway that already runs is left as it is while its parameters are invalid: nobody loses requests by them.
     let keeps_on = invalid.is_some() && inputs.settings.infrastructure.is_some();
@@ -131,7 +132,7 @@ pub(crate) fn resolve(
         unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
     let infrastructure = inputs.settings.infrastructure.as_ref().filter(|_| refusal.is_none());
     let workload = infrastructure.map(|given| {
-        let class = classes::parameters(inputs, key, spec).ok().flatten().map(|found| found.spec);
+        let class = class.ok().flatten().map(|found| found.spec);
         Arc::new(workload::of(inputs.settings, given, object, class, &parameters.spec, &config))
     });
     Some(OurGateway {
@@ -168,8 +169,8 @@ fn parameters(
     inputs: &Inputs<'_>,
     key: &ObjectKey,
     gateway: &GatewaySpec,
+    class: Option<Found<'_>>,
 ) -> Result<GatewayParameters, Refusal> {
-    let class = classes::parameters(inputs, key, gateway)?;
     if let Some((field, reserved)) = gateway.infrastructure.as_ref().and_then(workload::reserved_key) {
         return Err(Reason::Invalid.because(format!(
             "`infrastructure.{field}` sets `{reserved}`, which is reserved for controllers: remove it"

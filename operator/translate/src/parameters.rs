@@ -28,7 +28,7 @@ const TELEMETRY: &str = "telemetry";
 const ATOMIC: [&str; 2] = ["provider", "samplingRate"];
 
 /// Parameters that are well-formed.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Found<'a> {
     namespace: String,
     pub(crate) spec: &'a Value,
