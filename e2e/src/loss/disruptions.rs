@@ -18,6 +18,9 @@ use crate::report::Report;
 
 /// How long the API server is stopped.
 const API_SERVER_DOWNTIME: Duration = Duration::from_secs(60);
+/// The components that exit when they cannot renew their Lease. On this node they have none, and would go on with stale caches: one
+/// controller then takes the node and all pods for not ready, and another uses up its retries and leaves a removed pod in its Service.
+const ELECTED: [&str; 2] = ["controller-manager", "scheduler"];
 /// The limit for a killed data plane to serve again.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(10);
 const ROUTE_CHANGES: usize = 30;
@@ -115,6 +118,9 @@ async fn leader_lost(fixture: &Fixture, report: &mut Report) -> Result<(), Error
 
 async fn api_server_stopped(fixture: &Fixture, report: &mut Report) -> Result<(), Error> {
     node(&["stop", "kube-apiserver"]).await?;
+    for component in ELECTED {
+        node(&["stop", component]).await?;
+    }
     let start = Instant::now();
     let mut responses = 0;
     while start.elapsed() < API_SERVER_DOWNTIME {
@@ -132,17 +138,12 @@ async fn api_server_stopped(fixture: &Fixture, report: &mut Report) -> Result<()
         converged = fixture.check_convergence("after-api-server").await;
     }
     report.succeeded(format_args!("a new route answers {} after its start", seconds(start)), converged);
-    restart_controllers().await
-}
-
-/// Gives the controllers of Kubernetes fresh caches. After an outage, each of their watches waits for up to two minutes. Pods that
-/// change meanwhile use up the retries of the EndpointSlice controller, which then leaves a removed one in its Service. Elsewhere,
-/// the controller manager and the scheduler end with their Lease; on this node they have none.
-async fn restart_controllers() -> Result<(), Error> {
-    for component in ["controller-manager", "scheduler", "proxy"] {
-        node(&["stop", component]).await?;
+    for component in ELECTED {
         node(&["start", component]).await?;
     }
+    // The watches of kube-proxy take up to two minutes to come back, and the next case replaces pods.
+    node(&["stop", "proxy"]).await?;
+    node(&["start", "proxy"]).await?;
     Ok(())
 }
 
