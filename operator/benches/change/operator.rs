@@ -9,7 +9,7 @@ use std::time::Duration;
 use axum::extract::Request;
 use serde_json::json;
 use tokio::net::TcpListener;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::CHANGES;
 use crate::cluster::fake::Cluster;
@@ -17,6 +17,8 @@ use crate::worlds::World;
 
 /// Between two changes. The status of one has been written and watched by then, unless the operator is still busy.
 const CALM: Duration = Duration::from_millis(60);
+/// Time limit for all workloads and statuses of a world.
+const START_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Returns the processor time that each change costs a `postern` program on average, in all of its threads.
 pub async fn measure(program: &Path, world: &World) -> Result<Duration, Box<dyn Error>> {
@@ -25,7 +27,11 @@ pub async fn measure(program: &Path, world: &World) -> Result<Duration, Box<dyn 
     cluster.put_object((world.change)(0));
     cluster.compact();
     let mut operator = Operator::start(program, &serve(cluster.clone()).await?)?;
+    let began = Instant::now();
     loop {
+        if began.elapsed() > START_TIMEOUT {
+            return Err(format!("the operator has not written everything after {START_TIMEOUT:?}").into());
+        }
         operator.settle(Duration::from_secs(1)).await?;
         cluster.run_controllers();
         if cluster.written().is_empty() && !cluster.all("deployments").is_empty() {
@@ -70,7 +76,7 @@ impl Operator {
         std::fs::write(&kubeconfig, config.to_string())?;
         let help = Command::new(program).args(["operator", "--help"]).output()?.stdout;
         let mut command = Command::new(program);
-        command.args(["operator", "--image=postern", "--leader-election=false"]);
+        command.args(["operator", "--image=postern"]);
         command.args(["--admin=127.0.0.1:0", "--channel-address=127.0.0.1:0"]);
         // Earlier releases have none of these.
         for (option, value) in [("--routes-per-namespace", "=100000"), ("--ingress", "")] {

@@ -40,7 +40,8 @@ use crate::cluster::write::StatusWriter;
 
 const CONTROLLER: &str = "postern.dev/gateway-controller";
 
-const SHOP: &str = r#"
+/// A class, a Gateway, and a route with its Service.
+pub const SHOP: &str = r#"
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
 metadata: {name: postern}
@@ -136,7 +137,7 @@ async fn shop() -> (Cluster, Running) {
 const WORKLOAD: [&str; 4] = ["deployments", "services", "serviceaccounts", "configmaps"];
 
 /// Returns whether the whole workload of `shop/web` exists.
-fn has_workload(cluster: &Cluster) -> bool {
+pub fn has_workload(cluster: &Cluster) -> bool {
     WORKLOAD.iter().all(|plural| !cluster.get(plural, "shop", "web-postern").is_null())
 }
 

@@ -4,6 +4,7 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
+use kube::Client;
 use postern_config::ObjectKey;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
@@ -46,7 +47,24 @@ async fn operate(settings: Settings) -> Result<Verdict, Failure> {
         started.map_err(|error| failed("cannot start the thread that sends traces", error))?;
     }
     let client = client(&telemetry).await?;
+    let shutdown = async {
+        tokio::select! {
+            _ = terminate.recv() => {}
+            _ = tokio::signal::ctrl_c() => {}
+        }
+    };
+    run_tasks(&settings, client, &telemetry, shutdown).await?;
+    telemetry.traces.stop().await;
+    Ok(Verdict::Success)
+}
 
+/// Starts all tasks, waits for `shutdown`, and gives up the Lease.
+async fn run_tasks(
+    settings: &Settings,
+    client: Client,
+    telemetry: &Telemetry,
+    shutdown: impl Future<Output = ()>,
+) -> Result<(), Failure> {
     let (state_to, state) = watch::channel(None);
     let (desired_to, desired) = watch::channel(None);
     let (translations_to, translations) = watch::channel(None);
@@ -90,21 +108,19 @@ async fn operate(settings: Settings) -> Result<Verdict, Failure> {
     tokio::spawn(writer.run(desired.clone(), leads.clone()));
     tokio::spawn(show_lead(leads, telemetry.clone()));
 
-    let election = settings.leader_election.then(|| {
-        let election = Election::new(client, &settings.namespace, settings.lease(), &settings.name);
-        tokio::spawn(election.run(has_state(desired), leads_to, stop))
-    });
-    tokio::select! {
-        _ = terminate.recv() => {}
-        _ = tokio::signal::ctrl_c() => {}
+    // Without an election, keep the sender: the writers end with it.
+    let mut election = None;
+    if settings.leader_election {
+        let candidate = Election::new(client, &settings.namespace, settings.lease(), &settings.name);
+        election = Some(tokio::spawn(candidate.run(has_state(desired), leads_to, stop)));
     }
+    shutdown.await;
     tracing::info!("stopping");
     stop_to.send_replace(true);
     if let Some(election) = election {
         let _ = election.await;
     }
-    telemetry.traces.stop().await;
-    Ok(Verdict::Success)
+    Ok(())
 }
 
 /// Waits until the objects of the cluster have been listed and translated.
@@ -143,4 +159,31 @@ fn log(format: LogFormat) {
 
 fn failed(fact: &str, error: impl Display) -> Failure {
     Failure::Failed(Message::new(format!("{fact}: {error}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use clap::{Args, Command, FromArgMatches};
+
+    use super::*;
+    use crate::cluster::fake::Cluster;
+    use crate::cluster::scenarios::{SHOP, gateway_is, has_workload};
+
+    #[tokio::test(start_paused = true)]
+    async fn workloads_and_statuses_are_written_with_leader_election_and_without() {
+        for elects in [true, false] {
+            let line = format!(
+                "operator --image=a --admin=127.0.0.1:0 --channel-address=127.0.0.1:0 --leader-election={elects}"
+            );
+            let matches = Settings::augment_args(Command::new("operator")).get_matches_from(line.split(' '));
+            let settings = Settings::from_arg_matches(&matches).expect("they are valid");
+            let cluster = Cluster::default();
+            cluster.put(SHOP);
+            let shutdown = tokio::time::sleep(Duration::from_secs(60));
+            assert!(run_tasks(&settings, cluster.client(), &Telemetry::default(), shutdown).await.is_ok());
+            assert!(has_workload(&cluster) && gateway_is(&cluster, "Accepted", "True/Accepted"), "{line}");
+        }
+    }
 }
