@@ -21,6 +21,9 @@ pub struct Options {
     /// Edits to measure, without the other tenant and beside it
     #[arg(long, default_value_t = 200)]
     changes: usize,
+    /// Make the other tenant so many times slower, for an API server that cannot keep up with it
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
+    slower: u32,
     /// What the other tenant does at once; everything when none is named
     attacks: Vec<Attack>,
 }
@@ -64,7 +67,7 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
         exceeds_quota(cluster, report).await?;
     }
     print_header();
-    let storm = tenant.storm(attacks);
+    let storm = tenant.storm(attacks, options.slower);
     let beside = edits(&mut changes, "storm", objects).await?;
     for (attack, rate) in storm.rates() {
         let name = attack.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();

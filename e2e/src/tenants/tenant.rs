@@ -90,21 +90,21 @@ impl Tenant {
         Ok(attacks.iter().map(|attack| attack.objects()).sum())
     }
 
-    /// Starts to change the objects of all attacks at once.
-    pub fn storm(&self, attacks: &[Attack]) -> Storm {
+    /// Starts to change the objects of all attacks at once, so many times `slower` than their rates.
+    pub fn storm(&self, attacks: &[Attack], slower: u32) -> Storm {
         let (mut all_written, mut tasks) = (Vec::new(), JoinSet::new());
         for attack in attacks {
             let written = Arc::<AtomicU32>::default();
             all_written.push((*attack, Arc::clone(&written)));
-            tasks.spawn(go_on(self.cluster.clone(), *attack, written));
+            tasks.spawn(go_on(self.cluster.clone(), *attack, slower, written));
         }
         Storm { start: Instant::now(), written: all_written, _tasks: tasks }
     }
 }
 
 /// Changes one object after the other, at the rate of the attack or as fast as the API server permits.
-async fn go_on(cluster: Cluster, attack: Attack, written: Arc<AtomicU32>) {
-    let mut ticks = interval(Duration::from_secs(1) / attack.rate());
+async fn go_on(cluster: Cluster, attack: Attack, slower: u32, written: Arc<AtomicU32>) {
+    let mut ticks = interval(Duration::from_secs(1) * slower / attack.rate());
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     for revision in 1.. {
         ticks.tick().await;
