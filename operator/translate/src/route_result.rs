@@ -67,14 +67,14 @@ impl RouteResult {
         let is_accepted = rules.refusal().is_none();
         let created = route.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
         let attachments = attach::attachments(&parents);
-        let copies = std::iter::repeat_n(rules.served, attachments.len());
-        let served = attachments
-            .into_iter()
-            .zip(copies)
-            .map(|((gateway, attachments), rules)| (gateway.clone(), rules.route(created, attachments)));
+        // Keep clones, whose vectors have no spare room. There may be tens of thousands.
+        let mut served = Vec::with_capacity(attachments.len());
+        served.extend(attachments.iter().map(|(gateway, attachments)| {
+            (ObjectKey::clone(gateway), rules.served.clone().route(created, attachments.clone()))
+        }));
         Self {
             status: Some(Arc::new(status)),
-            served: served.collect(),
+            served,
             certificate: None,
             refuses_hosts: false,
             attached_listeners: if is_accepted { attach::attached_listeners(&parents) } else { Vec::new() },

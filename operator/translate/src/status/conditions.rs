@@ -44,7 +44,8 @@ impl Conditions {
     ///
     /// The API server numbers generations from 1, so an object from a file, which has none, is at its first.
     pub(super) fn new(metadata: &ObjectMeta) -> Self {
-        Self { generation: metadata.generation.unwrap_or(1), list: Vec::new() }
+        // Most are those of routes, which have two.
+        Self { generation: metadata.generation.unwrap_or(1), list: Vec::with_capacity(2) }
     }
 
     /// Adds a condition that is True.
