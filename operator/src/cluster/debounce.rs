@@ -7,8 +7,10 @@ use tokio::time::Instant;
 /// Changes that wait for their batch to be flushed.
 #[derive(Debug, Default)]
 pub struct Debounce {
-    /// When the first and the last pending change arrived.
-    pending: Option<(Instant, Instant)>,
+    /// When the first pending change arrived.
+    first: Option<Instant>,
+    /// When the last one did that is no churn.
+    last: Option<Instant>,
     last_flush: Option<Instant>,
 }
 
@@ -22,20 +24,27 @@ const MAX_DELAY: Duration = Duration::from_millis(40);
 impl Debounce {
     /// Records a change.
     pub fn changed(&mut self, now: Instant) {
-        self.pending = Some((self.pending.map_or(now, |(first, _)| first), now));
+        self.churned(now);
+        self.last = Some(now);
+    }
+
+    /// Records a change of a sort that never stops in a large cluster. In a burst, it neither ends a batch nor prolongs one.
+    pub fn churned(&mut self, now: Instant) {
+        self.first.get_or_insert(now);
     }
 
     /// Returns when to flush; `None` while nothing is pending.
     pub fn deadline(&self) -> Option<Instant> {
-        let (first, last) = self.pending?;
+        let first = self.first?;
         let is_calm = self.last_flush.is_none_or(|flush| first.duration_since(flush) >= CALM);
-        Some(if is_calm { first } else { (last + QUIET_PERIOD).min(first + MAX_DELAY) })
+        let latest = if is_calm { first } else { first + MAX_DELAY };
+        Some(self.last.map_or(latest, |last| latest.min(last + QUIET_PERIOD)))
     }
 
     /// Flushes everything that is pending; returns when the first change of it arrived.
     pub fn flush(&mut self, now: Instant) -> Option<Instant> {
-        self.last_flush = Some(now);
-        self.pending.take().map(|(first, _)| first)
+        (self.last_flush, self.last) = (Some(now), None);
+        self.first.take()
     }
 }
 
@@ -60,6 +69,18 @@ mod tests {
         debounce.flush(start + 11 * MS);
         debounce.changed(start + 11 * MS + CALM);
         assert_eq!(debounce.deadline(), Some(start + 11 * MS + CALM));
+    }
+
+    #[test]
+    fn churn_is_batched_and_delays_no_edit() {
+        let start = Instant::now();
+        let mut debounce = Debounce::default();
+        debounce.flush(start);
+        debounce.churned(start + MS);
+        assert_eq!(debounce.deadline(), Some(start + MS + MAX_DELAY));
+        debounce.changed(start + 2 * MS);
+        debounce.churned(start + 5 * MS);
+        assert_eq!(debounce.deadline(), Some(start + 2 * MS + QUIET_PERIOD));
     }
 
     #[test]

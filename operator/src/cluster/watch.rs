@@ -82,12 +82,16 @@ pub async fn run(
     let mut debounce = Debounce::default();
     loop {
         let deadline = debounce.deadline();
-        let has_changed = tokio::select! {
+        tokio::select! {
             Some(found) = discovered.recv() => {
                 store.follow(found);
-                true
+                debounce.changed(Instant::now());
             }
-            Some(event) = events.recv() => store.apply(event),
+            Some(event) = events.recv() => match (event.is_churn(), store.apply(event)) {
+                (_, false) => {}
+                (true, true) => debounce.churned(Instant::now()),
+                (false, true) => debounce.changed(Instant::now()),
+            },
             () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
                 // Events that are queued already belong to this batch.
                 for _ in 0..events.len() {
@@ -99,11 +103,7 @@ pub async fn run(
                     store.state.add_arrival(arrived);
                     sender.send_replace(Some(Arc::new(store.state.clone())));
                 }
-                false
             }
-        };
-        if has_changed {
-            debounce.changed(Instant::now());
         }
     }
 }

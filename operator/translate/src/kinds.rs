@@ -140,6 +140,14 @@ macro_rules! objects {
                 key(self.metadata())
             }
 
+            /// Returns the object with other metadata.
+            pub fn with_metadata(mut self, metadata: ObjectMeta) -> Self {
+                match &mut self {
+                    $($(Self::$type(object) => Arc::make_mut(object).metadata = metadata,)+)+
+                }
+                self
+            }
+
             /// Its metadata.
             pub fn metadata(&self) -> &ObjectMeta {
                 match self {

@@ -40,6 +40,14 @@ pub struct WatchEvent {
     pub event: Event,
 }
 
+impl WatchEvent {
+    /// Returns whether it is an update of endpoints. There is one for each pod of the cluster that starts or ends.
+    pub fn is_churn(&self) -> bool {
+        let Event::Apply(Parsed::Input(AnyObject::EndpointSlice(slice))) = &self.event else { return false };
+        slice.metadata.generation > Some(1)
+    }
+}
+
 /// The events of `kube::runtime::watcher`, with parsed objects.
 pub enum Event {
     /// A list begins.
@@ -192,10 +200,10 @@ fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
         return Parsed::Managed(key, Arc::new(object));
     }
     let info = KindInfo::find(target.kind).expect("targets are made from the table of kinds");
-    let mut value = object.data;
-    value["metadata"] = serde_json::to_value(object.metadata).unwrap_or_default();
+    let DynamicObject { metadata, data: mut value, .. } = object;
+    value["metadata"] = serde_json::json!({});
     match AnyObject::parse(info.group, info.kind, &value) {
-        Some(Ok(object)) => Parsed::Input(object),
+        Some(Ok(object)) => Parsed::Input(object.with_metadata(metadata)),
         Some(Err(error)) => {
             tracing::warn!(kind = target.kind, object = %key, %error, "ignoring malformed object");
             Parsed::Malformed(key)

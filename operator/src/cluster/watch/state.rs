@@ -27,7 +27,7 @@ pub struct ClusterState {
     /// The objects that we manage: workloads of Gateways, and Services of XBackends.
     pub managed: SharedMap<ObjectRef, Arc<DynamicObject>>,
     /// The API resource of each kind that the cluster serves.
-    pub resources: BTreeMap<&'static str, ApiResource>,
+    pub resources: SharedMap<&'static str, ApiResource>,
     /// The kinds that are served without their objects, since we may not read them.
     pub forbidden_kinds: BTreeSet<&'static str>,
     /// The same where the API server fails to list them.

@@ -21,6 +21,7 @@ const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     let DynamicObject { metadata, data, .. } = object;
     let written = metadata.managed_fields.take();
+    metadata.owner_references.iter_mut().for_each(Vec::shrink_to_fit);
     if [ListenerSetSpec::KIND, "Ingress"].contains(&target.kind) {
         metadata.managed_fields = written.map(status_writers);
     }
@@ -41,9 +42,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
             match &mut metadata.annotations {
                 Some(annotations) if ["Ingress", "IngressClass"].contains(&kind) => {
                     annotations.retain(|name, _| name.contains("ingress"));
-                    annotations
-                        .values_mut()
-                        .for_each(|it| it.truncate(it.floor_char_boundary(MAX_ANNOTATION)));
+                    annotations.values_mut().for_each(|it| shorten(it, MAX_ANNOTATION));
                 }
                 annotations => *annotations = None,
             }
@@ -62,7 +61,9 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
 /// Keeps who wrote the status, and when. In that of a ListenerSet or an Ingress, nothing else tells whose it is.
 fn status_writers(written: Vec<ManagedFieldsEntry>) -> Vec<ManagedFieldsEntry> {
     let of_status = written.into_iter().filter(|it| it.subresource.as_deref() == Some("status"));
-    of_status.map(|it| ManagedFieldsEntry { fields_v1: None, ..it }).collect()
+    let mut kept = Vec::from_iter(of_status.map(|it| ManagedFieldsEntry { fields_v1: None, ..it }));
+    kept.shrink_to_fit();
+    kept
 }
 
 fn is_of_gateway_or_x_backend(metadata: &ObjectMeta) -> bool {
@@ -108,12 +109,15 @@ fn keep(mapping: &mut Value, fields: &[&str]) {
 /// Cuts off what is longer than certificates may be. What is left is longer still, so that translation refuses it.
 fn truncate(entries: &mut Value, max: usize) {
     for (_, entry) in entries.as_object_mut().into_iter().flatten() {
-        if let Value::String(text) = entry
-            && text.len() > max
-        {
-            text.truncate(text.floor_char_boundary(max));
-            text.shrink_to_fit();
+        if let Value::String(text) = entry {
+            shorten(text, max);
         }
+    }
+}
+
+fn shorten(text: &mut String, max: usize) {
+    if text.len() > max {
+        *text = text[..text.floor_char_boundary(max)].to_owned();
     }
 }
 
