@@ -18,6 +18,8 @@ pub struct World {
 const GROUP: &str = "gateway.networking.k8s.io/v1";
 /// The Gateways of the worlds that have many, each with two certificates.
 const GATEWAYS: usize = 500;
+/// The namespaces of ListenerSets. In a single one, their first statuses would take a minute.
+const TEAMS: usize = 13;
 
 /// Returns an object by its revision.
 type Change = fn(usize) -> Value;
@@ -48,6 +50,8 @@ pub fn worlds() -> Result<Vec<World>, Box<dyn Error>> {
             worlds.push(World::new(name, move || shop(routes, services), change));
         }
     }
+    let orphans = || shop(10, 1).chain((10..5_010).map(|index| route_of("gone", index)));
+    worlds.push(World::new("a route beside 5000 without their Gateway".into(), orphans, edit));
     let paths = || shop(0, 1).chain((0..5_000).map(|index| path_route(index, 0)));
     worlds.push(World::new("a route beside 5000 of its hostname".into(), paths, |it| path_route(5, it)));
     let ingresses = || shop(0, 1).chain([ingress_class()]).chain((0..5_000).map(|index| ingress(index, 0)));
@@ -77,19 +81,23 @@ pub fn worlds() -> Result<Vec<World>, Box<dyn Error>> {
 /// A Gateway with as many listeners as a namespace may have, which share a certificate.
 fn listener_sets() -> impl Iterator<Item = Value> {
     let mut parent = gateway("large", &[json!({ "name": "http", "port": 80, "protocol": "HTTP" })]);
-    parent["spec"]["allowedListeners"] = json!({ "namespaces": { "from": "Same" } });
-    [parent, certificate(0)].into_iter().chain((0..78).map(|index| listener_set(index, 0)))
+    parent["spec"]["allowedListeners"] = json!({ "namespaces": { "from": "All" } });
+    let teams = (0..TEAMS).map(|team| json!({ "group": "gateway.networking.k8s.io", "kind": "ListenerSet", "namespace": format!("team-{team}") }));
+    let grant = json!({ "apiVersion": GROUP, "kind": "ReferenceGrant", "metadata": { "name": "teams", "namespace": "shop" },
+        "spec": { "from": Vec::from_iter(teams), "to": [{ "group": "", "kind": "Secret" }] } });
+    [parent, grant, certificate(0)].into_iter().chain((0..78).map(|index| listener_set(index, 0)))
 }
 
 /// A ListenerSet whose hostnames name its revision.
 fn listener_set(index: usize, revision: usize) -> Value {
     let listeners = (0..64).map(|place| {
         json!({ "name": format!("l-{place}"), "port": 443, "protocol": "HTTPS",
-            "hostname": format!("{place}-{index}-{revision}.example.com"), "tls": { "certificateRefs": [{ "name": "shared" }] } })
+            "hostname": format!("{place}-{index}-{revision}.example.com"),
+            "tls": { "certificateRefs": [{ "name": "shared", "namespace": "shop" }] } })
     });
     json!({ "apiVersion": GROUP, "kind": "ListenerSet",
-        "metadata": { "name": format!("s-{index}"), "namespace": "shop", "generation": revision + 1 },
-        "spec": { "parentRef": { "name": "large" }, "listeners": Vec::from_iter(listeners) } })
+        "metadata": { "name": format!("s-{index}"), "namespace": format!("team-{}", index % TEAMS), "generation": revision + 1 },
+        "spec": { "parentRef": { "name": "large", "namespace": "shop" }, "listeners": Vec::from_iter(listeners) } })
 }
 
 fn certificate(revision: usize) -> Value {
@@ -134,12 +142,17 @@ fn gateways() -> Result<Vec<Value>, Box<dyn Error>> {
                 "tls": { "certificateRefs": [{ "name": secret }] } })
         });
         all.push(gateway(&name, &listeners));
-        let mut route = route(1_000 + index, 0, "backend-0");
-        route["spec"]["parentRefs"] = json!([{ "name": name }]);
-        route["spec"]["hostnames"] = json!([]);
-        all.push(route);
+        all.push(route_of(&name, 1_000 + index));
     }
     Ok(all)
+}
+
+/// A route for all hosts of another Gateway.
+fn route_of(gateway: &str, index: usize) -> Value {
+    let mut route = route(index, 0, "backend-0");
+    route["spec"]["parentRefs"] = json!([{ "name": gateway }]);
+    route["spec"]["hostnames"] = json!([]);
+    route
 }
 
 fn gateway(name: &str, listeners: &[Value]) -> Value {

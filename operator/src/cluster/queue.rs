@@ -114,7 +114,7 @@ impl<T> FairQueue<T> {
 impl Namespace {
     /// Returns the object whose work may begin next.
     fn next(&self, busy: &BTreeSet<ObjectRef>) -> Option<&ObjectRef> {
-        let mut turns = self.turns.values().filter(|_| self.busy < MAX_BUSY_IN_NAMESPACE);
+        let mut turns = self.turns.values().take_while(|_| self.busy < MAX_BUSY_IN_NAMESPACE);
         turns.find(|name| !busy.contains(*name))
     }
 }

@@ -8,7 +8,7 @@ use postern_config::{ObjectKey, SharedMap};
 use postern_translate::api::{Kind, XBackendSpec};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{Observed, Settings, Snapshot};
-use postern_translate::{Note, Translation, Translator};
+use postern_translate::{Notes, Translation, Translator};
 use tokio::sync::watch;
 use tokio::sync::watch::error::RecvError;
 use tokio::time::{self, timeout};
@@ -144,7 +144,7 @@ struct Last {
     suspects: Suspects,
     translation: Option<Arc<Translation>>,
     /// The remarks that were logged.
-    logged: BTreeSet<Note>,
+    logged: Notes,
 }
 
 impl Last {
@@ -195,9 +195,9 @@ fn obstacles(errors: &WorkloadErrors) -> BTreeMap<ObjectKey, String> {
 }
 
 /// Logs each note once for as long as it holds.
-fn log_notes(notes: &[Note], logged: &mut BTreeSet<Note>) {
-    for note in notes.iter().filter(|note| !logged.contains(note)) {
+fn log_notes(notes: &Notes, logged: &mut Notes) {
+    for note in notes.since(logged) {
         tracing::info!(kind = note.kind, object = %note.object, "{}", note.message);
     }
-    *logged = notes.iter().cloned().collect();
+    logged.clone_from(notes);
 }

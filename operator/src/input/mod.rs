@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_config::{Config, ObjectKey};
 use postern_translate::manifest::{self, Loaded, ManifestError, Origin, Source};
 use postern_translate::snapshot::{Claim, Observed, Settings, Snapshot};
-use postern_translate::{Note, Translation, workload};
+use postern_translate::{Note, Notes, Translation, workload};
 
 use self::source::{Files, InputFile};
 use crate::output::failure::{Failure, Message, Verdict};
@@ -145,7 +145,7 @@ pub fn load_messages(loaded: &Loaded) -> Vec<String> {
 }
 
 /// Formats the notes of a translation as lines for standard error.
-pub fn note_messages(notes: &[Note]) -> impl Iterator<Item = String> {
+pub fn note_messages(notes: &Notes) -> impl Iterator<Item = String> {
     notes.iter().map(|Note { kind, object, message }| {
         // Objects without a namespace have a name alone.
         let object = object.to_string();

@@ -29,6 +29,7 @@ mod listener_sets;
 mod listeners;
 mod namespaces;
 mod nearest;
+mod notes;
 mod owners;
 mod parameters;
 mod parents;
@@ -66,6 +67,7 @@ pub use crate::ingresses::ingress_of;
 use crate::ingresses::{Ingresses, OurIngress};
 use crate::inputs::{Changes, Former, Inputs, Question, Refreshed};
 use crate::listener_sets::ListenerSets;
+pub use crate::notes::Notes;
 use crate::owners::Owners;
 pub use crate::parents::listener_set_of;
 use crate::plan::Plans;
@@ -108,6 +110,7 @@ pub struct Translator {
     route_totals: RouteTotals,
     ingress_outcomes: IngressOutcomes,
     expiries: Expiries,
+    notes: Notes,
     /// What was asked for results that are not kept.
     asked: Vec<Question>,
 }
@@ -183,13 +186,18 @@ impl Translator {
         self.listeners.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
             inputs.object::<Gateway>(key).map(|gateway| gateways::listeners(inputs, key, &gateway.spec))
         });
-        self.listener_sets.refresh(inputs, changes, changes.objects::<ListenerSet>(), |key| {
+        let sets = self.listener_sets.refresh(inputs, changes, changes.objects::<ListenerSet>(), |key| {
             inputs.object::<ListenerSet>(key).map(|set| listener_sets::resolve(inputs, key, set))
         });
-        self.gateways.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
+        sets.balance(&self.listener_sets).for_each(|(set, more)| self.notes.count(&set.notes, more));
+        let gateways = self.gateways.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
             let gateway = inputs.object::<Gateway>(key)?;
             Some(gateways::resolve(inputs, &self.listeners, &self.listener_sets, key, gateway))
-        })
+        });
+        for (gateway, more) in gateways.balance(&self.gateways) {
+            self.notes.count(gateway.iter().flat_map(|it| &it.notes), more);
+        }
+        gateways
     }
 
     /// Translates routes, and the hosts of Ingresses as routes.
@@ -201,10 +209,12 @@ impl Translator {
     ) -> Refreshed<RouteName, RouteResult> {
         let ingresses = of_ingresses.results(&self.ingresses).flat_map(|(_, ingress)| ingress);
         let changed = changes.routes().chain(ingresses.flat_map(OurIngress::routes));
-        self.routes.refresh(inputs, changes, changed, |name| match ingress_of(&name.key) {
+        let routes = self.routes.refresh(inputs, changes, changed, |name| match ingress_of(&name.key) {
             Some(_) => RouteResult::of_ingress(inputs, &self.ingresses, name),
             None => inputs.route(name).map(|route| RouteResult::new(inputs, &route)),
-        })
+        });
+        routes.balance(&self.routes).for_each(|(route, more)| self.notes.count(&route.notes, more));
+        routes
     }
 
     /// Gives hosts their owners, backends their policies, and Gateways their plans. Returns the statuses of policies and XBackends.
@@ -218,9 +228,10 @@ impl Translator {
         let Self { gateways, routes, owners, tls, destinations, plans, .. } = self;
         let changed: BTreeSet<&ObjectKey> = fresh.gateways.keys().collect();
         owners.refresh(inputs.settings.hosts, (gateways, routes), &changed, &mut fresh.touched);
-        tls.refresh(inputs, changes, changes.objects::<BackendTlsPolicy>(), |key| {
+        let of_tls = tls.refresh(inputs, changes, changes.objects::<BackendTlsPolicy>(), |key| {
             inputs.object::<BackendTlsPolicy>(key).map(|policy| backend_tls::resolve(inputs, key, policy))
         });
+        of_tls.balance(tls).for_each(|(setting, more)| self.notes.count(&setting.notes, more));
         destinations.refresh(inputs, changes, changes.objects::<XBackend>(), |key| {
             inputs.object::<XBackend>(key).map(|object| x_backends::resolve(inputs, key, object))
         });
@@ -272,16 +283,11 @@ impl Translator {
         }
     }
 
-    fn notes(&self, inputs: &Inputs<'_>, classes: &Classes<'_>) -> Vec<Note> {
-        let of_sets = self.listener_sets.iter().flat_map(|(_, set)| &set.notes);
-        let of_gateways = gateways::ours(&self.gateways).flat_map(|(_, gateway)| &gateway.notes);
-        let of_routes = self.route_totals.notes();
-        let of_policies = self.tls.iter().flat_map(|(_, setting)| &setting.notes);
-        let all = classes.notes.iter().chain(of_sets).chain(of_gateways).chain(of_routes).chain(of_policies);
-        let mut notes: Vec<Note> = all.cloned().collect();
-        notes.extend(grants::notes(inputs.all::<ReferenceGrant>()));
-        notes.sort();
-        notes.dedup();
+    /// Returns the remarks of all kept results, with those about classes and grants.
+    fn notes(&self, inputs: &Inputs<'_>, classes: &Classes<'_>) -> Notes {
+        let mut notes = self.notes.clone();
+        notes.count(&classes.notes, 1);
+        notes.count(&Vec::from_iter(grants::notes(inputs.all::<ReferenceGrant>())), 1);
         notes
     }
 }

@@ -1,4 +1,4 @@
-//! What all routes come to: their statuses, their remarks, and how many each listener has. It follows the routes that change.
+//! What all routes come to: their statuses, and how many each listener has. It follows the routes that change.
 
 use std::sync::Arc;
 
@@ -12,7 +12,6 @@ use crate::parents::{ListenerKey, ParentKey};
 use crate::route_result::{RouteResult, RouteResults};
 use crate::snapshot::Observed;
 use crate::status;
-use crate::translation::Note;
 
 /// How many routes are attached to each listener that has any.
 pub(crate) type AttachedRoutes = SharedMap<ListenerKey, i32>;
@@ -21,7 +20,6 @@ pub(crate) type AttachedRoutes = SharedMap<ListenerKey, i32>;
 #[derive(Debug, Default)]
 pub(crate) struct RouteTotals {
     statuses: SharedMap<RouteName, Arc<RouteStatus>>,
-    notes: SharedMap<RouteName, Vec<Note>>,
     attached: AttachedRoutes,
 }
 
@@ -41,13 +39,7 @@ impl RouteTotals {
                 Some(status) => self.statuses.insert(name.clone(), status),
                 None => self.statuses.remove(name),
             };
-            self.notes.set(name, result.map(|it| it.notes.clone()).filter(|notes| !notes.is_empty()));
         }
-    }
-
-    /// Returns the remarks about all routes.
-    pub(crate) fn notes(&self) -> impl Iterator<Item = &Note> {
-        self.notes.values().flatten()
     }
 
     /// Returns the `attachedRoutes` of listeners.

@@ -11,6 +11,7 @@ use crate::api::{
     Condition, GatewayClassSpec, GatewayClassStatus, GatewaySpec, GatewayStatus, Kind, ListenerSetSpec,
     ListenerSetStatus, ListenerStatus, ParentReference, PolicyStatus, RouteStatus,
 };
+use crate::notes::Notes;
 use crate::workload::Workload;
 
 /// All that follows from a snapshot.
@@ -22,8 +23,8 @@ pub struct Translation {
     pub pod_selectors: BTreeMap<ObjectKey, Arc<Service>>,
     /// The statuses that we want, in full: an object that is not here has no status of ours.
     pub statuses: Statuses,
-    /// Remarks that have no place in a status, in the order of kind and name.
-    pub notes: Vec<Note>,
+    /// Remarks that have no place in a status.
+    pub notes: Notes,
     /// When the served certificates expire, in seconds since 1970, by Secret.
     pub expiries: SharedMap<ObjectKey, i64>,
 }

@@ -1,0 +1,29 @@
+//! Remarks about objects. One missing Gateway can cause thousands, so they follow changes as statuses do.
+
+use postern_config::SharedMap;
+
+use crate::translation::Note;
+
+/// A set of remarks, each with the number of results that make it.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct Notes(SharedMap<Note, i32>);
+
+impl Notes {
+    /// Returns each remark once, in the order of kind and name.
+    pub fn iter(&self) -> impl Iterator<Item = &Note> {
+        self.0.keys()
+    }
+
+    /// Returns the remarks that were not there `before`.
+    pub fn since<'a>(&'a self, before: &'a Self) -> impl Iterator<Item = &'a Note> {
+        before.0.changes(&self.0).filter(|change| change.old.is_none()).map(|change| change.key)
+    }
+
+    /// Adds remarks where `more` is 1, and takes them back where it is -1.
+    pub(crate) fn count<'a>(&mut self, notes: impl IntoIterator<Item = &'a Note>, more: i32) {
+        for note in notes {
+            let count = self.0.get(note).unwrap_or(&0) + more;
+            self.0.set(note, (count > 0).then_some(count));
+        }
+    }
+}
