@@ -20,7 +20,8 @@ start() {
 is_running() {
   local file=$state/log/$1.pid
   # The PID may belong to another process by now.
-  [ -f "$file" ] && [[ $(readlink "/proc/$(<"$file")/exe") == */@(kubenode|containerd)* ]]
+  [ -f "$file" ] && [ "/proc/$(<"$file")/cwd" -ef "$state" ] &&
+    [[ $(readlink "/proc/$(<"$file")/exe") == */@(kubenode|containerd)* ]]
 }
 
 # stop NAME [SIGNAL]
