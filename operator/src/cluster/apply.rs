@@ -179,26 +179,27 @@ impl Applier {
         // What waits was meant for an older state.
         work.queue.clear();
         work.settled.follow(desired, ca);
-        let mut push = |owner: ObjectRef, objects| {
+        let apply = |objects| {
             let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
-            let apply = async move { this.objects(&desired.cluster, objects, &leads).await };
-            work.queue.push(owner, apply.boxed());
+            async move { this.objects(&desired.cluster, objects, &leads).await }.boxed()
         };
         for (key, plan) in &desired.translation.plans {
             let Some(workload) = plan.workload.as_ref().filter(|it| !work.settled.contains(key, it)) else {
                 continue;
             };
-            let mut objects = objects(workload, ca);
-            if objects.iter().all(|object| self.is_in_sync(&desired.cluster, object)) {
+            let (owner, mut objects) = ((GatewaySpec::KIND, key.clone()), objects(workload, ca));
+            // An earlier apply that is still under way must not have the last word.
+            if !work.queue.contains(&owner) && objects.iter().all(|it| self.is_in_sync(&desired.cluster, it))
+            {
                 work.settled.insert(key, workload);
                 continue;
             }
             objects.retain(|it| it.kind != "Deployment" || !rollouts.waiting.contains(&it.key));
-            push((GatewaySpec::KIND, key.clone()), objects);
+            work.queue.push(owner, apply(objects));
         }
         for (key, service) in &desired.translation.pod_selectors {
             let service = desired_object("Service", "v1", json!(service));
-            push((XBackendSpec::KIND, key.clone()), vec![service]);
+            work.queue.push((XBackendSpec::KIND, key.clone()), apply(vec![service]));
         }
     }
 
