@@ -23,6 +23,8 @@ const API_SERVER_DOWNTIME: Duration = Duration::from_secs(60);
 const ELECTED: [&str; 2] = ["controller-manager", "scheduler"];
 /// The limit for a killed data plane to serve again.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long kube-proxy may take to follow a pod. It changes its rules once a second at most.
+const SERVICE_LAG: Duration = Duration::from_secs(2);
 const ROUTE_CHANGES: usize = 30;
 const LISTENER_CHANGES: usize = 10;
 
@@ -159,6 +161,11 @@ async fn data_plane_killed(fixture: &Fixture, load: &Load, report: &mut Report) 
     if pods.len() == 1 {
         wait_for_response(&fixture.target(), TIMEOUT).await?;
         outage.back = load.elapsed();
+        // The new container may answer before kube-proxy has learned that the old one is gone, and takes the pod out once.
+        if poll(SERVICE_LAG, async || Ok(request_once(&fixture.target()).await.is_err())).await? {
+            wait_for_response(&fixture.target(), TIMEOUT).await?;
+            outage.back = load.elapsed();
+        }
         check_downtime(report, "the Service sends connections to it again", outage);
     }
     let is_restarted = |now: &Pod| restarts(now) > restarts(pod);
