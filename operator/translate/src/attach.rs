@@ -8,9 +8,9 @@ use postern_config::{Attachment, Hostname, ObjectKey};
 use crate::api::{Gateway, GatewaySpec, Kind, ListenerSet, Namespace, ParentReference};
 use crate::inputs::Inputs;
 use crate::kinds::AnyRoute;
+use crate::notes::Note;
 use crate::parents::{Exposure, ParentKey, ParentListener};
 use crate::refusal::{Reason, Refusal, quoted};
-use crate::translation::Note;
 
 /// What became of a parentRef to a parent of ours. Each is judged apart.
 pub(crate) struct ParentResult {

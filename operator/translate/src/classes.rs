@@ -7,10 +7,10 @@ use postern_config::ObjectKey;
 
 use crate::api::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, Kind};
 use crate::inputs::Inputs;
+use crate::notes::Note;
 use crate::parameters::Found;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Absence, Channel, Claim};
-use crate::translation::Note;
 use crate::{parameters, releases};
 
 /// The features that we support, as the conformance suite names them, in ascending order. A name is here when its test

@@ -9,10 +9,11 @@ use crate::certificates::{self, Pair};
 use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::listener_sets::{self, ListenerSets, OurListenerSet};
 use crate::listeners::{self, OurListener};
+use crate::notes::Note;
 use crate::parameters::{Found, GatewayParameters};
 use crate::parents::{Exposure, ParentKey, Parents};
 use crate::refusal::{Reason, Refusal};
-use crate::translation::{Note, Plan};
+use crate::translation::Plan;
 use crate::{classes, clients, parameters, telemetry, unsupported, workload};
 
 /// All Gateways by name, with what follows from those that are ours.

@@ -6,8 +6,8 @@ use postern_config::ObjectKey;
 
 use crate::api::{GROUP, Kind, ReferenceGrant, ReferenceGrantFrom, ReferenceGrantSpec};
 use crate::kinds::{KindInfo, Objects};
+use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
-use crate::translation::Note;
 
 /// Kind and namespace of an object of Gateway API that refers to another object.
 #[derive(Clone, Copy, Debug)]

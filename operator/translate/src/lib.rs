@@ -67,7 +67,7 @@ pub use crate::ingresses::ingress_of;
 use crate::ingresses::{Ingresses, OurIngress};
 use crate::inputs::{Changes, Former, Inputs, Question, Refreshed};
 use crate::listener_sets::ListenerSets;
-pub use crate::notes::Notes;
+pub use crate::notes::{Note, Notes};
 use crate::owners::Owners;
 pub use crate::parents::listener_set_of;
 use crate::plan::Plans;
@@ -82,7 +82,7 @@ use crate::snapshot::Snapshot;
 pub use crate::status::CONDITION_TYPES;
 use crate::status::ParentStatuses;
 pub use crate::telemetry::HEADERS_ENTRY;
-pub use crate::translation::{Conditions, IngressOutcome, Note, Part, Plan, Statuses, Translation, Warning};
+pub use crate::translation::{Conditions, IngressOutcome, Part, Plan, Statuses, Translation, Warning};
 use crate::x_backends::{Destination, Destinations};
 
 /// Translates what the objects say into everything that we do about it.

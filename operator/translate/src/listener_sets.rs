@@ -8,9 +8,9 @@ use crate::api::{Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Names
 use crate::inputs::{Inputs, Memo};
 use crate::listeners::{self, OurListener};
 use crate::namespaces::AllowedNamespaces;
+use crate::notes::Note;
 use crate::parents::ParentKey;
 use crate::refusal::{Reason, Refusal};
-use crate::translation::Note;
 use crate::{classes, conflicts, unsupported};
 
 /// All ListenerSets by name.

@@ -1,8 +1,17 @@
 //! Remarks about objects. One missing Gateway can cause thousands, so they follow changes as statuses do.
 
-use postern_config::SharedMap;
+use postern_config::{ObjectKey, SharedMap};
 
-use crate::translation::Note;
+/// A remark about an object that no status of ours can carry, for example a parentRef to a Gateway that does not exist.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub struct Note {
+    /// The kind of the object, as in `kind:`.
+    pub kind: &'static str,
+    /// The object; cluster-scoped ones have an empty namespace.
+    pub object: ObjectKey,
+    /// The fact, then what to do.
+    pub message: String,
+}
 
 /// A set of remarks, each with the number of results that make it.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]

@@ -13,9 +13,9 @@ use crate::api::{
     ProxyProtocolParameters, has_parameter,
 };
 use crate::inputs::{Input, Inputs};
+use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
-use crate::translation::Note;
 
 /// The kind, as in `kind:`.
 pub(crate) const KIND: &str = Parameters::KIND;

@@ -10,9 +10,9 @@ use crate::certificates::Pair;
 use crate::ingresses::{Ingresses, ingress_of};
 use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::kinds::{AnyRoute, RouteObject};
+use crate::notes::Note;
 use crate::parents::{ParentKey, ParentListener};
 use crate::routes::ServedRoute;
-use crate::translation::Note;
 use crate::{attach, host_listeners, routes, status};
 
 /// The results of all routes.

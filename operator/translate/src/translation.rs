@@ -39,17 +39,6 @@ pub struct Plan {
     pub workload: Option<Arc<Workload>>,
 }
 
-/// A remark about an object that no status of ours can carry, for example a parentRef to a Gateway that does not exist.
-#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub struct Note {
-    /// The kind of the object, as in `kind:`.
-    pub kind: &'static str,
-    /// The object; cluster-scoped ones have an empty namespace.
-    pub object: ObjectKey,
-    /// The fact, then what to do.
-    pub message: String,
-}
-
 /// The statuses that we want, without times and without what other controllers wrote.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Statuses {

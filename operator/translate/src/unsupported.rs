@@ -5,10 +5,10 @@ use postern_config::ObjectKey;
 use crate::addresses::{HOSTNAME, IP_ADDRESS};
 use crate::api::{CertificateMode, GatewaySpec, GatewayTls, Kind, Listener, ListenerTls, ProtocolType};
 use crate::kinds::{routes_over, served_protocols};
+use crate::notes::Note;
 use crate::parents::ParentKey;
 use crate::refusal::{Reason, Refusal, one_of};
 use crate::snapshot::Settings;
-use crate::translation::Note;
 use crate::workload::ADMIN_PORT;
 
 /// Refuses a protocol that carries no kind of route that we read.

@@ -10,8 +10,8 @@ use crate::api::{
 use crate::authorities::{self, Authorities};
 use crate::grants::Referrer;
 use crate::inputs::{Inputs, Memo};
+use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
-use crate::translation::Note;
 
 /// What all BackendTLSPolicies ask for.
 pub(crate) type TlsSettings = Memo<ObjectKey, TlsSetting>;
