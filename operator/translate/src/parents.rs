@@ -12,6 +12,9 @@ use crate::namespaces::AllowedNamespaces;
 /// The listeners of our parents, in the order of their objects.
 pub(crate) type Parents = SharedMap<ParentKey, Arc<[Arc<ParentListener>]>>;
 
+/// How many routes are attached to each listener that has any.
+pub(crate) type AttachedRoutes = SharedMap<ListenerKey, i32>;
+
 /// Kind, namespace and name of an object that has listeners.
 #[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) struct ParentKey {

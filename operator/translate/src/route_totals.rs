@@ -8,13 +8,10 @@ use crate::api::RouteStatus;
 use crate::ingresses::ingress_of;
 use crate::inputs::{Inputs, Refreshed};
 use crate::owners::Owners;
-use crate::parents::{ListenerKey, ParentKey};
+use crate::parents::{AttachedRoutes, ParentKey};
 use crate::route_result::{RouteResult, RouteResults};
 use crate::snapshot::Observed;
 use crate::status;
-
-/// How many routes are attached to each listener that has any.
-pub(crate) type AttachedRoutes = SharedMap<ListenerKey, i32>;
 
 /// The totals as if no route lost a host or were refused by data planes. Few are, and those are looked at each time.
 #[derive(Debug, Default)]

@@ -11,9 +11,8 @@ use crate::api::{GROUP, GatewayStatus, GatewayStatusAddress, ListenerStatus, Rou
 use crate::clients;
 use crate::gateways::OurGateway;
 use crate::listeners::OurListener;
-use crate::parents::Exposure;
+use crate::parents::{AttachedRoutes, Exposure};
 use crate::refusal::{Reason, Refusal, quoted};
-use crate::route_totals::AttachedRoutes;
 use crate::snapshot::{Channel, Observed, ObservedGateway};
 
 /// The message where every reference leads somewhere.

@@ -10,8 +10,8 @@ use crate::api::{Condition, ListenerSetStatus};
 use crate::gateways::OurGateway;
 use crate::listener_sets::OurListenerSet;
 use crate::listeners::OurListener;
+use crate::parents::AttachedRoutes;
 use crate::refusal::{Reason, Refusal};
-use crate::route_totals::AttachedRoutes;
 use crate::snapshot::{Observed, ObservedGateway};
 
 /// What the status of a ListenerSet is made of.

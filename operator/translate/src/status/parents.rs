@@ -9,8 +9,7 @@ use super::listener_sets::{self, Basis};
 use crate::api::{GatewayStatus, ListenerSetStatus};
 use crate::gateways::{Gateways, OurGateway, RefreshedGateways};
 use crate::inputs::Inputs;
-use crate::parents::ParentKey;
-use crate::route_totals::AttachedRoutes;
+use crate::parents::{AttachedRoutes, ParentKey};
 use crate::snapshot::Observed;
 
 /// The statuses, and what they were made of beside the objects.
