@@ -1,5 +1,5 @@
 apiVersion: gateway.networking.k8s.io/v1
-date: "2026-12-18T18:27:15Z"
+date: "2026-12-25T12:44:16Z"
 gatewayAPIChannel: standard
 gatewayAPIVersion: v1.7.0
 implementation:
