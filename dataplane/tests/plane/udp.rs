@@ -240,7 +240,8 @@ async fn drain_waits_for_answers_and_until_nobody_comes() {
 #[tokio::test]
 async fn port_that_leaves_the_configuration_can_come_back_at_once() {
     let echo = Echo::start("a").await;
-    let taken = std::net::UdpSocket::bind("127.0.0.1:0").expect("a free port").local_addr().expect("bound");
+    // Other tests would take the port of their usual address while it is closed.
+    let taken = std::net::UdpSocket::bind("127.0.0.77:0").expect("a free port").local_addr().expect("bound");
     let binds = Binds { overrides: [(DNS, taken)].into(), ..Binds::default() };
     let with = builder(&[("a", 1, &[echo.address])]).build();
     let (plane, _) = serve(Settings { binds, ..settings([DNS]) }, with.clone()).await;
