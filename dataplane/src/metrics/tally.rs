@@ -67,12 +67,14 @@ impl Tally {
     pub(super) fn take_from(&mut self, other: &mut Self) {
         let max = self.max_series();
         for (all, more) in [(&mut self.requests, &mut other.requests), (&mut self.calls, &mut other.calls)] {
-            more.drain().for_each(|(key, it)| series(all, max, key, (&it.route, it.rule_index)).add(&it));
+            for (key, it) in drain_overflow_last(more, |key| key.rule == OVERFLOW) {
+                series(all, max, key, (&it.route, it.rule_index)).add(&it);
+            }
         }
-        for (name, series) in other.backends.drain() {
+        for (name, series) in drain_overflow_last(&mut other.backends, |name| **name == *OVERFLOW_NAME) {
             self.update_backend(&name, |sum| sum.add(&series));
         }
-        for (key, series) in other.connections.drain() {
+        for (key, series) in drain_overflow_last(&mut other.connections, |key| key.rule == OVERFLOW) {
             self.connection_series(key, &series.route).add(&series);
         }
     }
@@ -85,6 +87,15 @@ impl Tally {
         self.connections.retain(|key, _| keep(key.rule));
         self.backends.retain(|name, _| **name == *OVERFLOW_NAME || backends.contains_key(&**name));
     }
+}
+
+/// Empties a map. Series of the overflow come last, so that they take the room of none that was counted under its own name.
+fn drain_overflow_last<K, V>(
+    map: &mut HashMap<K, V, RandomState>,
+    is_overflow: impl Fn(&K) -> bool,
+) -> impl Iterator<Item = (K, V)> {
+    let overflow = Vec::from_iter(map.extract_if(|key, _| is_overflow(key)));
+    map.drain().chain(overflow)
 }
 
 /// Returns the series of a key, which belongs to this rule; that for everything beyond `max` if it would be one too many.

@@ -172,3 +172,17 @@ fn metrics_have_exemplars_and_a_budget_of_series() {
     let metrics = gateway.metrics();
     assert!(metrics.contains(&exemplar) && metrics.contains("route=\"overflow\""), "{metrics}");
 }
+
+#[test]
+fn series_within_the_budget_keeps_its_labels_beside_the_overflow() {
+    let backend = Backend::echo();
+    let mut config = menu(&backend);
+    config["metrics"] = json!({ "data-plane": { "maxSeries": 1 } });
+    let gateway = Gateway::with(|_| (), config);
+    assert_eq!(gateway.ask(&get("/menu")).status, 200);
+    for method in ["GET", "DELETE", "OPTIONS", "PATCH", "POST", "PUT"] {
+        assert_eq!(gateway.ask(&get("/other").replacen("GET", method, 1)).status, 404);
+    }
+    let metrics = gateway.metrics();
+    assert!(metrics.contains(&format!("route=\"{}\"", route())), "{metrics}");
+}
