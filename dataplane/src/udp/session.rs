@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use tokio::io::unix::AsyncFd;
 use tokio::task::AbortHandle;
 
-use super::socket::{Client, ListenSocket, watch};
+use super::socket::{Client, ListenSocket, readable, watch};
 use crate::backend::{Backend, InFlight, milliseconds};
 use crate::layer4::Record;
 use crate::limits::Permit;
@@ -169,8 +169,7 @@ impl Flow {
     /// Forwards what the endpoint sends, until it refuses a datagram.
     async fn answer(self: Arc<Self>, socket: Arc<ListenSocket>, client: Client) {
         loop {
-            let readable = self.socket.readable().await.map(drop);
-            let forwarded = readable.and_then(|()| {
+            let forwarded = readable(&self.socket).await.and_then(|()| {
                 socket.forward(&self.socket, client, |size| {
                     add(&self.sent, size);
                     self.last.store(milliseconds(), Relaxed);

@@ -41,7 +41,7 @@ impl ListenSocket {
 
     /// Waits until datagrams have arrived.
     pub(super) async fn readable(&self) -> io::Result<()> {
-        self.socket.readable().await.map(drop)
+        readable(&self.socket).await
     }
 
     /// Passes on datagrams that have arrived, if there are any.
@@ -82,6 +82,15 @@ impl ListenSocket {
 )]
 pub(super) fn watch(socket: UdpSocket) -> io::Result<AsyncFd<UdpSocket>> {
     AsyncFd::with_interest(socket, Interest::READABLE)
+}
+
+/// Waits until datagrams have arrived. If the last read has left some, all other tasks have a turn first: to wait for a socket that
+/// is readable never yields, and a flood would have the worker to itself.
+pub(super) async fn readable(socket: &AsyncFd<UdpSocket>) -> io::Result<()> {
+    if socket.try_io(Interest::READABLE, |_| Ok(())).is_ok() {
+        tokio::task::yield_now().await;
+    }
+    socket.readable().await.map(drop)
 }
 
 /// Reads up to `COUNT` datagrams, if any have arrived.
@@ -126,4 +135,22 @@ fn permit_fragments(socket: &UdpSocket) -> io::Result<()> {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn flood_of_datagrams_leaves_other_tasks_their_turns() {
+        let socket = UdpSocket::bind("127.0.0.1:0").expect("a free port");
+        socket.set_nonblocking(true).expect("a socket");
+        // Nobody reads it, so there is always more.
+        socket.send_to(b"x", socket.local_addr().expect("bound")).expect("sent");
+        let socket = ListenSocket::new(socket).expect("a socket");
+        socket.readable().await.expect("a datagram");
+        let other = tokio::spawn(async {});
+        socket.readable().await.expect("a datagram");
+        assert!(other.is_finished());
+    }
 }
