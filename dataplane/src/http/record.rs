@@ -48,11 +48,13 @@ impl RequestRecord {
         let ended = Instant::now();
         let request = downstream.request();
         let mut trace = std::mem::take(&mut self.trace);
+        // Requests with a user and a password before the host are refused, and reported like all others.
+        let authority = target::authority(request).rsplit('@').next().unwrap_or_default();
         let report = Report {
             inbound: &context.inbound,
             method: &request.method,
             version: request.version,
-            host: &routing::host(target::authority(request)),
+            host: &routing::host(authority),
             path: request.uri.path(),
             headers: &request.headers,
             status: self.status,

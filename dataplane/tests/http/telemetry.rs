@@ -10,7 +10,7 @@ use prost::Message;
 use serde_json::{Value, json};
 
 use super::common::collector::{Behavior, Collector, attribute};
-use super::common::{Backend, Gateway, TIMEOUT, config, rule};
+use super::common::{Backend, Gateway, TIMEOUT, config, h2c, rule};
 use super::traces::{Log, echo, hex, traced};
 
 fn get(path: &str) -> String {
@@ -37,6 +37,22 @@ fn logged(settings: Value) -> String {
     assert_eq!(["/menu", "/a=b"].map(|path| gateway.ask(&get(path)).status), [200, 404]);
     drop(gateway);
     String::from_utf8(log.0.lock().expect("no panic").clone()).expect("text")
+}
+
+#[test]
+fn access_log_has_no_userinfo_of_a_refused_request() {
+    let (backend, log) = (Backend::echo(), Log::default());
+    let output = AccessLogOutput::Writer(Box::new(log.clone()));
+    let gateway = Gateway::with(|it| it.access_log = output, menu(&backend));
+    gateway.runtime().block_on(async {
+        let sender = h2c::connect(gateway.address(80)).await;
+        let reply = h2c::ask(&sender, h2c::get("ada:canary@a", "/")).await.expect("a response");
+        assert_eq!(reply.head.status, 400);
+    });
+    assert_eq!(gateway.ask("GET / HTTP/1.1\r\nHost: ada:canary@a\r\n\r\n").status, 400);
+    drop(gateway);
+    let lines = String::from_utf8(log.0.lock().expect("no panic").clone()).expect("text");
+    assert!(lines.contains("\"server.address\":\"a\"") && !lines.contains("canary"), "{lines}");
 }
 
 #[test]
