@@ -8,6 +8,7 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
 use crate::api::{AuthorityReference, ClusterTrustBundle, ClusterTrustBundleSpec, ConfigMap, Kind};
+use crate::certificates::to_pem;
 use crate::grants::{CONFIG_MAP, Referrer};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
@@ -138,9 +139,10 @@ fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
     let certificates: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(pem.as_bytes())
         .collect::<Result<_, _>>()
         .map_err(|e| format!("holds malformed PEM in {field}: {e}"))?;
+    let authority = Authority { certificates: to_pem(&certificates) };
     let (usable, _) = RootCertStore::empty().add_parsable_certificates(certificates);
     if usable == 0 {
         return Err(format!("has no certificate in {field}: add that of the authority in PEM"));
     }
-    Ok(Arc::new(Authority { certificates: pem.to_owned() }))
+    Ok(Arc::new(authority))
 }

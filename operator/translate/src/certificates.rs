@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
 use postern_config::{Certificate, CertificateKey, ObjectKey, PrivateKey};
 use rustls::crypto::ring::sign::any_supported_type;
@@ -134,6 +136,7 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
     let Some(leaf) = certificates.first().cloned() else {
         return Err("holds no PEM certificate in tls.crt".into());
     };
+    let chain = to_pem(&certificates);
     let parsed_key = PrivateKeyDer::from_pem_slice(key.as_bytes())
         .map_err(|_| "holds no PEM private key in tls.key".to_owned())?;
     let signing = any_supported_type(&parsed_key)
@@ -149,6 +152,24 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
     // A time that is later than can be written stands for never.
     let until = Timestamp::from_second(x509.validity().not_after.timestamp()).unwrap_or(Timestamp::MAX);
     Ok(Pair { certificate: Arc::new(Certificate { chain, key: PrivateKey::new(key) }), until })
+}
+
+/// Writes certificates in PEM (RFC 7468 section 5). Data planes treat them as public, so they get this in place of the original
+/// text, which may hold a private key as well.
+pub(crate) fn to_pem(certificates: &[CertificateDer<'_>]) -> String {
+    /// Makes 64 characters.
+    const BYTES_PER_LINE: usize = 48;
+    let mut pem = String::new();
+    for certificate in certificates {
+        pem.push_str("-----BEGIN CERTIFICATE-----\n");
+        for line in certificate.chunks(BYTES_PER_LINE) {
+            STANDARD.encode_string(line, &mut pem);
+            pem.push('\n');
+        }
+        pem.push_str("-----END CERTIFICATE-----\n");
+    }
+    pem.shrink_to_fit();
+    pem
 }
 
 /// Returns an entry of a Secret as text. Files may have it in `stringData`, which the API server would have folded into `data`.

@@ -9,8 +9,8 @@ use serde_json::Value;
 /// Chain and key by name.
 static PAIRS: Mutex<BTreeMap<String, (String, String)>> = Mutex::new(BTreeMap::new());
 
-/// Replaces `@certificate NAME` and `@key NAME` in the `stringData` of a Secret, the `data` of a ConfigMap or the `spec` of a
-/// ClusterTrustBundle by a pair for that host; the same name is the same pair.
+/// Replaces `@certificate NAME`, `@key NAME` and `@both NAME` in the `stringData` of a Secret, the `data` of a ConfigMap or the `spec`
+/// of a ClusterTrustBundle by a pair for that host; the same name is the same pair.
 pub fn fill(document: &mut Value) {
     let field = match document["kind"].as_str() {
         Some("ConfigMap") => "data",
@@ -24,6 +24,8 @@ pub fn fill(document: &mut Value) {
             *entry = pair(name).0.into();
         } else if let Some(name) = text.strip_prefix("@key ") {
             *entry = pair(name).1.into();
+        } else if let Some((certificate, key)) = text.strip_prefix("@both ").map(pair) {
+            *entry = (certificate + &key).into();
         }
     }
 }

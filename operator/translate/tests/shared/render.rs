@@ -77,17 +77,22 @@ pub fn yaml(translation: &Translation) -> String {
 fn config(config: &postern_config::Config) -> Value {
     let mut value = serde_json::to_value(config).expect("plain data");
     for certificate in value["certificates"].as_object_mut().into_iter().flat_map(Map::values_mut) {
-        let chain = certificate["chain"].as_str().unwrap_or_default().matches("BEGIN CERTIFICATE").count();
-        *certificate = json!({ "chain": format!("[{chain} certificate]"), "key": "[redacted]" });
+        *certificate = json!({ "chain": certificates(&certificate["chain"]), "key": "[redacted]" });
     }
     let authorities = value.get_mut("authorities").and_then(Value::as_object_mut);
     for authority in authorities.into_iter().flat_map(Map::values_mut) {
-        let text = authority["certificates"].as_str().unwrap_or_default();
-        *authority = format!("[{} certificate]", text.matches("BEGIN CERTIFICATE").count()).into();
+        *authority = certificates(&authority["certificates"]).into();
     }
     let sections = value.as_object_mut().expect("a Config is an object");
     sections.retain(|_, section| section.as_object().is_none_or(|section| !section.is_empty()));
     value
+}
+
+/// Says what a text in PEM holds.
+fn certificates(pem: &Value) -> String {
+    let count = |label: &str| pem.as_str().unwrap_or_default().matches(label).count();
+    let key = if count("PRIVATE KEY") > 0 { ", and a private key" } else { "" };
+    format!("[{} certificate{key}]", count("BEGIN CERTIFICATE"))
 }
 
 fn workload(workload: &Workload) -> Value {
