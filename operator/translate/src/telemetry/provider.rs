@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use http::{HeaderName, HeaderValue};
-use postern_config::{BackendKey, ObjectKey, Otlp};
+use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp};
 
 use crate::api::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
 use crate::filters::is_framing;
 use crate::grants::{Referrer, SECRET};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
-use crate::{backends, certificates, parameters};
+use crate::{backends, certificates, parameters, x_backends};
 
 /// The entry of a Secret that has the headers for a collector.
 pub const HEADERS_ENTRY: &str = "otlp-headers";
@@ -25,17 +25,23 @@ pub(super) fn resolve(
     let from = Referrer { kind: parameters::KIND, namespace };
     let (collector, _) = backends::resolve(inputs, from, &provider.backend_ref)?;
     let secret = provider.headers_secret_name.as_ref().map(|name| ObjectKey::new(namespace, name));
-    let headers = secret.map(|secret| of_secret(inputs, gateway, &secret)).transpose()?.unwrap_or_default();
+    let client_certificate = match collector.kind {
+        BackendKind::XBackend => x_backends::client_secret(inputs, &collector.object),
+        BackendKind::Service => None,
+    };
+    // Whoever has the namespace of a Gateway can read what its data planes get.
+    for credential in secret.iter().chain(&client_certificate) {
+        inputs.permit(
+            Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace },
+            SECRET,
+            credential,
+        )?;
+    }
+    let headers = secret.map(|secret| of_secret(inputs, &secret)).transpose()?.unwrap_or_default();
     Ok((collector, Otlp { is_http: provider.protocol == Some(OtlpProtocol::Http), headers }))
 }
 
-fn of_secret(
-    inputs: &Inputs<'_>,
-    gateway: &ObjectKey,
-    key: &ObjectKey,
-) -> Result<BTreeMap<String, String>, Refusal> {
-    // Whoever has the namespace of a Gateway can read what its data planes get.
-    inputs.permit(Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace }, SECRET, key)?;
+fn of_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Result<BTreeMap<String, String>, Refusal> {
     let refuse = |why: &str| Reason::InvalidParameters.because(format!("Secret `{key}` {why}"));
     let secret = inputs.get::<Secret>(key).ok_or_else(|| refuse(inputs.settings.why_no_secret(key)))?;
     let text = certificates::entry(secret, HEADERS_ENTRY).map_err(|why| refuse(&why))?;
