@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 
 use crate::status::conditions::is_healthy;
 
-/// Publishes Events in the background. An Event that cannot be published soon is dropped: conditions say the same.
+/// Publishes Events in the background. Most of them say what conditions say, and need not be published in a flood.
 #[derive(Clone)]
 pub struct Events {
     queue: mpsc::Sender<(ObjectReference, Notice)>,
@@ -86,12 +86,14 @@ impl Events {
         Self { queue: sender, limit: Arc::default() }
     }
 
-    /// Queues notices about an object.
-    pub fn publish(&self, regarding: &ObjectReference, notices: Vec<Notice>) {
+    /// Queues notices about an object. Returns those beyond the limit of its namespace or the room in the queue.
+    pub fn publish(&self, regarding: &ObjectReference, mut notices: Vec<Notice>) -> Vec<Notice> {
         let mut limit = self.limit.lock().unwrap_or_else(PoisonError::into_inner);
-        for notice in notices.into_iter().take_while(|_| limit.admits(regarding, Instant::now())) {
-            let _ = self.queue.try_send((regarding.clone(), notice));
-        }
+        notices.retain(|notice| {
+            !limit.admits(regarding, Instant::now())
+                || self.queue.try_send((regarding.clone(), notice.clone())).is_err()
+        });
+        notices
     }
 }
 

@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep_until};
 use update::{Outcome, Patcher, StatusUpdate, Written};
 
 use crate::cluster::ObjectRef;
-use crate::cluster::events::Events;
+use crate::cluster::events::{Events, Notice};
 use crate::cluster::queue::FairQueue;
 use crate::cluster::telemetry::Telemetry;
 use crate::cluster::translation::DesiredState;
@@ -46,6 +46,8 @@ pub struct StatusWriter {
     counted_at: BTreeMap<ObjectRef, Instant>,
     /// Since when the status of an object waits for data planes to follow.
     premature_since: BTreeMap<ObjectRef, Instant>,
+    /// Warnings about Ingresses that wait for room among the Events of their namespace.
+    unpublished: BTreeMap<ObjectRef, Vec<Notice>>,
     pace: Pace,
     /// Failures that were not logged: how many, and the first.
     failed: Option<(usize, String)>,
@@ -71,6 +73,7 @@ impl StatusWriter {
             wake_at: None,
             counted_at: BTreeMap::new(),
             premature_since: BTreeMap::new(),
+            unpublished: BTreeMap::new(),
             pace: Pace::default(),
             failed: None,
         }
@@ -110,6 +113,7 @@ impl StatusWriter {
         self.in_flight.clear();
         self.again.clear();
         self.premature_since.clear();
+        self.unpublished.clear();
         (self.last, self.wake_at) = (None, None);
     }
 

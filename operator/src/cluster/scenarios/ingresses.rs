@@ -1,5 +1,8 @@
 //! Ingresses: their addresses, Events about what is not served, and the way of a host to an HTTPRoute and back.
 
+use std::collections::BTreeSet;
+use std::time::Duration;
+
 use postern_translate::snapshot::Hosts;
 use serde_json::{Value, json};
 
@@ -78,6 +81,26 @@ async fn host_of_an_ingress_moves_to_an_httproute_and_back() {
     running.until("the Ingress has the host again", |it| addresses(it) == served).await;
     running.at_rest().await;
     assert_eq!(running.at_rest().await, [""; 0], "it comes to rest");
+}
+
+#[tokio::test(start_paused = true)]
+async fn warnings_of_ingresses_beyond_the_limit_on_events_are_published_later() {
+    const COUNT: usize = 250;
+    let (cluster, running) = shop(true);
+    let mut rival = cluster.get("ingresses", "shop", "store");
+    for number in 0..COUNT {
+        let name = format!("rival-{number}");
+        rival["metadata"] =
+            json!({ "name": name, "namespace": "shop", "creationTimestamp": "2026-01-01T00:00:00Z" });
+        cluster.put_object(rival.clone());
+    }
+    tokio::time::sleep(Duration::from_secs(120)).await;
+    let events = cluster.all("events").into_iter().filter(|event| event["reason"] == "PathConflict");
+    let told = BTreeSet::from_iter(events.map(|event| event["regarding"]["name"].to_string()));
+    assert_eq!(told.len(), COUNT);
+    running.at_rest().await;
+    tokio::time::sleep(Duration::from_secs(60)).await;
+    assert_eq!(running.at_rest().await, [""; 0], "none is published again");
 }
 
 #[tokio::test]

@@ -63,6 +63,7 @@ impl StatusWriter {
         self.again.retain(|_, again| again.at > began);
         self.wake_at = self.again.values().map(|again| again.at).min();
         self.premature_since.retain(|name, _| self.again.contains_key(name));
+        self.unpublished.retain(|name, _| self.again.contains_key(name));
         self.pace.prune(began);
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
         // The watch never returns a write to an object that was deleted right afterwards.

@@ -2,15 +2,21 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
+use k8s_openapi::api::core::v1::ObjectReference;
 use k8s_openapi::api::networking::v1::IngressStatus;
+use tokio::time::Instant;
 
 use super::{StatusWriter, Target, regarding};
+use crate::cluster::ObjectRef;
 use crate::cluster::events::Notice;
 use crate::cluster::translation::DesiredState;
 use crate::cluster::write::orphan::is_written_by_us;
 
 const KIND: &str = "Ingress";
+/// How long warnings wait for which there was no room.
+const RETRY: Duration = Duration::from_secs(10);
 
 impl StatusWriter {
     /// Queues the writes of statuses that differ, and publishes what was not said of the last state.
@@ -24,16 +30,32 @@ impl StatusWriter {
             let ingress = desired.cluster.objects.ingresses.get(key);
             let resource = desired.cluster.resources.get(KIND);
             let (Some(ingress), Some(resource)) = (ingress, resource) else { continue };
-            let before = former.get(key);
-            let warnings = outcome.warnings.iter();
-            let new = warnings.filter(|it| before.is_none_or(|before| !before.warnings.contains(*it)));
-            let notices = new.map(|it| Notice::warning(&it.reason, it.message.clone())).collect();
-            self.patcher.events.publish(&regarding(resource, KIND, &ingress.metadata), notices);
             let (metadata, status) = (&ingress.metadata, ingress.status.as_ref());
             // The addresses of another controller are replaced, and never just removed.
             let is_ours = outcome.status != IngressStatus::default() || is_written_by_us(metadata);
             let wanted = is_ours.then(|| Arc::new(outcome.status.clone()));
             self.add(desired, Target { kind: KIND, key, metadata, status }, wanted);
+
+            let (name, before) = ((KIND, key.clone()), former.get(key));
+            let waiting = self.unpublished.remove(&name).unwrap_or_default();
+            let notices = outcome.warnings.iter().filter_map(|warning| {
+                let is_new = before.is_none_or(|before| !before.warnings.contains(warning));
+                let notice = Notice::warning(&warning.reason, warning.message.clone());
+                (is_new || waiting.contains(&notice)).then_some(notice)
+            });
+            self.warn(name, &regarding(resource, KIND, metadata), notices.collect());
         }
+    }
+
+    /// Publishes warnings, and keeps for later those for which there is no room: nothing else says what they say.
+    fn warn(&mut self, name: ObjectRef, regarding: &ObjectReference, notices: Vec<Notice>) {
+        let rest = self.patcher.events.publish(regarding, notices);
+        if rest.is_empty() {
+            return;
+        }
+        if !self.again.contains_key(&name) {
+            self.compare_again(name.clone(), Instant::now() + RETRY, 0);
+        }
+        self.unpublished.insert(name, rest);
     }
 }
