@@ -159,7 +159,15 @@ impl Connections {
         let is_new = idle.is_none();
         let mut connection = match idle {
             Some(connection) => connection,
-            None => self.connect_http1(self.target.address).await?,
+            None => {
+                let tcp = connect(self.target.address).await?;
+                if permit.is_none() {
+                    // Free its port at once. A machine that falls behind opens thousands of these, and once half of all ports are
+                    // in TIME-WAIT, each `connect` searches for milliseconds and holds up the whole load.
+                    tcp.inner().set_zero_linger().map_err(lost)?;
+                }
+                self.establish(tcp).await?
+            }
         };
         *connected = Some(connection.at);
         let sent = connection.sender.try_send_request(self.http1_request(number)).await;
