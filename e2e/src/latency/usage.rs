@@ -37,11 +37,16 @@ impl Usage {
         Self::of_pods(&Api::all(cluster.client.clone()), label).await
     }
 
+    /// Reads the usage of the processes of this machine that have one of these words in their command line.
+    pub fn of_commands(words: &[&str]) -> Self {
+        of_processes(|process| read(process, "cmdline").split('\0').any(|word| words.contains(&word)))
+    }
+
     async fn of_pods(pods: &Api<Pod>, labels: &str) -> Result<Self, Error> {
         let mut all = Self::default();
         for pod in pods.list(&ListParams::default().labels(labels)).await? {
             let uid = pod.metadata.uid.unwrap_or_default();
-            let one = of_processes(&uid);
+            let one = of_pod(&uid);
             all.pods += usize::from(one.resident > 0);
             all.user += one.user;
             all.system += one.system;
@@ -86,33 +91,43 @@ impl fmt::Display for Usage {
 }
 
 /// Sums up the processes in the cgroups of a pod.
-fn of_processes(uid: &str) -> Usage {
-    let mut sum = Usage::default();
+fn of_pod(uid: &str) -> Usage {
     // The systemd cgroup driver replaces the dashes of the UID.
     let names = [uid.to_owned(), uid.replace('-', "_")];
+    of_processes(|process| {
+        let cgroup = read(process, "cgroup");
+        !uid.is_empty() && names.iter().any(|name| cgroup.contains(name.as_str()))
+    })
+}
+
+/// Sums up the processes whose folders `is_wanted` selects.
+fn of_processes(is_wanted: impl Fn(&Path) -> bool) -> Usage {
+    let mut sum = Usage::default();
     let processes = fs::read_dir("/proc").into_iter().flatten().flatten();
-    for process in processes.map(|entry| entry.path()) {
-        let cgroup = fs::read_to_string(process.join("cgroup")).unwrap_or_default();
-        if !uid.is_empty() && names.iter().any(|name| cgroup.contains(name.as_str())) {
-            sum.resident += kib(&process, "VmRSS:");
-            sum.anonymous += kib(&process, "RssAnon:");
-            let [user, system] = ticks(&process);
-            sum.user += user;
-            sum.system += system;
-        }
+    for process in processes.map(|entry| entry.path()).filter(|process| is_wanted(process)) {
+        sum.resident += kib(&process, "VmRSS:");
+        sum.anonymous += kib(&process, "RssAnon:");
+        let [user, system] = ticks(&process);
+        sum.user += user;
+        sum.system += system;
     }
     sum
 }
 
+/// Returns a file of a process; nothing if the process has ended.
+fn read(process: &Path, file: &str) -> String {
+    fs::read_to_string(process.join(file)).unwrap_or_default()
+}
+
 fn kib(process: &Path, field: &str) -> u64 {
-    let status = fs::read_to_string(process.join("status")).unwrap_or_default();
+    let status = read(process, "status");
     let line = status.lines().find_map(|line| line.strip_prefix(field));
     line.and_then(|line| line.trim().trim_end_matches(" kB").parse().ok()).unwrap_or_default()
 }
 
 /// Returns the user and system time: fields 14 and 15 of `stat`, see proc(5).
 fn ticks(process: &Path) -> [u64; 2] {
-    let stat = fs::read_to_string(process.join("stat")).unwrap_or_default();
+    let stat = read(process, "stat");
     // The second field is the command in parentheses, which may contain spaces and parentheses.
     let after = stat.rsplit_once(')').map_or("", |(_, after)| after);
     let mut fields = after.split_whitespace().skip(11).map(|field| field.parse().unwrap_or_default());
