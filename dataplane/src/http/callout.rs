@@ -16,7 +16,8 @@ use super::headers::RequestHead;
 use super::resend::Resends;
 use super::spans::{RequestTrace, grpc_status};
 use super::upstream::Upstream;
-use crate::backend::{self, Backend, InFlight};
+use crate::backend::{self, Backend, Connection};
+use crate::traces::TraceHeaders;
 
 /// A whole request.
 pub(super) struct Callout {
@@ -41,7 +42,7 @@ const MAX_RESPONSE: usize = 256 * 1024;
 impl Callout {
     /// Sends the request and returns the response. Fails if there is none within [`crate::Limits::callout`].
     pub(super) async fn send(
-        mut self,
+        self,
         backend: &Backend,
         protocol: AppProtocol,
         context: &ConnectionContext,
@@ -58,7 +59,7 @@ impl Callout {
     /// Tries another endpoint if one refuses the connection, and a new connection if a kept one was closed. Services that
     /// decide can be asked twice.
     async fn try_endpoints(
-        &mut self,
+        &self,
         backend: &Backend,
         protocol: AppProtocol,
         context: &ConnectionContext,
@@ -68,8 +69,13 @@ impl Callout {
         loop {
             let endpoint = resends.connects.choose(backend).ok_or(Fault::NoEndpoint)?;
             let path = Some(&*self.path_and_query);
-            let mut span = trace.client_span(&mut self.head, path, backend, endpoint.address);
-            let outcome = self.exchange(backend, &endpoint, protocol, resends.is_resent, context).await;
+            let (mut span, headers) = trace.client_span(&self.head, path, backend, endpoint.address);
+            let outcome = async {
+                let connecting =
+                    backend::connect(backend, &endpoint, protocol, resends.is_resent, &context.inbound);
+                self.exchange(connecting.await?, headers.as_ref(), context).await
+            };
+            let outcome = outcome.await;
             span.answered(outcome.as_ref().map(|response| response.status));
             if let Ok(CalloutResponse { headers, trailers, .. }) = &outcome {
                 span.grpc_answered(trailers.as_ref().and_then(grpc_status).or_else(|| grpc_status(headers)));
@@ -84,15 +90,12 @@ impl Callout {
 
     async fn exchange(
         &self,
-        backend: &Backend,
-        endpoint: &InFlight,
-        protocol: AppProtocol,
-        is_new: bool,
+        connection: Connection,
+        trace: Option<&TraceHeaders>,
         context: &ConnectionContext,
     ) -> Result<CalloutResponse, Fault> {
-        let connection = backend::connect(backend, endpoint, protocol, is_new, &context.inbound).await?;
         let framing = Framing::Length(self.body.len() as u64);
-        let head = RequestHead::new(&self.head, &self.host, &self.path_and_query, framing);
+        let head = RequestHead::new(&self.head, &self.host, &self.path_and_query, framing, trace);
         let (mut upstream, mut writer) = Upstream::start(connection, &head)?;
         let written = writer.write(self.body.clone()).and_then(|()| writer.finish(None));
         written.map_err(|_| Fault::Upstream("closed while the request was sent".into()))?;

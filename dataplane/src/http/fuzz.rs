@@ -32,7 +32,7 @@ pub(crate) fn head(bytes: &[u8]) {
     }
     let (rewrites, mut sent) = (Rewrites::normalized(&head), Vec::new());
     let target = rewrites.path_and_query(&head);
-    RequestHead::new(&head, rewrites.host(&head), target, framing).write_http1(&mut sent);
+    RequestHead::new(&head, rewrites.host(&head), target, framing, None).write_http1(&mut sent);
     let mut headers = [httparse::EMPTY_HEADER; 512];
     let mut read = httparse::Request::new(&mut headers);
     assert_eq!(read.parse(&sent), Ok(httparse::Status::Complete(sent.len())));

@@ -10,6 +10,7 @@ use super::body::Framing;
 use super::fault::Fault;
 use super::forwarding::{Forwarding, is_forwarding_header};
 use super::via;
+use crate::traces::TraceHeaders;
 
 /// The head of a request to a backend.
 pub(super) struct RequestHead<'a> {
@@ -26,6 +27,8 @@ pub(super) struct RequestHead<'a> {
     pub(super) expect: bool,
     /// `None` if the forwarding headers are already part of the request.
     pub(super) forwarding: Option<&'a Forwarding>,
+    /// `None` if requests are not traced.
+    pub(super) trace: Option<&'a TraceHeaders>,
 }
 
 /// The head of a response to the client.
@@ -134,15 +137,17 @@ impl<'a> RequestHead<'a> {
         host: &'a str,
         path_and_query: &'a str,
         body: Framing,
+        trace: Option<&'a TraceHeaders>,
     ) -> Self {
         let (upgrade, expect, forwarding) = (None, false, None);
-        Self { request, host, original_host: host, path_and_query, body, upgrade, expect, forwarding }
+        Self { request, host, original_host: host, path_and_query, body, upgrade, expect, forwarding, trace }
     }
 
     fn is_forwarded(&self, name: &HeaderName) -> bool {
         match *name {
             header::HOST | header::CONTENT_LENGTH | header::EXPECT => false,
             _ if self.forwarding.is_some() && is_forwarding_header(name) => false,
+            _ if self.trace.is_some_and(|trace| trace.replaces(name)) => false,
             _ => !is_hop_by_hop(name),
         }
     }
@@ -183,6 +188,9 @@ impl<'a> RequestHead<'a> {
         if let Some(forwarding) = self.forwarding {
             forwarding.write_http1(self.request, self.original_host, out);
         }
+        if let Some(trace) = self.trace {
+            trace.for_each(|name, value| write_header(out, name.as_str(), value));
+        }
         if self.expect {
             out.extend_from_slice(b"expect: 100-continue\r\n");
         }
@@ -222,6 +230,13 @@ impl<'a> RequestHead<'a> {
             parts.headers.append(header::VIA, HeaderValue::from_static(via::entry(self.request.version)));
             forwarding.for_each(self.request, self.original_host, |name, value| {
                 if let Ok(value) = HeaderValue::from_str(value) {
+                    parts.headers.insert(name, value);
+                }
+            });
+        }
+        if let Some(trace) = self.trace {
+            trace.for_each(|name, value| {
+                if let Ok(value) = HeaderValue::from_bytes(value) {
                     parts.headers.insert(name, value);
                 }
             });

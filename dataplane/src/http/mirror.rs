@@ -23,6 +23,7 @@ use super::upstream::Upstream;
 use crate::backend::{self, Backend, InFlight};
 use crate::listen::Inbound;
 use crate::state::{BackendIndex, State};
+use crate::traces::TraceHeaders;
 
 /// Where a filter sends a copy of the request.
 #[derive(Clone, Copy, Debug)]
@@ -44,6 +45,7 @@ struct MirroredRequest {
     /// The client whose request is copied.
     inbound: Arc<Inbound>,
     span: ClientSpan,
+    trace: Option<TraceHeaders>,
 }
 
 /// The way of the body to a mirrored request. Dropped before its end, it aborts the request.
@@ -80,13 +82,15 @@ pub(super) fn start(
         forwarding.insert_into(&mut head);
     }
     let copy = |(target, slot): (MirrorTarget, Slot)| {
-        let (mut own, backend) = (head.clone(), state.backend(target.backend));
+        let backend = state.backend(target.backend);
         let path = rewrites.path_and_query.as_deref();
+        let (span, trace) = trace.client_span(&head, path, backend, slot.0.address);
         MirroredRequest {
             host: rewrites.host(&head).to_owned(),
             path_and_query: rewrites.path_and_query(&head).to_owned(),
-            span: trace.client_span(&mut own, path, backend, slot.0.address),
-            head: own,
+            span,
+            trace,
+            head: head.clone(),
             framing,
             backend: Arc::clone(backend),
             slot,
@@ -169,7 +173,8 @@ impl MirroredRequest {
     ) -> Result<StatusCode, Fault> {
         let connection =
             backend::connect(&self.backend, &self.slot.0, self.protocol, false, &self.inbound).await?;
-        let head = RequestHead::new(&self.head, &self.host, &self.path_and_query, self.framing);
+        let head =
+            RequestHead::new(&self.head, &self.host, &self.path_and_query, self.framing, self.trace.as_ref());
         let (mut upstream, mut writer) = Upstream::start(connection, &head)?;
         let closed = |_| Fault::Upstream("closed while the request was sent".into());
         loop {

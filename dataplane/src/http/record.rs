@@ -47,9 +47,11 @@ impl RequestRecord {
     ) -> Ended {
         let ended = Instant::now();
         let request = downstream.request();
-        let mut trace = std::mem::take(&mut self.trace);
-        // Requests with a user and a password before the host are refused, and reported like all others.
-        let authority = target::authority(request).rsplit('@').next().unwrap_or_default();
+        let mut authority = target::authority(request);
+        if matched.is_none() {
+            // Requests with a user and a password before the host are refused, and reported like all others.
+            authority = authority.rsplit('@').next().unwrap_or_default();
+        }
         let report = Report {
             inbound: &context.inbound,
             method: &request.method,
@@ -72,11 +74,11 @@ impl RequestRecord {
                 first_byte: self.progress.first_byte.map(|at| at.duration_since(began)),
             },
             grpc_status: self.progress.grpc_status.map(|status| status_name(Some(status))),
-            trace_id: trace.id(),
-            is_sampled: trace.is_sampled(),
+            trace_id: self.trace.id(),
+            is_sampled: self.trace.is_sampled(),
         };
         context.inbound.shared.report(&report);
-        trace.end(&report, self.is_aborted, self.progress.grpc_status);
+        self.trace.end(&report, self.is_aborted, self.progress.grpc_status);
         Ended { at: ended, is_abandoned: self.is_abandoned }
     }
 }

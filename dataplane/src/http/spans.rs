@@ -18,11 +18,11 @@ use crate::backend::Backend;
 use crate::listen::Inbound;
 use crate::metrics::{method, version};
 use crate::report::Report;
-use crate::traces::{Span, Trace, Tracer};
+use crate::traces::{Span, Trace, TraceHeaders, Tracer};
 
 /// The trace that a request belongs to, if requests are traced.
 #[derive(Default)]
-pub(super) struct RequestTrace(Option<Box<Traced>>);
+pub(super) struct RequestTrace(Option<Traced>);
 
 struct Traced {
     trace: Trace,
@@ -32,10 +32,10 @@ struct Traced {
 
 /// The span of a request to a backend, if its trace is sampled.
 #[derive(Default)]
-pub(super) struct ClientSpan(Option<Box<Attempt>>);
+pub(super) struct ClientSpan(Option<Attempt>);
 
 struct Attempt {
-    span: Span,
+    span: Box<Span>,
     is_grpc: bool,
 }
 
@@ -86,7 +86,7 @@ impl RequestTrace {
             span.rename(name(&request.method).into());
         }
         let is_grpc = trace.span.is_some() && is_grpc(&request.headers);
-        Self(Some(Box::new(Traced { trace, is_grpc })))
+        Self(Some(Traced { trace, is_grpc }))
     }
 
     /// Returns the identifier of the trace.
@@ -101,7 +101,7 @@ impl RequestTrace {
 
     /// Records the match that has taken the request.
     pub(super) fn matched<A>(&mut self, method: &Method, candidate: &Candidate<A>) {
-        let Some(Traced { trace, is_grpc: false }) = self.0.as_deref_mut() else { return };
+        let Some(Traced { trace, is_grpc: false }) = &mut self.0 else { return };
         if let Some(span) = &mut trace.span {
             let (PathMatch::Exact(path) | PathMatch::PathPrefix(path) | PathMatch::RegularExpression(path)) =
                 &candidate.matches().path;
@@ -110,31 +110,30 @@ impl RequestTrace {
         }
     }
 
-    /// Begins the span of a request to an endpoint, and tells the endpoint about it. `path_and_query` is what the endpoint gets, if
-    /// that is not what is in the head.
+    /// Begins the span of a request to an endpoint. Returns it with the headers that tell the endpoint about it. `path_and_query`
+    /// is what the endpoint gets, if that is not what is in the head.
     pub(super) fn client_span(
         &self,
-        request: &mut RequestHeader,
+        request: &RequestHeader,
         path_and_query: Option<&str>,
         backend: &Backend,
         endpoint: SocketAddr,
-    ) -> ClientSpan {
-        let Some(Traced { trace, .. }) = self.0.as_deref() else { return ClientSpan::default() };
-        let mut span = trace.client_span();
-        if let Some(span) = &mut span {
+    ) -> (ClientSpan, Option<TraceHeaders>) {
+        let Some(Traced { trace, .. }) = &self.0 else { return (ClientSpan::default(), None) };
+        let (span, headers) = trace.client_span();
+        let attempt = span.map(|mut span| {
             let path_and_query = path_and_query.unwrap_or(target::path_and_query(request));
-            describe_target(span, request, path_and_query, backend, endpoint);
-        }
-        trace.propagate(span.as_ref(), request);
-        let is_grpc = is_grpc(&request.headers);
-        ClientSpan(span.map(|span| Box::new(Attempt { span, is_grpc })))
+            describe_target(&mut span, request, path_and_query, backend, endpoint);
+            Attempt { span, is_grpc: is_grpc(&request.headers) }
+        });
+        (ClientSpan(attempt), Some(headers))
     }
 
     /// Ends the span of the request. `is_aborted` says that its response has no end, or no beginning.
     pub(super) fn end(&mut self, report: &Report<'_>, is_aborted: bool, grpc_status: Option<u8>) {
-        let Some(Traced { mut trace, is_grpc }) = self.0.take().map(|traced| *traced) else { return };
+        let Some(Traced { trace, is_grpc }) = &mut self.0 else { return };
         let Some(mut span) = trace.span.take() else { return };
-        let error = if is_grpc {
+        let error = if *is_grpc {
             let status = status_name(grpc_status);
             if report.rule.is_some() {
                 describe_call(&mut span, report.path);
@@ -178,7 +177,7 @@ impl ClientSpan {
 
     /// Records the status of the response, or why there is none.
     pub(super) fn answered(&mut self, outcome: Result<StatusCode, &Fault>) {
-        let Some(Attempt { span, .. }) = self.0.as_deref_mut() else { return };
+        let Some(Attempt { span, .. }) = &mut self.0 else { return };
         match outcome {
             Ok(status) => {
                 span.number("http.response.status_code", status.as_u16());
@@ -192,7 +191,7 @@ impl ClientSpan {
 
     /// Records the status of a gRPC call. Does nothing for other requests.
     pub(super) fn grpc_answered(&mut self, status: Option<u8>) {
-        let Some(Attempt { span, is_grpc: true }) = self.0.as_deref_mut() else { return };
+        let Some(Attempt { span, is_grpc: true }) = &mut self.0 else { return };
         let status = status_name(status);
         span.text("rpc.response.status_code", status);
         if status != GRPC_STATUSES[0] {

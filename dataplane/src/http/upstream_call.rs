@@ -24,6 +24,7 @@ use super::upload::Upload;
 use super::upstream::Upstream;
 use crate::backend::{self, Backend, Connection, DialError, InFlight};
 use crate::state::BackendIndex;
+use crate::traces::TraceHeaders;
 
 /// One request to a backend: where it goes, and how the response is changed.
 pub(super) struct UpstreamCall<'a> {
@@ -64,10 +65,11 @@ impl UpstreamCall<'_> {
                 kept.or_else(|| resends.connects.choose(&self.backend)).ok_or(Fault::NoEndpoint)?;
             record.endpoint = Some(endpoint.address);
             let path = self.rewrites.path_and_query.as_deref();
-            let (request, trace) = (downstream.request_mut(), &record.trace);
-            let mut span = trace.client_span(request, path, &self.backend, endpoint.address);
+            let (mut span, trace) =
+                record.trace.client_span(downstream.request(), path, &self.backend, endpoint.address);
             span.resent(record.tries - 1);
-            let outcome = self.attempt(&endpoint, resends.is_resent, downstream, record).await;
+            let outcome =
+                self.attempt(&endpoint, resends.is_resent, trace.as_ref(), downstream, record).await;
             span.answered(outcome.as_ref().map(|upstream| upstream.head().status));
             if let Err(fault) = &outcome {
                 // Whatever else happens, a session is retried on its own endpoint.
@@ -144,6 +146,7 @@ impl UpstreamCall<'_> {
         &self,
         endpoint: &InFlight,
         is_resent: bool,
+        trace: Option<&TraceHeaders>,
         downstream: &mut Downstream,
         record: &mut RequestRecord,
     ) -> Result<Upstream, Fault> {
@@ -151,7 +154,7 @@ impl UpstreamCall<'_> {
         self.deadlines.start_attempt(self.limit);
         tokio::select! {
             biased;
-            outcome = self.send(endpoint, is_resent, downstream, record) => outcome,
+            outcome = self.send(endpoint, is_resent, trace, downstream, record) => outcome,
             () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
         }
     }
@@ -161,6 +164,7 @@ impl UpstreamCall<'_> {
         &self,
         endpoint: &InFlight,
         is_resent: bool,
+        trace: Option<&TraceHeaders>,
         downstream: &mut Downstream,
         record: &mut RequestRecord,
     ) -> Result<Upstream, Fault> {
@@ -180,7 +184,8 @@ impl UpstreamCall<'_> {
             Connection::Http2 { .. } => {}
         }
         record.is_sent = true;
-        let (mut upstream, writer) = Upstream::start(connection, &self.request_head(downstream, body))?;
+        let (mut upstream, writer) =
+            Upstream::start(connection, &self.request_head(downstream, body, trace))?;
         let is_reused = record.connect.is_none();
         record.upload.start(writer, self.deadlines).await.map_err(|_| match is_reused {
             true => Fault::Stale("closed while the request was sent".into()),
@@ -204,7 +209,12 @@ impl UpstreamCall<'_> {
         ResponseOptions { session: session.map(|session| (session, endpoint)), ..self.options }
     }
 
-    fn request_head<'a>(&'a self, downstream: &'a Downstream, body: Framing) -> RequestHead<'a> {
+    fn request_head<'a>(
+        &'a self,
+        downstream: &'a Downstream,
+        body: Framing,
+        trace: Option<&'a TraceHeaders>,
+    ) -> RequestHead<'a> {
         let (request, rewrites) = (downstream.request(), &self.rewrites);
         let is_http1 = self.protocol == AppProtocol::Http1;
         let is_upgradable = is_http1 && body == Framing::None && downstream.upgradable().is_some();
@@ -217,6 +227,7 @@ impl UpstreamCall<'_> {
             upgrade: if is_upgradable { headers::requested_upgrade(request) } else { None },
             expect: is_http1 && body != Framing::None && downstream.expects_continue(),
             forwarding: rewrites.forwarding(&self.context.forwarding),
+            trace,
         }
     }
 }

@@ -10,11 +10,11 @@ mod span;
 use std::sync::Arc;
 
 use http::HeaderMap;
-use opentelemetry::trace::{SpanContext, SpanId, TraceFlags, TraceId, TraceState};
-use pingora::http::RequestHeader;
+use opentelemetry::trace::{SpanId, TraceId};
 use postern_config::{AttributeSource, BackendKey, Config, ObjectKey, RouteName, SamplingRate, Tracing};
 
-pub(crate) use self::propagation::hexadecimal;
+use self::propagation::Formats;
+pub(crate) use self::propagation::{TraceHeaders, hexadecimal};
 pub use self::queue::SpanQueue;
 pub use self::span::Span;
 use self::span::SpanKind;
@@ -25,6 +25,7 @@ use crate::state::BackendIndex;
 #[derive(Debug)]
 pub(crate) struct Tracer {
     settings: Arc<Tracing>,
+    formats: Formats,
     pub(crate) destination: Destination,
 }
 
@@ -35,6 +36,16 @@ pub(crate) struct Trace {
     context: SpanContext,
     /// The span of the request, if the trace is sampled.
     pub(crate) span: Option<Box<Span>>,
+}
+
+/// What a span has of its trace, and passes on to those below it.
+#[derive(Clone)]
+struct SpanContext {
+    trace: TraceId,
+    span: SpanId,
+    is_sampled: bool,
+    /// The value of `tracestate`.
+    state: Option<Arc<str>>,
 }
 
 impl Tracer {
@@ -48,7 +59,8 @@ impl Tracer {
         let mut service = settings.gateway.clone();
         service.name = settings.service_name.clone().unwrap_or(service.name);
         let destination = Destination::new(config, service, (key, index(key)), &settings.otlp);
-        Some(Arc::new(Self { settings: Arc::clone(settings), destination }))
+        let formats = Formats::new(&settings.propagation);
+        Some(Arc::new(Self { settings: Arc::clone(settings), formats, destination }))
     }
 
     /// Returns the trace of a request with these headers, which begins here unless they tell one.
@@ -67,11 +79,10 @@ impl Tracer {
             }
             _ => samples(rate),
         };
-        let (trace_id, parent_id) =
-            parent.ids.unwrap_or_else(|| (TraceId::from(fastrand::u128(1..)), SpanId::INVALID));
+        let (trace, parent_id) = parent.ids.unwrap_or_else(|| (new_trace_id(), SpanId::INVALID));
         let is_first = parent_id == SpanId::INVALID;
-        let span_id = if is_sampled || is_first { new_span_id() } else { parent_id };
-        let context = context(trace_id, span_id, is_sampled, parent.state);
+        let span = if is_sampled || is_first { new_span_id() } else { parent_id };
+        let context = SpanContext { trace, span, is_sampled, state: parent.state };
         let span = is_sampled.then(|| {
             let mut span = Box::new(Span::new(SpanKind::Server, &context, parent_id, queue));
             span.custom = self.custom_attributes(headers);
@@ -114,7 +125,7 @@ impl Trace {
 
     /// Returns the identifier of the trace.
     pub(crate) fn id(&self) -> TraceId {
-        self.context.trace_id()
+        self.context.trace
     }
 
     /// Returns the Gateway that requests are traced for.
@@ -122,26 +133,21 @@ impl Trace {
         &self.tracer.settings.gateway
     }
 
-    /// Begins the span of a request to a backend, if the trace is sampled.
-    pub(crate) fn client_span(&self) -> Option<Span> {
-        let parent = self.span.as_ref()?;
-        let context = context(self.id(), new_span_id(), true, self.context.trace_state().clone());
-        let mut span = Span::new(SpanKind::Client, &context, self.context.span_id(), parent.queue());
-        span.custom.clone_from(&parent.custom);
-        Some(span)
-    }
-
-    /// Tells a backend which trace a request belongs to. `span` is that of the request to this backend, if the trace is sampled.
-    pub(crate) fn propagate(&self, span: Option<&Span>, request: &mut RequestHeader) {
-        let span_id = span.map_or(self.context.span_id(), Span::id);
-        for format in &self.tracer.settings.propagation {
-            propagation::write(*format, &self.context, span_id, request);
-        }
+    /// Begins the span of a request to a backend, if the trace is sampled. Returns it with the headers of that request.
+    pub(crate) fn client_span(&self) -> (Option<Box<Span>>, TraceHeaders) {
+        let mut context = self.context.clone();
+        let span = self.span.as_ref().map(|parent| {
+            context.span = new_span_id();
+            let mut span = Box::new(Span::new(SpanKind::Client, &context, self.context.span, parent.queue()));
+            span.custom.clone_from(&parent.custom);
+            span
+        });
+        (span, TraceHeaders { formats: self.tracer.formats, context })
     }
 }
 
-fn context(trace: TraceId, span: SpanId, is_sampled: bool, state: TraceState) -> SpanContext {
-    SpanContext::new(trace, span, TraceFlags::default().with_sampled(is_sampled), false, state)
+fn new_trace_id() -> TraceId {
+    TraceId::from(u128::from(fastrand::u64(..)) << 64 | u128::from(fastrand::u64(1..)))
 }
 
 fn new_span_id() -> SpanId {

@@ -1,20 +1,23 @@
 //! The headers by which requests tell the trace that they belong to. Malformed ones count as absent, so that what backends get is
 //! always well-formed.
 
+use std::sync::Arc;
+
 use http::{HeaderMap, HeaderName};
-use opentelemetry::trace::{SpanContext, SpanId, TraceId, TraceState};
-use pingora::http::RequestHeader;
+use opentelemetry::trace::{SpanId, TraceId, TraceState};
 use postern_config::TraceFormat;
 
-const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
-const TRACESTATE: HeaderName = HeaderName::from_static("tracestate");
-const B3: HeaderName = HeaderName::from_static("b3");
-const B3_TRACE: HeaderName = HeaderName::from_static("x-b3-traceid");
-const B3_SPAN: HeaderName = HeaderName::from_static("x-b3-spanid");
-const B3_SAMPLED: HeaderName = HeaderName::from_static("x-b3-sampled");
-const B3_PARENT: HeaderName = HeaderName::from_static("x-b3-parentspanid");
-const B3_FLAGS: HeaderName = HeaderName::from_static("x-b3-flags");
-const JAEGER: HeaderName = HeaderName::from_static("uber-trace-id");
+use super::SpanContext;
+
+static TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
+static TRACESTATE: HeaderName = HeaderName::from_static("tracestate");
+static B3: HeaderName = HeaderName::from_static("b3");
+static B3_TRACE: HeaderName = HeaderName::from_static("x-b3-traceid");
+static B3_SPAN: HeaderName = HeaderName::from_static("x-b3-spanid");
+static B3_SAMPLED: HeaderName = HeaderName::from_static("x-b3-sampled");
+static B3_PARENT: HeaderName = HeaderName::from_static("x-b3-parentspanid");
+static B3_FLAGS: HeaderName = HeaderName::from_static("x-b3-flags");
+static JAEGER: HeaderName = HeaderName::from_static("uber-trace-id");
 
 /// What a request tells of its trace.
 #[derive(Debug, Default, Eq, PartialEq)]
@@ -23,8 +26,25 @@ pub(super) struct Parent {
     pub(super) ids: Option<(TraceId, SpanId)>,
     /// Whether the trace is sampled, if that was decided.
     pub(super) is_sampled: Option<bool>,
-    /// What tracing systems say to each other.
-    pub(super) state: TraceState,
+    /// What tracing systems say to each other, as the value of `tracestate`.
+    pub(super) state: Option<Arc<str>>,
+}
+
+/// The headers that tell a backend which trace a request belongs to, in place of those that the client has sent. They are written
+/// with the head: in the request's map of headers, they would be most of what a request costs that is not sampled.
+pub(crate) struct TraceHeaders {
+    pub(super) formats: Formats,
+    /// Of the span that those of the backend are below.
+    pub(super) context: SpanContext,
+}
+
+/// The formats that backends get.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Formats {
+    w3c: bool,
+    b3: bool,
+    b3_multi: bool,
+    jaeger: bool,
 }
 
 /// Reads the headers of a format. Returns `None` if they are absent or malformed.
@@ -37,34 +57,51 @@ pub(super) fn read(format: TraceFormat, headers: &HeaderMap) -> Option<Parent> {
     }
 }
 
-/// Writes the headers of a format in place of those that the client has sent. `span` is the one that a backend's spans are below.
-pub(super) fn write(format: TraceFormat, context: &SpanContext, span: SpanId, request: &mut RequestHeader) {
-    let (trace, sampled) = (context.trace_id(), u8::from(context.is_sampled()));
-    match format {
-        TraceFormat::W3c => {
-            // Do without the formatter, which would be most of what a request costs that is not sampled.
-            let mut value = b"00-00000000000000000000000000000000-0000000000000000-00".to_vec();
-            hexadecimal(&trace.to_bytes(), &mut value[3..]);
-            hexadecimal(&span.to_bytes(), &mut value[36..]);
-            hexadecimal(&[sampled], &mut value[53..]);
-            insert(request, TRACEPARENT, value);
-            match context.trace_state().header() {
-                // "Vendors MAY discard the tracestate if it is empty": the client's own may be malformed.
-                state if state.is_empty() => _ = request.remove_header(&TRACESTATE),
-                state => insert(request, TRACESTATE, state),
-            }
+impl Formats {
+    pub(super) fn new(formats: &[TraceFormat]) -> Self {
+        Self {
+            w3c: formats.contains(&TraceFormat::W3c),
+            b3: formats.contains(&TraceFormat::B3),
+            b3_multi: formats.contains(&TraceFormat::B3Multi),
+            jaeger: formats.contains(&TraceFormat::Jaeger),
         }
-        TraceFormat::B3 => insert(request, B3, format!("{trace}-{span}-{sampled}")),
-        TraceFormat::B3Multi => {
-            insert(request, B3_TRACE, trace.to_string());
-            insert(request, B3_SPAN, span.to_string());
-            insert(request, B3_SAMPLED, sampled.to_string());
-            // They are about the client's span.
-            request.remove_header(&B3_PARENT);
-            request.remove_header(&B3_FLAGS);
+    }
+}
+
+impl TraceHeaders {
+    /// Returns whether a header of the client is left out for these: it is about the client's span, and may be malformed.
+    pub(crate) fn replaces(&self, name: &HeaderName) -> bool {
+        let Formats { w3c, b3, b3_multi, jaeger } = self.formats;
+        (w3c && [&TRACEPARENT, &TRACESTATE].contains(&name))
+            || (b3 && name == B3)
+            || (b3_multi && [&B3_TRACE, &B3_SPAN, &B3_SAMPLED, &B3_PARENT, &B3_FLAGS].contains(&name))
+            || (jaeger && name == JAEGER)
+    }
+
+    /// Calls `put` with the name and the value of each header.
+    pub(crate) fn for_each(&self, mut put: impl FnMut(&HeaderName, &[u8])) {
+        let SpanContext { trace, span, is_sampled, state } = &self.context;
+        let mut parent = *b"00-00000000000000000000000000000000-0000000000000000-00";
+        hexadecimal(&trace.to_bytes(), &mut parent[3..]);
+        hexadecimal(&span.to_bytes(), &mut parent[36..]);
+        parent[54] += u8::from(*is_sampled);
+        let (trace, span, sampled) = (&parent[3..35], &parent[36..52], &parent[54..]);
+        if self.formats.w3c {
+            put(&TRACEPARENT, &parent);
+            state.iter().for_each(|state| put(&TRACESTATE, state.as_bytes()));
         }
-        // The third part was the parent, which is deprecated.
-        TraceFormat::Jaeger => insert(request, JAEGER, format!("{trace}:{span}:0:{sampled}")),
+        if self.formats.b3 {
+            put(&B3, &[trace, span, sampled].join(&b'-'));
+        }
+        if self.formats.b3_multi {
+            put(&B3_TRACE, trace);
+            put(&B3_SPAN, span);
+            put(&B3_SAMPLED, sampled);
+        }
+        if self.formats.jaeger {
+            // The third part was the parent, which is deprecated.
+            put(&JAEGER, &[trace, span, b"0", sampled].join(&b':'));
+        }
     }
 }
 
@@ -73,11 +110,6 @@ pub(crate) fn hexadecimal(bytes: &[u8], out: &mut [u8]) {
     for (byte, digits) in bytes.iter().zip(out.as_chunks_mut().0) {
         *digits = [byte >> 4, byte & 15].map(|digit| b"0123456789abcdef"[usize::from(digit)]);
     }
-}
-
-fn insert(request: &mut RequestHeader, name: HeaderName, value: impl Into<Vec<u8>>) {
-    // Inserting fails only for characters that no value here has.
-    let _ = request.insert_header(name, value.into());
 }
 
 /// Returns the value of a header that is there once.
@@ -106,10 +138,14 @@ fn w3c(headers: &HeaderMap) -> Option<Parent> {
 }
 
 /// Returns the state of a trace. "Failure to parse tracestate MUST NOT affect the parsing of traceparent."
-fn state(headers: &HeaderMap) -> TraceState {
+fn state(headers: &HeaderMap) -> Option<Arc<str>> {
     let values: Vec<&str> =
-        headers.get_all(TRACESTATE).iter().filter_map(|value| value.to_str().ok()).collect();
-    if values.is_empty() { TraceState::NONE } else { values.join(",").parse().unwrap_or_default() }
+        headers.get_all(&TRACESTATE).iter().filter_map(|value| value.to_str().ok()).collect();
+    if values.is_empty() {
+        return None;
+    }
+    let state = values.join(",").parse::<TraceState>().ok()?.header();
+    (!state.is_empty()).then(|| state.into())
 }
 
 /// `{TraceId}-{SpanId}-{SamplingState}-{ParentSpanId}`, the last two of which can be absent; or the state alone.
@@ -175,8 +211,7 @@ fn number(text: &str, length: Length) -> Option<u128> {
 
 #[cfg(test)]
 mod tests {
-    use http::{HeaderValue, Method};
-    use opentelemetry::trace::TraceFlags;
+    use http::HeaderValue;
 
     use super::*;
 
@@ -194,6 +229,17 @@ mod tests {
     fn parent(trace: u128, is_sampled: Option<bool>) -> Option<Parent> {
         let ids = Some((TraceId::from(trace), SpanId::from(SPAN)));
         Some(Parent { ids, is_sampled, ..Parent::default() })
+    }
+
+    /// Returns what a backend gets of a request with these headers.
+    fn propagated(format: TraceFormat, is_sampled: bool, sent: &HeaderMap) -> HeaderMap {
+        let state = read(format, sent).and_then(|parent| parent.state);
+        let context = SpanContext { trace: TRACE.into(), span: SPAN.into(), is_sampled, state };
+        let ours = TraceHeaders { formats: Formats::new(&[format]), context };
+        let kept = sent.iter().filter(|(name, _)| !ours.replaces(name));
+        let mut all: HeaderMap = kept.map(|(name, value)| (name.clone(), value.clone())).collect();
+        ours.for_each(|name, value| _ = all.append(name, value.try_into().expect("a header value")));
+        all
     }
 
     #[test]
@@ -267,17 +313,11 @@ mod tests {
             (&["a"], None),
             (&["A=1"], None),
         ] {
-            let lines = states.iter().map(|state| ("tracestate", *state));
-            let mut request = RequestHeader::build(Method::GET, b"/", None).expect("a request");
-            for (name, value) in lines.chain([traceparent]) {
-                request.append_header(name, value).expect("a header");
-            }
-            let parent = read(TraceFormat::W3c, &request.headers).expect("a trace");
-            let (trace, span) = parent.ids.expect("a trace");
-            let context = SpanContext::new(trace, span, TraceFlags::SAMPLED, false, parent.state);
-            write(TraceFormat::W3c, &context, span, &mut request);
-            assert_eq!(single(&request.headers, &TRACESTATE), passed, "{states:?}");
-            assert_eq!(single(&request.headers, &TRACEPARENT), Some(traceparent.1));
+            let lines: Vec<_> =
+                states.iter().map(|state| ("tracestate", *state)).chain([traceparent]).collect();
+            let got = propagated(TraceFormat::W3c, true, &headers(&lines));
+            assert_eq!(single(&got, &TRACESTATE), passed, "{states:?}");
+            assert_eq!(single(&got, &TRACEPARENT), Some(traceparent.1));
         }
     }
 
@@ -285,13 +325,10 @@ mod tests {
     fn what_is_written_is_read_again() {
         let formats = [TraceFormat::W3c, TraceFormat::B3, TraceFormat::B3Multi, TraceFormat::Jaeger];
         for (format, is_sampled) in formats.into_iter().flat_map(|format| [(format, true), (format, false)]) {
-            let flags = TraceFlags::default().with_sampled(is_sampled);
-            let context =
-                SpanContext::new(TraceId::from(TRACE), SpanId::from(1), flags, false, TraceState::NONE);
-            let mut request = RequestHeader::build(Method::GET, b"/", None).expect("a request");
-            request.append_header("x-b3-flags", "1").expect("a header");
-            write(format, &context, SpanId::from(SPAN), &mut request);
-            assert_eq!(read(format, &request.headers), parent(TRACE, Some(is_sampled)), "{format:?}");
+            let sent =
+                ["x-b3-flags", "x-b3-sampled", "b3", "traceparent", "uber-trace-id"].map(|name| (name, "1"));
+            let got = propagated(format, is_sampled, &headers(&sent));
+            assert_eq!(read(format, &got), parent(TRACE, Some(is_sampled)), "{format:?}");
         }
     }
 }

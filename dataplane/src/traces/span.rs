@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
-use opentelemetry::trace::{SpanContext, SpanId, TraceId, TraceState};
+use opentelemetry::trace::{SpanId, TraceId};
 use opentelemetry_proto::tonic::common::v1::KeyValue;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 pub(super) use opentelemetry_proto::tonic::trace::v1::Span as Message;
@@ -13,7 +13,7 @@ use opentelemetry_proto::tonic::trace::v1::{SpanFlags, Status};
 use postern_config::AttributeSource;
 
 use super::queue::SpanQueue;
-use super::{context, new_span_id};
+use super::{SpanContext, new_span_id, new_trace_id};
 use crate::otlp::{attribute, with_value};
 
 /// A span that has begun. It ends when it is dropped, and so on every way out of a request.
@@ -35,15 +35,15 @@ impl Span {
     /// Begins a span. `parent` is invalid for the first one of a trace.
     pub(super) fn new(kind: SpanKind, context: &SpanContext, parent: SpanId, queue: &Arc<SpanQueue>) -> Self {
         let has_parent = parent != SpanId::INVALID;
-        let mut flags = u32::from(context.trace_flags().to_u8()) | SpanFlags::ContextHasIsRemoteMask as u32;
+        let mut flags = u32::from(context.is_sampled) | SpanFlags::ContextHasIsRemoteMask as u32;
         if has_parent && kind == SpanKind::Server {
             flags |= SpanFlags::ContextIsRemoteMask as u32;
         }
-        let state = context.trace_state().header();
+        let state = context.state.as_deref().filter(|state| state.len() <= MAX_STATE);
         let message = Message {
-            trace_id: context.trace_id().to_bytes().into(),
-            span_id: context.span_id().to_bytes().into(),
-            trace_state: if state.len() <= MAX_STATE { state } else { String::new() },
+            trace_id: context.trace.to_bytes().into(),
+            span_id: context.span.to_bytes().into(),
+            trace_state: state.unwrap_or_default().into(),
             parent_span_id: if has_parent { parent.to_bytes().into() } else { Vec::new() },
             flags,
             kind: kind.into(),
@@ -53,8 +53,8 @@ impl Span {
         };
         Self {
             message,
-            trace: context.trace_id(),
-            id: context.span_id(),
+            trace: context.trace,
+            id: context.span,
             queue: Arc::clone(queue),
             custom: Vec::new(),
             is_discarded: false,
@@ -63,24 +63,20 @@ impl Span {
 
     /// Begins the first span of a new trace, about work that this process began by itself.
     pub fn root(began: Instant, queue: &Arc<SpanQueue>) -> Self {
-        let context = context(TraceId::from(fastrand::u128(1..)), new_span_id(), true, TraceState::default());
-        Self::new(SpanKind::Internal, &context, SpanId::INVALID, queue).since(began)
+        Self::internal(new_trace_id(), SpanId::INVALID, began, queue)
     }
 
     /// Begins a span below this one, about a part of the same work.
     pub fn child(&self, began: Instant) -> Self {
-        let context = context(self.trace, new_span_id(), true, TraceState::default());
-        Self::new(SpanKind::Internal, &context, self.id, &self.queue).since(began)
+        Self::internal(self.trace, self.id, began, &self.queue)
     }
 
-    fn since(mut self, began: Instant) -> Self {
+    fn internal(trace: TraceId, parent: SpanId, began: Instant, queue: &Arc<SpanQueue>) -> Self {
+        let context = SpanContext { trace, span: new_span_id(), is_sampled: true, state: None };
+        let mut span = Self::new(SpanKind::Internal, &context, parent, queue);
         let ago = u64::try_from(began.elapsed().as_nanos()).unwrap_or(u64::MAX);
-        self.message.start_time_unix_nano = now().saturating_sub(ago);
-        self
-    }
-
-    pub(super) fn id(&self) -> SpanId {
-        self.id
+        span.message.start_time_unix_nano = now().saturating_sub(ago);
+        span
     }
 
     pub(super) fn queue(&self) -> &Arc<SpanQueue> {
