@@ -294,6 +294,6 @@ fn describe_way(span: &mut Span, report: &Report<'_>, gateway: &str) {
         }
     }
     if let Some(rule) = rule {
-        span.number("postern.rule", i64::try_from(rule.index).unwrap_or(i64::MAX));
+        span.number("postern.rule", rule.index);
     }
 }

@@ -12,7 +12,7 @@ use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic_prost::ProstCodec;
 
-use super::signal::Signal;
+use super::signal::{ExportRequest, Signal};
 
 /// A connection to a collector.
 pub(super) enum Client {
@@ -44,7 +44,7 @@ impl Client {
     /// Sends a message. Returns how many of its records the collector has refused.
     pub(super) async fn export<R: Signal>(
         &mut self,
-        message: R::Request,
+        message: ExportRequest,
         headers: HeaderMap,
     ) -> Result<usize, ExportError> {
         let response = match self {
@@ -66,7 +66,7 @@ impl Client {
 
 async fn call<R: Signal>(
     channel: Channel,
-    message: R::Request,
+    message: ExportRequest,
     headers: HeaderMap,
 ) -> Result<Response, ExportError> {
     let mut client = tonic::client::Grpc::new(channel).max_decoding_message_size(MAX_RESPONSE);

@@ -1,4 +1,4 @@
-//! Sends records to a collector by OTLP, on a thread of its own: neither a slow collector nor the encoding delays anybody.
+//! Sends records to a collector by OTLP, on a thread of its own, so that a slow collector delays nobody.
 
 use std::io;
 use std::sync::Arc;
@@ -6,7 +6,6 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use http::Uri;
-use opentelemetry_proto::tonic::trace::v1::Span;
 use postern_config::ObjectKey;
 use tokio::runtime;
 use tokio::sync::{mpsc, oneshot};
@@ -15,7 +14,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 use super::Queue;
 use super::client::{Client, ExportError};
 use super::collector::{Collector, Connected, NamedCollector, UrlCollector};
-use super::signal::Signal;
+use super::signal::{EncodedSpan, ExportRequest, Signal};
 use crate::Shared;
 use crate::log_limit::LogLimit;
 
@@ -58,7 +57,7 @@ impl Exporter {
     /// Sends the spans of a service to the collector at `http://HOST:PORT`.
     ///
     /// Fails if the operating system provides no thread.
-    pub fn of_service(service: ObjectKey, url: Uri, records: &Arc<Queue<Span>>) -> io::Result<Self> {
+    pub fn of_service(service: ObjectKey, url: Uri, records: &Arc<Queue<EncodedSpan>>) -> io::Result<Self> {
         Self::start(UrlCollector { url, service }, records)
     }
 
@@ -161,6 +160,6 @@ impl<C: Collector, R: Signal> Export<C, R> {
     /// Sends the batch once. Returns how many of its records the collector has refused.
     async fn try_send(&mut self) -> Result<usize, ExportError> {
         let Connected { client, service, headers } = self.collector.connect::<R>(self.client.take()).await?;
-        self.client.insert(client).export::<R>(R::request(&service, self.batch.clone()), headers).await
+        self.client.insert(client).export::<R>(ExportRequest::new(&service, &self.batch), headers).await
     }
 }

@@ -13,6 +13,7 @@ use tokio::sync::{Semaphore, mpsc};
 
 pub(crate) use self::collector::Destination;
 pub use self::export::Exporter;
+pub use self::signal::EncodedSpan;
 
 /// Takes records for an exporter. Never blocks: what has no room is dropped, and counted.
 pub struct Queue<R> {
@@ -60,8 +61,12 @@ impl<R> Queue<R> {
 
 /// Returns an attribute that is a text.
 pub(crate) fn attribute(key: &str, value: &str) -> KeyValue {
-    let value = &value[..value.floor_char_boundary(MAX_TEXT)];
-    with_value(key, Value::StringValue(value.into()))
+    with_value(key, Value::StringValue(shortened(value).into()))
+}
+
+/// Returns what an attribute keeps of a text.
+pub(crate) fn shortened(text: &str) -> &str {
+    &text[..text.floor_char_boundary(MAX_TEXT)]
 }
 
 /// Returns an attribute.

@@ -1,13 +1,11 @@
 //! What is different between exports of spans and of log records.
 
-use opentelemetry_proto::tonic::collector::logs::v1::ExportLogsServiceRequest;
-use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::InstrumentationScope;
-use opentelemetry_proto::tonic::logs::v1::{LogRecord, ResourceLogs, ScopeLogs};
+use opentelemetry_proto::tonic::logs::v1::LogRecord;
 use opentelemetry_proto::tonic::resource::v1::Resource;
-use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span};
 use postern_config::ObjectKey;
 use postern_config::wire::RELEASE;
+use prost::Message;
 
 use super::{Destination, attribute};
 use crate::state::State;
@@ -16,29 +14,58 @@ use crate::state::State;
 const SCHEMA: &str = "https://opentelemetry.io/schemas/1.42.0";
 
 /// A kind of record.
-pub(crate) trait Signal: Clone + Send + Sync + 'static {
+pub(crate) trait Signal: Send + Sync + 'static {
     /// As in the path of OTLP over HTTP.
     const NAME: &str;
     /// The path of OTLP over gRPC.
     const METHOD: &str;
-    type Request: prost::Message + 'static;
 
-    /// Returns the message for the records of a service.
-    fn request(service: &ObjectKey, records: Vec<Self>) -> Self::Request;
+    /// Returns the record in protobuf.
+    fn encoded(&self) -> Vec<u8>;
 
     /// Returns who gets those of a Gateway.
     fn destination(state: &State) -> Option<&Destination>;
 }
 
-impl Signal for Span {
+/// A span that has ended, in protobuf.
+pub struct EncodedSpan(pub(crate) Vec<u8>);
+
+/// `ExportTraceServiceRequest` and `ExportLogsServiceRequest`, which have the same fields under other names.
+#[derive(Message)]
+pub(super) struct ExportRequest {
+    #[prost(message, required, tag = 1)]
+    resource_records: ResourceRecords,
+}
+
+/// `ResourceSpans` and `ResourceLogs`.
+#[derive(Message)]
+struct ResourceRecords {
+    #[prost(message, required, tag = 1)]
+    resource: Resource,
+    #[prost(message, required, tag = 2)]
+    scope_records: ScopeRecords,
+    #[prost(string, tag = 3)]
+    schema_url: String,
+}
+
+/// `ScopeSpans` and `ScopeLogs`.
+#[derive(Message)]
+struct ScopeRecords {
+    #[prost(message, required, tag = 1)]
+    scope: InstrumentationScope,
+    /// Protobuf has the same form for a message and for its bytes.
+    #[prost(bytes = "vec", repeated, tag = 2)]
+    records: Vec<Vec<u8>>,
+    #[prost(string, tag = 3)]
+    schema_url: String,
+}
+
+impl Signal for EncodedSpan {
     const NAME: &str = "traces";
     const METHOD: &str = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
-    type Request = ExportTraceServiceRequest;
 
-    fn request(service: &ObjectKey, spans: Vec<Self>) -> Self::Request {
-        let scope_spans = vec![ScopeSpans { scope: Some(scope()), spans, schema_url: SCHEMA.into() }];
-        let all = ResourceSpans { resource: Some(resource(service)), scope_spans, schema_url: SCHEMA.into() };
-        Self::Request { resource_spans: vec![all] }
+    fn encoded(&self) -> Vec<u8> {
+        self.0.clone()
     }
 
     fn destination(state: &State) -> Option<&Destination> {
@@ -49,16 +76,23 @@ impl Signal for Span {
 impl Signal for LogRecord {
     const NAME: &str = "logs";
     const METHOD: &str = "/opentelemetry.proto.collector.logs.v1.LogsService/Export";
-    type Request = ExportLogsServiceRequest;
 
-    fn request(service: &ObjectKey, log_records: Vec<Self>) -> Self::Request {
-        let scope_logs = vec![ScopeLogs { scope: Some(scope()), log_records, schema_url: SCHEMA.into() }];
-        let all = ResourceLogs { resource: Some(resource(service)), scope_logs, schema_url: SCHEMA.into() };
-        Self::Request { resource_logs: vec![all] }
+    fn encoded(&self) -> Vec<u8> {
+        self.encode_to_vec()
     }
 
     fn destination(state: &State) -> Option<&Destination> {
         state.log_destination.as_ref()
+    }
+}
+
+impl ExportRequest {
+    /// Returns the message for the records of a service.
+    pub(super) fn new(service: &ObjectKey, records: &[impl Signal]) -> Self {
+        let records = records.iter().map(Signal::encoded).collect();
+        let scope_records = ScopeRecords { scope: scope(), records, schema_url: SCHEMA.into() };
+        let resource = resource(service);
+        Self { resource_records: ResourceRecords { resource, scope_records, schema_url: SCHEMA.into() } }
     }
 }
 

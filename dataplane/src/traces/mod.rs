@@ -3,6 +3,7 @@
 //! What spans say of requests is in `http/spans.rs`. They are no spans of the crate `tracing`: one check decides whether there are
 //! any, and each has to end on whatever way a request ends.
 
+mod attributes;
 mod propagation;
 mod queue;
 mod span;

@@ -2,19 +2,18 @@
 
 use std::cell::RefCell;
 
-use super::span::Message;
-use crate::otlp::{BUFFER_SIZE, Queue};
+use crate::otlp::{BUFFER_SIZE, EncodedSpan, Queue};
 
 /// Takes spans that have ended.
-pub type SpanQueue = Queue<Message>;
+pub type SpanQueue = Queue<EncodedSpan>;
 
 thread_local! {
-    static SPANS: RefCell<Vec<Message>> = const { RefCell::new(Vec::new()) };
+    static SPANS: RefCell<Vec<EncodedSpan>> = const { RefCell::new(Vec::new()) };
 }
 
 impl SpanQueue {
     /// Adds a span to those of this thread.
-    pub(super) fn add(&self, span: Message) {
+    pub(super) fn add(&self, span: EncodedSpan) {
         // They may be gone already while the thread exits.
         let is_full = SPANS.try_with(|spans| {
             let mut spans = spans.borrow_mut();

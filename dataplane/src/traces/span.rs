@@ -4,21 +4,21 @@ use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
 use opentelemetry::trace::{SpanId, TraceId};
-use opentelemetry_proto::tonic::common::v1::KeyValue;
-use opentelemetry_proto::tonic::common::v1::any_value::Value;
-pub(super) use opentelemetry_proto::tonic::trace::v1::Span as Message;
 pub(super) use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
 use opentelemetry_proto::tonic::trace::v1::status::StatusCode;
-use opentelemetry_proto::tonic::trace::v1::{SpanFlags, Status};
+use opentelemetry_proto::tonic::trace::v1::{Span as Message, SpanFlags, Status};
 use postern_config::AttributeSource;
 
+use super::attributes::Attributes;
 use super::queue::SpanQueue;
 use super::{SpanContext, new_span_id, new_trace_id};
-use crate::otlp::{attribute, with_value};
+use crate::otlp::EncodedSpan;
 
 /// A span that has begun. It ends when it is dropped, and so on every way out of a request.
 pub struct Span {
+    /// All but the attributes.
     message: Message,
+    attributes: Attributes,
     trace: TraceId,
     id: SpanId,
     queue: Arc<SpanQueue>,
@@ -48,11 +48,11 @@ impl Span {
             flags,
             kind: kind.into(),
             start_time_unix_nano: now(),
-            attributes: Vec::with_capacity(20),
             ..Message::default()
         };
         Self {
             message,
+            attributes: Attributes::new(),
             trace: context.trace,
             id: context.span,
             queue: Arc::clone(queue),
@@ -90,12 +90,14 @@ impl Span {
 
     /// Adds an attribute.
     pub fn text(&mut self, key: &str, value: &str) {
-        self.message.attributes.push(attribute(key, value));
+        self.attributes.text(key, value);
     }
 
-    /// Adds an attribute that is a number.
-    pub(crate) fn number(&mut self, key: &str, value: impl Into<i64>) {
-        self.message.attributes.push(with_value(key, Value::IntValue(value.into())));
+    /// Adds an attribute that is a number, unless it is negative.
+    pub(crate) fn number(&mut self, key: &str, value: impl TryInto<usize>) {
+        if let Ok(value) = value.try_into() {
+            self.attributes.number(key, value);
+        }
     }
 
     /// Marks what the span is about as failed, unless it is already. `error_type` is a word, or a status.
@@ -118,22 +120,13 @@ impl Drop for Span {
         if self.is_discarded {
             return;
         }
-        let attributes = &mut self.message.attributes;
-        for (key, source) in self.custom.drain(..) {
-            let found = match source {
-                AttributeSource::Literal(text) => Some(attribute(&key, &text)),
-                AttributeSource::Attribute(other) => attributes.iter().find(|it| it.key == other).cloned(),
-                AttributeSource::Header(_) => None,
-            };
-            if let Some(found) = found {
-                attributes.retain(|it| it.key != key);
-                attributes.push(KeyValue { key, ..found });
-            }
+        if !self.custom.is_empty() {
+            self.attributes.customize(std::mem::take(&mut self.custom));
         }
         if self.message.end_time_unix_nano == 0 {
             self.end();
         }
-        self.queue.add(std::mem::take(&mut self.message));
+        self.queue.add(EncodedSpan(self.attributes.take_with(&self.message)));
     }
 }
 
