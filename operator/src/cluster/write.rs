@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use futures::{FutureExt, StreamExt};
 use kube::Client;
 use pace::Pace;
 use tokio::sync::watch;
@@ -88,14 +88,16 @@ impl StatusWriter {
         let mut writes = FuturesUnordered::new();
         loop {
             while let Some((name, update)) = self.queue.pop() {
-                writes.push(self.patcher.clone().write(name, update, leads.clone()));
+                let began = update.change.is_large.then(Instant::now);
+                let write = self.patcher.clone().write(name, update, leads.clone());
+                writes.push(write.map(move |written| (written, began.map(|began| began.elapsed()))));
             }
             tokio::select! {
                 changed = desired.changed() => if changed.is_err() { return },
                 changed = leads.changed() => if changed.is_err() { return },
                 () = sleep_until(self.wake_at.unwrap_or_else(Instant::now)), if self.wake_at.is_some() => {}
-                Some((name, failures, outcome)) = writes.next() => {
-                    self.finish(name, failures, outcome);
+                Some(((name, failures, outcome), took)) = writes.next() => {
+                    self.finish(name, failures, outcome, took);
                     continue;
                 }
             }
@@ -114,12 +116,16 @@ impl StatusWriter {
         self.again.clear();
         self.premature_since.clear();
         self.unpublished.clear();
-        (self.last, self.wake_at) = (None, None);
+        (self.last, self.wake_at, self.pace) = (None, None, Pace::default());
     }
 
-    /// Records what came of a write. `failures` are those in a row, this one included.
-    fn finish(&mut self, name: ObjectRef, failures: u32, outcome: Outcome) {
+    /// Records what came of a write. `failures` are those in a row, this one included. `took` is there for a large status.
+    fn finish(&mut self, name: ObjectRef, failures: u32, outcome: Outcome, took: Option<Duration>) {
         self.queue.finish(&name);
+        if let Some(took) = took {
+            self.pace.spend(&name, took);
+            self.end_turns();
+        }
         match outcome {
             Outcome::Written(mut written) => {
                 if let Some(before) = self.in_flight.remove(&name) {
@@ -135,6 +141,12 @@ impl StatusWriter {
                 self.failed.get_or_insert((0, why)).0 += 1;
             }
         }
+    }
+
+    /// Ends the turns of large statuses that are over, and wakes up for the next.
+    fn end_turns(&mut self) {
+        let next = self.pace.end_turns(|name| self.queue.contains(name));
+        self.wake_at = self.wake_at.into_iter().chain(next).min();
     }
 
     fn compare_again(&mut self, name: ObjectRef, at: Instant, failures: u32) {

@@ -1,16 +1,20 @@
 //! Bursts of changes: every route gets its status, and `attachedRoutes` is written at a limited rate.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use http::Request;
+use kube::Client;
+use kube::client::Body;
 use postern_config::ObjectKey;
-use postern_translate::snapshot::{Settings, Snapshot};
+use postern_translate::snapshot::{Hosts, Settings, Snapshot};
 use postern_translate::translate;
+use serde_json::json;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use super::{Running, SHOP, has_workload, shop, start};
+use super::{Running, SHOP, has_workload, shop, start, start_with};
 use crate::cluster::budget::Budget;
 use crate::cluster::desired::publish;
 use crate::cluster::fake::Cluster;
@@ -97,6 +101,40 @@ async fn workload_that_hangs_in_one_namespace_delays_no_other() {
     running.until("its workload is there", has_workload).await;
     // An object is given up after 15 seconds, and each workload has several.
     assert!(began.elapsed() < Duration::from_secs(10), "{:?}", began.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
+async fn large_statuses_of_a_namespace_take_a_tenth_of_the_api_servers_time() {
+    let (cluster, busy) = (Cluster::default(), Arc::new(Mutex::new(Duration::ZERO)));
+    cluster
+        .put(&SHOP.replace("  listeners:", "  allowedListeners: {namespaces: {from: Same}}\n  listeners:"));
+    for set in 0..20 {
+        let listener = |it| json!({ "name": format!("l{it}"), "port": 80, "protocol": "HTTP", "hostname": format!("{it}.{set}.test") });
+        cluster.put_object(json!({
+            "apiVersion": "gateway.networking.k8s.io/v1", "kind": "ListenerSet",
+            "metadata": { "name": format!("s{set}"), "namespace": "shop" },
+            "spec": { "parentRef": { "name": "web" }, "listeners": Vec::from_iter((0..64).map(listener)) },
+        }));
+    }
+    let (server, spent) = (cluster.clone(), busy.clone());
+    let slow = tower::service_fn(move |request: Request<Body>| {
+        let is_slow = request.uri().path().contains("/listenersets/");
+        let took = Duration::from_millis(if is_slow { 500 } else { 0 });
+        *spent.lock().expect("no panic") += took;
+        let answer = server.clone().answer(request);
+        async move {
+            sleep(took).await;
+            answer.await
+        }
+    });
+    let _running =
+        start_with(&cluster, Client::new(slow, "default"), "example.com/postern:1", Hosts::default());
+    sleep(Duration::from_secs(40)).await;
+    // Two seconds were saved up, and the last write may have just begun.
+    let busy = *busy.lock().expect("no panic");
+    assert!((5_500..=6_500).contains(&busy.as_millis()), "{busy:?}");
+    sleep(Duration::from_secs(60)).await;
+    assert!(cluster.all("listenersets").iter().all(|set| set["status"]["listeners"][63].is_object()));
 }
 
 /// Returns how often anything was translated.

@@ -27,6 +27,8 @@ use crate::cluster::translation::DesiredState;
 const COUNT_INTERVAL: Duration = Duration::from_millis(300);
 /// Time for data planes to follow an edit before the status says that they have not.
 const PATIENCE: Duration = Duration::from_secs(1);
+/// How far comparing an object is put off while it waits for its turn, which brings that forward.
+const UNTIL_TURN: Duration = Duration::from_secs(3600);
 
 /// An object whose status may be ours to write.
 struct Target<'a, S> {
@@ -52,6 +54,9 @@ impl StatusWriter {
         if let Some((count, first)) = self.failed.take() {
             tracing::warn!(count, first, "could not write statuses, will retry");
         }
+        for name in self.pace.next_turns(began) {
+            self.again.entry(name).and_modify(|again| again.at = began);
+        }
         let last = self.last.take().unwrap_or_default();
         self.classes(&last, &desired);
         self.gateways(&last, &desired);
@@ -64,7 +69,7 @@ impl StatusWriter {
         self.wake_at = self.again.values().map(|again| again.at).min();
         self.premature_since.retain(|name, _| self.again.contains_key(name));
         self.unpublished.retain(|name, _| self.again.contains_key(name));
-        self.pace.prune(began);
+        self.end_turns();
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
         // The watch never returns a write to an object that was deleted right afterwards.
         self.in_flight.retain(|(kind, key), _| desired.cluster.objects.get(kind, key).is_some());
@@ -191,18 +196,19 @@ impl StatusWriter {
             if due.is_some_and(|due| due > now) {
                 return due;
             }
-            self.counted_at.insert(name.clone(), now);
         } else if change.is_premature {
             let due = *self.premature_since.entry(name.clone()).or_insert(now) + PATIENCE;
             if due > now {
                 return Some(due);
             }
         }
-        // It replaces a write that has had its turn.
-        if self.queue.is_waiting(name) {
-            return None;
+        if change.is_large && !self.pace.admit(name, self.queue.is_waiting(name)) {
+            return Some(now + UNTIL_TURN);
         }
-        self.pace.reserve(name, change.patch.to_string().len())
+        if change.is_deferrable {
+            self.counted_at.insert(name.clone(), now);
+        }
+        None
     }
 
     /// Returns what to write to an object now, if anything.
@@ -216,8 +222,8 @@ impl StatusWriter {
         let name = (kind, key.clone());
         let failures = self.again.remove(&name).map_or(0, |again| again.failures);
         let (resource, wanted) = (desired.cluster.resources.get(kind)?, wanted?);
-        if let Some(turn) = self.pace.turn(&name) {
-            self.compare_again(name, turn, failures);
+        if self.pace.is_waiting(&name) {
+            self.compare_again(name, Instant::now() + UNTIL_TURN, failures);
             return None;
         }
         let written = self.in_flight.get(&name);

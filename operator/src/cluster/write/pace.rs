@@ -1,7 +1,9 @@
-//! Limits the bytes of large statuses that a namespace causes. One Secret can be in thousands of listeners, whose statuses all
-//! change with it, and every tenant has the same API server.
+//! Limits the time that the API server spends on the large statuses of a namespace. One Secret can be in thousands of listeners,
+//! whose statuses all change with it, and every tenant has the same API server.
+//!
+//! Bytes do not tell that time: for each status, the API server validates the whole object anew, on a processor that we do not know.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -9,54 +11,100 @@ use tokio::time::Instant;
 use crate::cluster::ObjectRef;
 
 /// Statuses up to this many bytes never wait. That of a route has a thousand, and each listener as many.
-const SMALL: usize = 16 * 1024;
-/// The bytes of larger ones that a namespace gets in a second.
-const RATE: f64 = 64.0 * 1024.0;
-/// For how long it may have saved up.
-const BURST: Duration = Duration::from_secs(10);
-/// How far ahead turns are given. By then a write may be needless, and would keep others waiting for nothing.
-const HORIZON: Duration = Duration::from_secs(30);
+pub(super) const SMALL: usize = 16 * 1024;
+/// In the long run, a larger one of a namespace is under way for one part in this many of the time.
+const SHARE: u32 = 10;
+/// For how long a namespace may have saved up.
+const BURST: Duration = Duration::from_secs(20);
+/// The most that one write counts. What takes longer is an outage.
+const MAX_WRITE: Duration = Duration::from_secs(2);
 
-/// The turns of large statuses.
+/// The turns of large statuses: one at a time in each namespace, in the order in which they have asked.
 #[derive(Default)]
 pub(super) struct Pace {
-    /// Until when each namespace has used up its bytes.
-    spent_until: BTreeMap<String, Instant>,
-    turns: BTreeMap<ObjectRef, Turn>,
+    namespaces: BTreeMap<String, Namespace>,
+    /// The objects that wait in any of them.
+    waiting: BTreeSet<ObjectRef>,
+}
+
+struct Namespace {
+    waiting: VecDeque<ObjectRef>,
+    turn: Option<Turn>,
+    /// Until when it has used up its share.
+    spent_until: Instant,
 }
 
 struct Turn {
-    at: Instant,
-    /// Whether the object may be written then. If not, it asks again.
-    is_reserved: bool,
+    of: ObjectRef,
+    /// Whether its write was queued.
+    is_used: bool,
 }
 
 impl Pace {
-    /// Returns the turn of an object, if that is still to come.
-    pub(super) fn turn(&self, name: &ObjectRef) -> Option<Instant> {
-        self.turns.get(name).map(|turn| turn.at).filter(|turn| *turn > Instant::now())
+    /// Returns whether an object waits for [`Self::next_turns`] to name it.
+    pub(super) fn is_waiting(&self, name: &ObjectRef) -> bool {
+        self.waiting.contains(name)
     }
 
-    /// Returns until when a write of so many bytes has to wait, if at all. One whose turn has come does not wait again.
-    pub(super) fn reserve(&mut self, name: &ObjectRef, bytes: usize) -> Option<Instant> {
-        if self.turns.remove(name).is_some_and(|turn| turn.is_reserved) || bytes <= SMALL {
-            return None;
+    /// Returns whether a large status may be queued. If not, the object waits for its turn. `replaces` says that another
+    /// write of the object is queued, and has not begun.
+    pub(super) fn admit(&mut self, name: &ObjectRef, replaces: bool) -> bool {
+        let namespace = self.namespace(name);
+        let is_admitted = match &namespace.turn {
+            Some(turn) => turn.of == *name && (replaces || !turn.is_used),
+            None => namespace.waiting.is_empty() && namespace.pause(Instant::now()).is_zero(),
+        };
+        if is_admitted {
+            namespace.turn = Some(Turn { of: name.clone(), is_used: true });
+        } else if self.waiting.insert(name.clone()) {
+            self.namespace(name).waiting.push_back(name.clone());
         }
+        is_admitted
+    }
+
+    /// Returns the objects whose turn begins now.
+    pub(super) fn next_turns(&mut self, now: Instant) -> Vec<ObjectRef> {
+        let mut names = Vec::new();
+        for namespace in
+            self.namespaces.values_mut().filter(|it| it.turn.is_none() && it.pause(now).is_zero())
+        {
+            let Some(name) = namespace.waiting.pop_front() else { continue };
+            self.waiting.remove(&name);
+            namespace.turn = Some(Turn { of: name.clone(), is_used: false });
+            names.push(name);
+        }
+        names
+    }
+
+    /// Records how long the write of a large status has taken, which ends its turn.
+    pub(super) fn spend(&mut self, name: &ObjectRef, took: Duration) {
+        let namespace = self.namespace(name);
+        namespace.spent_until = namespace.spent_until.max(Instant::now()) + took.min(MAX_WRITE) * SHARE;
+        namespace.turn.take_if(|turn| turn.of == *name);
+    }
+
+    /// Ends the turns of objects for which no write is queued or under way. Returns when the next turn begins, if any object waits
+    /// for nothing else.
+    pub(super) fn end_turns(&mut self, is_queued: impl Fn(&ObjectRef) -> bool) -> Option<Instant> {
         let now = Instant::now();
-        let until = self.spent_until.entry(name.1.namespace.clone()).or_insert(now);
-        let is_reserved = *until < now + BURST + HORIZON;
-        if is_reserved {
-            *until = now.max(*until) + Duration::from_secs_f64(bytes as f64 / RATE);
-        }
-        let at = now + until.duration_since(now).checked_sub(BURST)?;
-        self.turns.insert(name.clone(), Turn { at, is_reserved });
-        Some(at)
+        self.namespaces.retain(|_, namespace| {
+            namespace.turn.take_if(|turn| !is_queued(&turn.of));
+            namespace.turn.is_some() || !namespace.waiting.is_empty() || namespace.spent_until > now
+        });
+        let pausing = self.namespaces.values().filter(|it| it.turn.is_none() && !it.waiting.is_empty());
+        pausing.map(|namespace| now + namespace.pause(now)).min()
     }
 
-    /// Forgets what was over at this time.
-    pub(super) fn prune(&mut self, at: Instant) {
-        self.spent_until.retain(|_, until| *until > at);
-        self.turns.retain(|_, turn| turn.at > at);
+    fn namespace(&mut self, (_, key): &ObjectRef) -> &mut Namespace {
+        let new = || Namespace { waiting: VecDeque::new(), turn: None, spent_until: Instant::now() };
+        self.namespaces.entry(key.namespace.clone()).or_insert_with(new)
+    }
+}
+
+impl Namespace {
+    /// Returns how long it is until another turn may begin.
+    fn pause(&self, now: Instant) -> Duration {
+        self.spent_until.duration_since(now + BURST)
     }
 }
 
@@ -66,19 +114,24 @@ mod tests {
 
     use super::*;
 
+    fn set(namespace: &str, number: u32) -> ObjectRef {
+        ("ListenerSet", ObjectKey::new(namespace, number.to_string()))
+    }
+
     #[tokio::test(start_paused = true)]
     async fn large_statuses_of_a_namespace_take_turns_and_delay_no_others() {
-        let (mut pace, began, large) = (Pace::default(), Instant::now(), 3 * 64 * 1024);
-        let set =
-            |namespace: &str, number: u32| ("ListenerSet", ObjectKey::new(namespace, number.to_string()));
-        let turns =
-            [0, 1, 2, 3, 4].map(|it| pace.reserve(&set("a", it), large).map(|at| (at - began).as_secs()));
-        assert_eq!(turns, [None, None, None, Some(2), Some(5)]);
-        assert_eq!((pace.reserve(&set("a", 5), SMALL), pace.reserve(&set("b", 0), large)), (None, None));
-        tokio::time::advance(Duration::from_secs(2)).await;
-        assert_eq!((pace.turn(&set("a", 3)), pace.reserve(&set("a", 3), large)), (None, None));
-        assert!(pace.turn(&set("a", 4)).is_some());
-        let last = (6..1000).filter_map(|it| pace.reserve(&set("a", it), large)).max();
-        assert!(last < Some(began + 2 * HORIZON), "a namespace has no debt of minutes");
+        let mut pace = Pace::default();
+        assert_eq!([0, 1, 2].map(|it| pace.admit(&set("a", it), false)), [true, false, false]);
+        assert!(pace.admit(&set("b", 0), false));
+        assert!(pace.admit(&set("a", 0), true), "it takes the place of its own write");
+        assert!(!pace.admit(&set("a", 0), false), "a second write has another turn");
+        assert_eq!(pace.end_turns(|_| true), None);
+        for number in [1, 2, 0] {
+            // Nothing is written, so nobody has to pause.
+            assert_eq!(pace.end_turns(|_| false), Some(Instant::now()));
+            assert_eq!(pace.next_turns(Instant::now()), [set("a", number)]);
+        }
+        assert_eq!(pace.end_turns(|_| false), None);
+        assert!(pace.namespaces.is_empty() && pace.waiting.is_empty());
     }
 }

@@ -70,7 +70,7 @@ async fn write_to_an_object_that_was_deleted_is_forgotten() {
     let mut writer = writer();
     for name in [gateway(), ("HTTPRoute", ObjectKey::new("shop", "gone"))] {
         let written = Written { superseded: vec![None], version: Some("2".into()), status: Value::Null };
-        writer.finish(name, 0, Outcome::Written(written));
+        writer.finish(name, 0, Outcome::Written(written), None);
     }
     writer.compare(desired(0));
     assert_eq!(writer.in_flight.keys().collect::<Vec<_>>(), [&gateway()]);

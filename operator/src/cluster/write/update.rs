@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
+use super::pace::SMALL;
 use crate::cluster::events::{Events, Notice};
 use crate::cluster::merge::Merge;
 use crate::cluster::telemetry::{Telemetry, Write};
@@ -54,6 +55,8 @@ pub struct StatusChange {
     pub is_deferrable: bool,
     /// Whether data planes will most likely have followed in a moment.
     pub is_premature: bool,
+    /// Whether it has to wait for its turn among the large ones of its namespace.
+    pub is_large: bool,
 }
 
 /// A write that succeeded.
@@ -103,6 +106,7 @@ impl StatusChange {
             notices: merged.notices(present),
             is_deferrable: merged.is_deferrable(present),
             is_premature: merged.is_premature(present),
+            is_large: patch.to_string().len() > SMALL,
             patch,
         })
     }
