@@ -85,13 +85,8 @@ pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &XBackend) -
 
 /// Returns the Secret whose key data planes get in order to connect to an XBackend.
 pub(crate) fn client_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Option<ObjectKey> {
-    let tls = inputs
-        .get::<XBackend>(key)?
-        .tls
-        .as_ref()
-        .filter(|tls| tls.mode == XBackendTlsMode::ClientAndServer)?;
-    let reference = tls.client_certificate_ref.as_ref()?;
-    Some(ObjectKey::new(reference.namespace.as_deref().unwrap_or(&key.namespace), &*reference.name))
+    let (secret, _) = resolve(inputs, key, inputs.object::<XBackend>(key)?).client_certificate?;
+    Some(secret)
 }
 
 /// Refuses what we do not do, and fields that we do not know: they may say how to protect a request.
