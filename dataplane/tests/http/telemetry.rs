@@ -36,7 +36,7 @@ fn logged(settings: Value) -> String {
     let gateway = Gateway::with(|it| it.access_log = AccessLogOutput::Writer(Box::new(log.clone())), config);
     assert_eq!(["/menu", "/a=b"].map(|path| gateway.ask(&get(path)).status), [200, 404]);
     drop(gateway);
-    String::from_utf8(log.0.lock().expect("no panic").clone()).expect("text")
+    log.text()
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn access_log_has_no_userinfo_of_a_refused_request() {
     });
     assert_eq!(gateway.ask("GET / HTTP/1.1\r\nHost: ada:canary@a\r\n\r\n").status, 400);
     drop(gateway);
-    let lines = String::from_utf8(log.0.lock().expect("no panic").clone()).expect("text");
+    let lines = log.text();
     assert!(lines.contains("\"server.address\":\"a\"") && !lines.contains("canary"), "{lines}");
 }
 

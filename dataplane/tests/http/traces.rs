@@ -56,7 +56,14 @@ fn traceparent(span: &Span) -> String {
 }
 
 #[derive(Clone, Default)]
-pub struct Log(pub Arc<Mutex<Vec<u8>>>);
+pub struct Log(Arc<Mutex<Vec<u8>>>);
+
+impl Log {
+    /// Returns what was written so far.
+    pub fn text(&self) -> String {
+        String::from_utf8(self.0.lock().expect("no panic").clone()).expect("text")
+    }
+}
 
 impl Write for Log {
     fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
@@ -123,7 +130,7 @@ fn request_has_a_server_span_and_a_client_span() {
     assert_eq!(received.header("baggage"), ["a=b"]);
     let logged = format!("\"trace_id\":\"{}\"", hex(&server.trace_id));
     let until = Instant::now() + TIMEOUT;
-    while !String::from_utf8_lossy(&log.0.lock().expect("no panic")).contains(&logged) {
+    while !log.text().contains(&logged) {
         assert!(Instant::now() < until, "no line with {logged}");
         std::thread::sleep(Duration::from_millis(5));
     }
