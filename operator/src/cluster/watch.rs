@@ -1,5 +1,6 @@
 //! The state of the cluster: every kind that we read is watched, and a burst of changes is published as one.
 
+mod batch;
 mod recent;
 mod reflector;
 mod scopes;
@@ -7,8 +8,10 @@ mod state;
 mod trim;
 
 use std::collections::BTreeMap;
+use std::pin::pin;
 use std::sync::Arc;
 
+use batch::batched;
 use futures::StreamExt;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
@@ -87,7 +90,7 @@ pub async fn run(
                 store.follow(found);
                 debounce.changed(Instant::now());
             }
-            Some(event) = events.recv() => match (event.is_churn(), store.apply(event)) {
+            Some(event) = events.recv() => match (event.event.is_churn(), store.apply(event)) {
                 (_, false) => {}
                 (true, true) => debounce.churned(Instant::now()),
                 (false, true) => debounce.changed(Instant::now()),
@@ -165,7 +168,7 @@ impl Store {
         self.epoch += 1;
         let epoch = self.epoch;
         let reflect = |scope| reflect(self.client.clone(), target, &resource, scope).boxed();
-        let mut stream = match self.secrets.as_ref().filter(|_| target.kind == "Secret") {
+        let stream = match self.secrets.as_ref().filter(|_| target.kind == "Secret") {
             Some(all) => scopes::join(
                 all.iter().map(|scope| (scope.clone(), reflect(Some(scope)))).collect(),
                 self.telemetry.clone(),
@@ -175,6 +178,7 @@ impl Store {
         };
         let events = self.events.clone();
         let task = tokio::spawn(async move {
+            let mut stream = pin!(batched(stream, Event::is_churn));
             while let Some(event) = stream.next().await {
                 if events.send(WatchEvent { target, epoch, event }).await.is_err() {
                     return;

@@ -40,14 +40,6 @@ pub struct WatchEvent {
     pub event: Event,
 }
 
-impl WatchEvent {
-    /// Returns whether it is an update of endpoints. There is one for each pod of the cluster that starts or ends.
-    pub fn is_churn(&self) -> bool {
-        let Event::Apply(Parsed::Input(AnyObject::EndpointSlice(slice))) = &self.event else { return false };
-        slice.metadata.generation > Some(1)
-    }
-}
-
 /// The events of `kube::runtime::watcher`, with parsed objects.
 pub enum Event {
     /// A list begins.
@@ -62,6 +54,14 @@ pub enum Event {
     Delete(ObjectKey),
     /// The API server does not permit to read the kind, or fails to list it. Another list is tried all the same.
     Unread(Absence),
+}
+
+impl Event {
+    /// Returns whether it is an update of endpoints. There is one for each pod of the cluster that starts or ends.
+    pub fn is_churn(&self) -> bool {
+        let Self::Apply(Parsed::Input(AnyObject::EndpointSlice(slice))) = self else { return false };
+        slice.metadata.generation > Some(1)
+    }
 }
 
 /// An object as the store keeps it.
