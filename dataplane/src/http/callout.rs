@@ -70,12 +70,12 @@ impl Callout {
             let endpoint = resends.connects.choose(backend).ok_or(Fault::NoEndpoint)?;
             let path = Some(&*self.path_and_query);
             let (mut span, headers) = trace.client_span(&self.head, path, backend, endpoint.address);
-            let outcome = async {
-                let connecting =
-                    backend::connect(backend, &endpoint, protocol, resends.is_resent, &context.inbound);
-                self.exchange(connecting.await?, headers.as_ref(), context).await
+            let connecting =
+                backend::connect(backend, &endpoint, protocol, resends.is_resent, &context.inbound);
+            let outcome = match connecting.await {
+                Ok(connection) => self.exchange(connection, headers.as_ref(), context).await,
+                Err(error) => Err(error.into()),
             };
-            let outcome = outcome.await;
             span.answered(outcome.as_ref().map(|response| response.status));
             if let Ok(CalloutResponse { headers, trailers, .. }) = &outcome {
                 span.grpc_answered(trailers.as_ref().and_then(grpc_status).or_else(|| grpc_status(headers)));

@@ -48,7 +48,7 @@ impl RequestRecord {
         let ended = Instant::now();
         let request = downstream.request();
         let mut authority = target::authority(request);
-        if matched.is_none() {
+        if authority.contains('@') {
             // Requests with a user and a password before the host are refused, and reported like all others.
             authority = authority.rsplit('@').next().unwrap_or_default();
         }

@@ -148,7 +148,7 @@ impl Trace {
 }
 
 fn new_trace_id() -> TraceId {
-    TraceId::from(u128::from(fastrand::u64(..)) << 64 | u128::from(fastrand::u64(1..)))
+    TraceId::from(fastrand::u128(1..))
 }
 
 fn new_span_id() -> SpanId {
