@@ -133,8 +133,14 @@ async fn large_statuses_of_a_namespace_take_a_tenth_of_the_api_servers_time() {
     // Two seconds were saved up, and the last write may have just begun.
     let busy = *busy.lock().expect("no panic");
     assert!((5_500..=6_500).contains(&busy.as_millis()), "{busy:?}");
+    cluster.put(&route(0));
+    sleep(Duration::from_secs(2)).await;
+    let are_written =
+        || cluster.all("listenersets").iter().all(|set| set["status"]["listeners"][63].is_object());
+    let is_small_written = cluster.all("httproutes").iter().all(|it| it["status"]["parents"][0].is_object());
+    assert!(is_small_written && !are_written(), "a small status of the namespace waits for none of them");
     sleep(Duration::from_secs(60)).await;
-    assert!(cluster.all("listenersets").iter().all(|set| set["status"]["listeners"][63].is_object()));
+    assert!(are_written());
 }
 
 /// Returns how often anything was translated.

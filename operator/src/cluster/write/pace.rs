@@ -134,4 +134,15 @@ mod tests {
         assert_eq!(pace.end_turns(|_| false), None);
         assert!(pace.namespaces.is_empty() && pace.waiting.is_empty());
     }
+
+    #[tokio::test(start_paused = true)]
+    async fn outage_of_the_api_server_leaves_no_pause_of_minutes() {
+        let mut pace = Pace::default();
+        for number in 0..2 {
+            assert!(pace.admit(&set("a", number), false));
+            pace.spend(&set("a", number), Duration::from_secs(600));
+        }
+        assert!(!pace.admit(&set("a", 2), false));
+        assert_eq!(pace.end_turns(|_| false), Some(Instant::now() + Duration::from_secs(20)));
+    }
 }
