@@ -55,9 +55,29 @@ pub struct StatusWriter {
 
 /// When to compare an object again.
 struct Again {
-    at: Instant,
+    due: Due,
     /// How often writing it has failed in a row.
     failures: u32,
+}
+
+#[derive(Clone, Copy)]
+enum Due {
+    At(Instant),
+    /// When [`Pace`] names it.
+    InTurn,
+}
+
+impl Due {
+    fn instant(self) -> Option<Instant> {
+        match self {
+            Self::At(instant) => Some(instant),
+            Self::InTurn => None,
+        }
+    }
+
+    fn has_come(self, now: Instant) -> bool {
+        self.instant().is_some_and(|at| at <= now)
+    }
 }
 
 impl StatusWriter {
@@ -137,7 +157,7 @@ impl StatusWriter {
             Outcome::Unchanged => _ = self.in_flight.remove(&name),
             Outcome::Failed(why) => {
                 let backoff = FIRST_BACKOFF.saturating_mul(1 << (failures - 1).min(16)).min(MAX_BACKOFF);
-                self.compare_again(name, Instant::now() + backoff, failures);
+                self.compare_again(name, Due::At(Instant::now() + backoff), failures);
                 self.failed.get_or_insert((0, why)).0 += 1;
             }
         }
@@ -149,9 +169,9 @@ impl StatusWriter {
         self.wake_at = self.wake_at.into_iter().chain(next).min();
     }
 
-    fn compare_again(&mut self, name: ObjectRef, at: Instant, failures: u32) {
-        self.again.insert(name, Again { at, failures });
-        self.wake_at = self.wake_at.into_iter().chain([at]).min();
+    fn compare_again(&mut self, name: ObjectRef, due: Due, failures: u32) {
+        self.again.insert(name, Again { due, failures });
+        self.wake_at = self.wake_at.into_iter().chain(due.instant()).min();
     }
 }
 

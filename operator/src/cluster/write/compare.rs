@@ -16,9 +16,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use super::StatusWriter;
 use super::orphan::orphaned;
 use super::update::{StatusChange, StatusUpdate, parse};
+use super::{Due, StatusWriter};
 use crate::cluster::ObjectRef;
 use crate::cluster::merge::Merge;
 use crate::cluster::translation::DesiredState;
@@ -27,8 +27,6 @@ use crate::cluster::translation::DesiredState;
 const COUNT_INTERVAL: Duration = Duration::from_millis(300);
 /// Time for data planes to follow an edit before the status says that they have not.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// How far comparing an object is put off while it waits for its turn, which brings that forward.
-const UNTIL_TURN: Duration = Duration::from_secs(3600);
 
 /// An object whose status may be ours to write.
 struct Target<'a, S> {
@@ -55,7 +53,7 @@ impl StatusWriter {
             tracing::warn!(count, first, "could not write statuses, will retry");
         }
         for name in self.pace.next_turns(began) {
-            self.again.entry(name).and_modify(|again| again.at = began);
+            self.again.entry(name).and_modify(|again| again.due = Due::At(began));
         }
         let last = self.last.take().unwrap_or_default();
         self.classes(&last, &desired);
@@ -65,8 +63,8 @@ impl StatusWriter {
         self.routes(&last, &desired);
         self.ingresses(&last, &desired);
         // What is left of these are objects that are gone.
-        self.again.retain(|_, again| again.at > began);
-        self.wake_at = self.again.values().map(|again| again.at).min();
+        self.again.retain(|_, again| !again.due.has_come(began));
+        self.wake_at = self.again.values().filter_map(|again| again.due.instant()).min();
         self.premature_since.retain(|name, _| self.again.contains_key(name));
         self.unpublished.retain(|name, _| self.again.contains_key(name));
         self.end_turns();
@@ -159,7 +157,7 @@ impl StatusWriter {
     /// Returns the objects that it is time to compare again.
     fn due(&self) -> impl Iterator<Item = &ObjectRef> {
         let now = Instant::now();
-        self.again.iter().filter(move |(_, again)| again.at <= now).map(|(name, _)| name)
+        self.again.iter().filter(move |(_, again)| again.due.has_come(now)).map(|(name, _)| name)
     }
 
     /// Returns those of one kind.
@@ -170,7 +168,7 @@ impl StatusWriter {
     /// Returns whether it is time to compare an object again.
     fn is_due(&self, kind: &'static str, key: &ObjectKey) -> bool {
         let again = (!self.again.is_empty()).then(|| self.again.get(&(kind, key.clone()))).flatten();
-        again.is_some_and(|again| again.at <= Instant::now())
+        again.is_some_and(|again| again.due.has_come(Instant::now()))
     }
 
     /// Queues the write of one object if its status differs. Without a desired status, the object is left alone.
@@ -189,21 +187,21 @@ impl StatusWriter {
     }
 
     /// Returns until when a change has to wait, if at all.
-    fn deferral(&mut self, name: &ObjectRef, change: &StatusChange) -> Option<Instant> {
+    fn deferral(&mut self, name: &ObjectRef, change: &StatusChange) -> Option<Due> {
         let now = Instant::now();
         if change.is_deferrable {
             let due = self.counted_at.get(name).map(|last| *last + COUNT_INTERVAL);
             if due.is_some_and(|due| due > now) {
-                return due;
+                return due.map(Due::At);
             }
         } else if change.is_premature {
             let due = *self.premature_since.entry(name.clone()).or_insert(now) + PATIENCE;
             if due > now {
-                return Some(due);
+                return Some(Due::At(due));
             }
         }
         if change.is_large && !self.pace.admit(name, self.queue.is_waiting(name)) {
-            return Some(now + UNTIL_TURN);
+            return Some(Due::InTurn);
         }
         if change.is_deferrable {
             self.counted_at.insert(name.clone(), now);
@@ -223,7 +221,7 @@ impl StatusWriter {
         let failures = self.again.remove(&name).map_or(0, |again| again.failures);
         let (resource, wanted) = (desired.cluster.resources.get(kind)?, wanted?);
         if self.pace.is_waiting(&name) {
-            self.compare_again(name, Instant::now() + UNTIL_TURN, failures);
+            self.compare_again(name, Due::InTurn, failures);
             return None;
         }
         let written = self.in_flight.get(&name);

@@ -10,7 +10,7 @@ use postern_translate::kinds::AnyObject;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use super::{Again, Outcome, StatusWriter, Written};
+use super::{Again, Due, Outcome, StatusWriter, Written};
 use crate::cluster::ObjectRef;
 use crate::cluster::events::Events;
 use crate::cluster::fake::Cluster;
@@ -59,8 +59,8 @@ async fn status_that_is_due_while_others_are_compared_is_written() {
     writer.compare(desired.clone());
     writer.queue.clear();
     // Gateways are compared first, and the routes take longer than this.
-    let at = Instant::now() + Duration::from_millis(3);
-    writer.again.insert(gateway(), Again { at, failures: 1 });
+    let due = Due::At(Instant::now() + Duration::from_millis(3));
+    writer.again.insert(gateway(), Again { due, failures: 1 });
     writer.compare(desired);
     assert!(writer.again.contains_key(&gateway()) || writer.queue.contains(&gateway()));
 }
