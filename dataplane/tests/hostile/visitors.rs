@@ -126,11 +126,11 @@ impl Seen {
         self.times.len() + self.failed()
     }
 
-    /// Returns the time within which this share of the answers came.
-    pub fn quantile(mut self, share: f64) -> Duration {
-        self.times.sort_unstable();
-        let index = (self.times.len() as f64 * share) as usize;
-        *self.times.get(index).or(self.times.last()).expect("an answer")
+    /// Returns the time within which this share of the answers came, if any did.
+    pub fn quantile(&self, share: f64) -> Option<Duration> {
+        let mut times = self.times.clone();
+        times.sort_unstable();
+        times.get((times.len() as f64 * share) as usize).or(times.last()).copied()
     }
 
     /// Returns the share of the requests that were answered within a time.
