@@ -1,7 +1,6 @@
 //! Removes request headers that only a proxy may send, before rules, filters and backends can take them for the truth.
 
 use http::{HeaderName, HeaderValue, header};
-use memchr::memchr;
 use pingora::http::RequestHeader;
 
 use super::fault::Fault;
@@ -9,8 +8,8 @@ use super::headers::{connection_options, is_hop_by_hop};
 use super::via;
 
 /// Removes what `Connection` names, and what a client that is no trusted proxy says about itself in place of one. Headers that
-/// differ from such a name, or from one that the gateway sets itself, by `_` in place of `-` are nobody's to send: many backends
-/// read both alike, as CGI does.
+/// differ from such a name, or from one that the gateway sets itself, by `_` or another sign in place of `-` are nobody's to send:
+/// many backends read them alike, as CGI does.
 ///
 /// Fails if the request has passed this gateway too often.
 pub(super) fn sanitize(request: &mut RequestHeader, is_trusted_proxy: bool) -> Result<(), Fault> {
@@ -38,10 +37,11 @@ pub(super) fn sanitize(request: &mut RequestHeader, is_trusted_proxy: bool) -> R
 }
 
 fn is_unwanted(name: &HeaderName, is_trusted_proxy: bool) -> bool {
-    if memchr(b'_', name.as_str().as_bytes()).is_none() {
+    let bytes = name.as_str().bytes();
+    if bytes.clone().all(|byte| fold(byte) == byte) {
         return !is_trusted_proxy && is_of_proxies(name);
     }
-    let read = HeaderName::try_from(name.as_str().replace('_', "-"));
+    let read = HeaderName::try_from(Vec::from_iter(bytes.map(fold)));
     read.is_ok_and(|read| is_of_proxies(&read) || is_hop_by_hop(&read) || read == header::CONTENT_LENGTH)
 }
 
@@ -135,8 +135,12 @@ pub(super) fn set_header(request: &mut RequestHeader, name: &HeaderName, value: 
 
 fn is_same(name: &HeaderName, other: &HeaderName) -> bool {
     let (name, other) = (name.as_str(), other.as_str());
-    let fold = |byte: u8| if byte == b'_' { b'-' } else { byte };
     name.len() == other.len() && name.bytes().map(fold).eq(other.bytes().map(fold))
+}
+
+/// Returns a byte of a name as backends may read it: PHP takes `.` for `_`, too, and lighttpd's CGI every sign.
+fn fold(byte: u8) -> u8 {
+    if byte.is_ascii_alphanumeric() { byte } else { b'-' }
 }
 
 #[cfg(test)]
@@ -165,9 +169,12 @@ mod tests {
             ("ssl-client-verify", false, true),
             ("x_forwarded_for", false, false),
             ("x-real_ip", false, false),
+            ("x.real.ip", false, false),
+            ("x~forwarded+for", false, false),
             ("content_length", false, false),
             ("transfer_encoding", false, false),
             ("x_own", true, true),
+            ("x.own", true, true),
             ("x-request-id", true, true),
             ("content-length", true, true),
             ("te", true, true),

@@ -96,10 +96,18 @@ fn request_header_modifier_replaces_and_removes_all_spellings() {
     let gateway =
         Gateway::start(&[filtered("/", "shop/web:80", filters)], &[("shop/web:80", backend.address())]);
     gateway
-        .ask("GET / HTTP/1.1\r\nHost: a\r\nX-User: eve\r\nX_User: eve\r\nX_Is-Admin: 1\r\nX_Own: 1\r\n\r\n");
+        .ask("GET / HTTP/1.1\r\nHost: a\r\nX-User: eve\r\nX_User: eve\r\nX.User: eve\r\nX_Is-Admin: 1\r\nX_Own: 1\r\n\r\n");
     let received = &backend.received()[0];
     assert_eq!((received.header("x-user"), received.header("x_own")), (vec!["alice"], vec!["1"]));
-    assert!(received.header("x_user").is_empty() && received.header("x_is-admin").is_empty());
+    assert!(["x_user", "x.user", "x_is-admin"].iter().all(|name| received.header(name).is_empty()));
+}
+
+#[test]
+fn backend_gets_no_forged_host_for_an_http_1_0_request_without_one() {
+    let (gateway, backend) = echo();
+    gateway.ask("GET / HTTP/1.0\r\nX-Forwarded-Host: forged\r\nX.Forwarded.Host: forged\r\n\r\n");
+    let head = &backend.received()[0].head;
+    assert!(!head.contains("forged"), "{head}");
 }
 
 #[test]
