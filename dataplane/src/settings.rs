@@ -93,7 +93,7 @@ pub struct Limits {
     /// Open connections to endpoints in total. Requests that need another one get 503. The default is half of the
     /// file descriptors.
     pub upstream_connections: usize,
-    /// The same per endpoint, not counting idle connections and those of HTTP/2.
+    /// The same per endpoint, not counting idle connections. For HTTP/2, each worker has an equal share.
     pub upstream_connections_per_endpoint: usize,
     /// Idle connections per endpoint and worker.
     pub upstream_idle: usize,

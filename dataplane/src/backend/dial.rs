@@ -215,10 +215,13 @@ async fn open_stream(
     tls: Option<&EndpointTls>,
     shared: &Shared,
 ) -> Result<Http2Session, DialError> {
+    let settings = &shared.settings;
+    let max = settings.limits.upstream_connections_per_endpoint.div_ceil(settings.workers.max(1));
     let mut closing = 0;
     loop {
-        let conn = match pool::shared(key) {
+        let conn = match pool::shared(key, max) {
             SharedConnection::Ready(conn) => conn,
+            SharedConnection::Full => return Err(DialError::Budget),
             SharedConnection::Dialing(mut outcome) => {
                 if outcome.changed().await.is_ok()
                     && let Some(error) = &*outcome.borrow()

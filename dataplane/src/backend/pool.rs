@@ -121,10 +121,12 @@ pub(super) enum SharedConnection {
     Dialing(watch::Receiver<Option<DialError>>),
     /// The caller has to connect. It drops this when the connection is in the pool, or sends an error.
     Dial(watch::Sender<Option<DialError>>),
+    /// All connections that it may have are full.
+    Full,
 }
 
-/// Returns a shared connection with room for another stream, or who is to make one.
-pub(super) fn shared(key: PoolKey) -> SharedConnection {
+/// Returns a shared connection with room for another stream, or who is to make one unless there are `max` already.
+pub(super) fn shared(key: PoolKey, max: usize) -> SharedConnection {
     POOL.with_borrow_mut(|pool| {
         let connections = pool.entry(key).or_default();
         connections.shared.retain(|(conn, _)| is_alive(conn));
@@ -136,6 +138,9 @@ pub(super) fn shared(key: PoolKey) -> SharedConnection {
         }
         if let Some(dialing) = connections.dialing.as_ref().filter(|dialing| dialing.has_changed().is_ok()) {
             return SharedConnection::Dialing(dialing.clone());
+        }
+        if connections.shared.len() >= max {
+            return SharedConnection::Full;
         }
         let (sender, receiver) = watch::channel(None);
         connections.dialing = Some(receiver);

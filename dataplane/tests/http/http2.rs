@@ -388,3 +388,25 @@ fn client_that_resets_most_streams_gets_goaway() {
     assert_eq!(error.reason(), Some(h2::Reason::ENHANCE_YOUR_CALM));
     assert!(gateway.metrics().contains("postern_connections_refused_total{reason=\"resets\"} 1\n"));
 }
+
+#[test]
+fn h2c_endpoint_that_takes_few_streams_has_a_limit_on_connections() {
+    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
+    let runtime = runtime.expect("a runtime");
+    let mut one_stream = h2::server::Builder::new();
+    one_stream.max_concurrent_streams(1);
+    let address = runtime.block_on(h2c::serve_with(one_stream, |_request, mut respond| async move {
+        let _body = respond.send_response(Response::new(()), false);
+        std::future::pending::<()>().await;
+    }));
+    let gateway = Gateway::with(
+        |settings| settings.limits.upstream_connections_per_endpoint = 2,
+        config(&[h2c_rule("/", "shop/web:80")], &[("shop/web:80", address)]),
+    );
+    let exchanges = [(); 3].map(|()| {
+        let mut client = gateway.client();
+        client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+        (client.head().status, client)
+    });
+    assert_eq!(exchanges.map(|(status, _)| status), [200, 200, 503]);
+}

@@ -71,13 +71,24 @@ pub async fn serve<F>(
 where
     F: Future<Output = ()> + Send + 'static,
 {
+    serve_with(h2::server::Builder::new(), handler).await
+}
+
+/// Starts the same with other settings.
+pub async fn serve_with<F>(
+    settings: h2::server::Builder,
+    handler: impl Fn(Request<h2::RecvStream>, h2::server::SendResponse<Bytes>) -> F + Clone + Send + 'static,
+) -> SocketAddr
+where
+    F: Future<Output = ()> + Send + 'static,
+{
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let address = listener.local_addr().expect("a bound port");
     tokio::spawn(async move {
         while let Ok((tcp, _)) = listener.accept().await {
-            let handler = handler.clone();
+            let (handler, handshake) = (handler.clone(), settings.handshake(tcp));
             tokio::spawn(async move {
-                let Ok(mut connection) = h2::server::handshake(tcp).await else { return };
+                let Ok(mut connection) = handshake.await else { return };
                 while let Some(Ok((request, respond))) = connection.accept().await {
                     tokio::spawn(handler(request, respond));
                 }
