@@ -5,7 +5,7 @@
 
 use std::future::poll_fn;
 use std::pin::Pin;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
@@ -24,6 +24,8 @@ pub(super) struct Deadlines {
     moved: AtomicU64,
     /// How many of them defer it.
     least: AtomicU64,
+    /// Whether the response goes on only when the client has taken more of it.
+    awaits_reader: AtomicBool,
 }
 
 /// Which timeout expired.
@@ -51,6 +53,7 @@ impl Deadlines {
             idle_timeout: never(),
             moved: AtomicU64::new(0),
             least: AtomicU64::new(1),
+            awaits_reader: AtomicBool::new(false),
         }
     }
 
@@ -68,6 +71,7 @@ impl Deadlines {
         self.request.store(self.after(now, whole), Relaxed);
         self.start_attempt(None);
         self.moved.store(0, Relaxed);
+        self.set_awaits_reader(false);
         self.set_idle(now, idle);
     }
 
@@ -141,6 +145,15 @@ impl Deadlines {
     pub(super) fn record_bytes(&self, count: u64) {
         // Only one task records.
         self.moved.store(self.moved.load(Relaxed).saturating_add(count), Relaxed);
+    }
+
+    /// Says whether the response waits for the client, which keeps it in memory.
+    pub(super) fn set_awaits_reader(&self, awaits: bool) {
+        self.awaits_reader.store(awaits, Relaxed);
+    }
+
+    pub(super) fn awaits_reader(&self) -> bool {
+        self.awaits_reader.load(Relaxed)
     }
 
     /// Ready when a timeout has expired.

@@ -131,10 +131,10 @@ impl Downstream {
         }
     }
 
-    /// Returns whether the request is a gRPC call. gRPC needs HTTP/2.
+    /// Returns whether the request is a gRPC call. gRPC needs HTTP/2 and POST.
     pub(super) fn is_grpc_call(&self) -> bool {
         let request = self.request();
-        request.version == Version::HTTP_2 && is_grpc(&request.headers)
+        request.version == Version::HTTP_2 && request.method == Method::POST && is_grpc(&request.headers)
     }
 
     /// Returns whether the client waits for a 100 (Continue) before it sends its body.

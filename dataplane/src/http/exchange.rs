@@ -13,6 +13,7 @@ use super::downstream::Downstream;
 use super::fault::Fault;
 use super::filters::PassedFilters;
 use super::headers::ResponseHead;
+use super::local_reply::is_grpc;
 use super::session::Session;
 use super::spans::grpc_status;
 use super::tunnel;
@@ -89,7 +90,13 @@ pub(super) async fn respond(
     deadlines: &Deadlines,
     progress: &mut ResponseProgress,
 ) -> Result<(), Fault> {
-    progress.first_byte = Some(tokio::time::Instant::now());
+    let now = tokio::time::Instant::now();
+    progress.first_byte = Some(now);
+    if progress.is_grpc && !is_grpc(upstream.head().headers) {
+        // Any client may claim to make a call, and only a backend makes it one.
+        deadlines.set_idle(now, options.limits.idle);
+        deadlines.require_bytes(options.limits.idle_bytes);
+    }
     upload.answered();
     if upstream.head().status == StatusCode::SWITCHING_PROTOCOLS {
         return Box::pin(tunnel::run(downstream, upstream, upload, options, deadlines, progress)).await;
@@ -191,7 +198,7 @@ async fn copy_response_body(
             break None;
         }
         if writer.is_full() {
-            writer.flush(deadlines).await.map_err(|_| Fault::ClientGone)?;
+            flush_to_client(writer, deadlines).await?;
             deadlines.record_activity();
         }
         let chunk = {
@@ -221,5 +228,12 @@ async fn copy_response_body(
         progress.read_grpc_status(trailers);
     }
     writer.finish(trailers).map_err(|_| Fault::Upstream("less than announced".into()))?;
-    writer.flush(deadlines).await.map_err(|_| Fault::ClientGone)
+    flush_to_client(writer, deadlines).await
+}
+
+async fn flush_to_client(writer: &mut BodyWriter, deadlines: &Deadlines) -> Result<(), Fault> {
+    deadlines.set_awaits_reader(true);
+    let flushed = writer.flush(deadlines).await;
+    deadlines.set_awaits_reader(false);
+    flushed.map_err(|_| Fault::ClientGone)
 }

@@ -149,10 +149,7 @@ async fn serve(
 fn overdue(expired: Expired, downstream: &Downstream, record: &RequestRecord) -> Fault {
     match expired {
         Expired::Deadline => Fault::Timeout,
-        // Until its 100 (Continue), a client waits for the backend.
-        Expired::Idle if record.upload.awaits_client() && !downstream.expects_continue() => {
-            Fault::ClientTooSlow
-        }
+        Expired::Idle if record.upload.awaits_client(downstream) => Fault::ClientTooSlow,
         Expired::Idle => Fault::Idle,
     }
 }

@@ -127,8 +127,9 @@ impl Upload {
     }
 
     /// Returns whether the client has to act next, because the endpoint has taken all that was read.
-    pub(super) fn awaits_client(&self) -> bool {
-        !self.is_read && self.writer.as_ref().map_or(self.read_ahead.is_some(), BodyWriter::is_flushed)
+    pub(super) fn awaits_client(&self, downstream: &Downstream) -> bool {
+        let is_taken = self.writer.as_ref().map_or(self.read_ahead.is_some(), BodyWriter::is_flushed);
+        !self.is_read && is_taken && is_due(self.bytes, downstream)
     }
 
     /// Returns whether another attempt can send the whole body.
@@ -165,8 +166,7 @@ impl Upload {
                     return Ok(());
                 }
             }
-            // Until its 100 (Continue), a client waits for the backend.
-            let is_client_next = self.bytes > 0 || !downstream.expects_continue();
+            let is_client_next = is_due(self.bytes, downstream);
             let chunk = {
                 let mut read = pin!(downstream.read_body());
                 poll_fn(|cx| {
@@ -183,8 +183,10 @@ impl Upload {
                 .await
             };
             match &chunk {
-                // Once there is a response, both sides may talk, as slowly as they like.
-                Some(Ok(Some(chunk))) if !self.is_answered => deadlines.record_bytes(chunk.len() as u64),
+                // Once there is a response, both sides may talk, as slowly as they like, while the client takes it.
+                Some(Ok(Some(chunk))) if !self.is_answered || deadlines.awaits_reader() => {
+                    deadlines.record_bytes(chunk.len() as u64)
+                }
                 _ => deadlines.record_activity(),
             }
             let taken = match chunk {
@@ -219,4 +221,9 @@ impl Upload {
             Err(BodyError::Disconnected) => Ok(Err(BodyError::Disconnected)),
         }
     }
+}
+
+/// Returns whether the body is due, of which so many bytes were read. Until its 100 (Continue), a client may wait for the backend.
+fn is_due(bytes: u64, downstream: &Downstream) -> bool {
+    bytes > 0 || !downstream.expects_continue()
 }

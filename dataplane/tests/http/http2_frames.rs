@@ -111,3 +111,35 @@ fn response_that_is_taken_below_the_minimum_rate_is_reset() {
         assert_eq!(was_reset, is_reset, "{taken} bytes at a time");
     }
 }
+
+#[test]
+fn response_that_is_not_taken_is_reset_while_the_request_body_trickles() {
+    const INITIAL_WINDOW_SIZE_0: [u8; 6] = [0, 4, 0, 0, 0, 0];
+    const END_HEADERS: u8 = 0x4;
+    const POST: u8 = 0x83;
+    let backend = Backend::start(|mut peer| {
+        peer.head();
+        peer.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+        peer.closed();
+    });
+    let limits = |settings: &mut Settings| {
+        (settings.limits.idle, settings.limits.idle_bytes) = (Duration::from_millis(500), 200);
+    };
+    let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
+    let gateway = Gateway::with(limits, config);
+    let mut client = gateway.client();
+    client.send(PREFACE);
+    client.send(frame(SETTINGS, 0, 0, &INITIAL_WINDOW_SIZE_0));
+    client.send(frame(HEADERS, END_HEADERS, 1, &[&[POST, HTTP, ROOT], &*literal(Ok(1), b"a")].concat()));
+    let mut upload = client.stream.try_clone().expect("a socket");
+    std::thread::spawn(move || {
+        // It outlasts the test's patience.
+        for _ in 0..500 {
+            let _ = upload.write_all(&frame(DATA, 0, 1, b"x"));
+            sleep(Duration::from_millis(20));
+        }
+    });
+    let frames = std::iter::from_fn(|| read_frame(&mut client));
+    let mut of_stream = frames.filter(|(_, stream, _)| *stream == 1).map(|(kind, ..)| kind);
+    assert_eq!([of_stream.next(), of_stream.next()], [Some(HEADERS), Some(RST_STREAM)]);
+}

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use postern_dataplane::Settings;
 use serde_json::{Value, json};
 
-use super::common::{Answer, Backend, Gateway, TIMEOUT, config, h2c, rule};
+use super::common::{Answer, Backend, Gateway, TIMEOUT, config, h2c, h2c_rule, rule};
 
 fn limited(
     timeouts: Value,
@@ -90,11 +90,13 @@ fn idle_request_body_is_408() {
     let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(200);
     let gateway =
         Gateway::with(idle, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
-    let mut client = gateway.client();
-    client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nabc");
-    let answer = client.answer();
-    assert_eq!((answer.status, answer.header("connection")), (408, Some("close")));
-    backend.await_closed(1);
+    // A client that has begun to send waits for no 100 (Continue) any more.
+    for header in ["", "Expect: 100-continue\r\n"] {
+        let answer =
+            gateway.ask(&format!("POST / HTTP/1.1\r\nHost: a\r\n{header}Content-Length: 10\r\n\r\nabc"));
+        assert_eq!((answer.status, answer.header("connection")), (408, Some("close")), "{header}");
+    }
+    backend.await_closed(2);
 }
 
 #[test]
@@ -138,6 +140,29 @@ fn grpc_content_type_does_not_extend_the_idle_timeout() {
         let call = http::Request::post("http://a/").header("content-type", "application/grpc").body("");
         let reply = h2c::ask(&sender, call.expect("a request")).await.expect("an answer");
         assert_eq!(reply.head.headers["grpc-status"], "4");
+    });
+}
+
+#[test]
+fn grpc_content_type_does_not_extend_the_idle_timeout_of_other_h2c_backends() {
+    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
+    let runtime = runtime.expect("a runtime");
+    let address = runtime.block_on(h2c::serve(|request, mut respond| async move {
+        let is_post = request.method() == "POST";
+        let _body = is_post.then(|| respond.send_response(http::Response::new(()), false));
+        std::future::pending::<()>().await;
+    }));
+    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(500);
+    let gateway = Gateway::with(idle, config(&[h2c_rule("/", "shop/web:80")], &[("shop/web:80", address)]));
+    gateway.runtime().block_on(async {
+        let sender = h2c::connect(gateway.address(80)).await;
+        let ask = async |request: http::request::Builder| {
+            let request = request.header("content-type", "application/grpc").body("");
+            h2c::ask(&sender, request.expect("a request")).await
+        };
+        assert!(ask(http::Request::post("http://a/")).await.is_err(), "its response is none of gRPC");
+        let reply = ask(http::Request::get("http://a/")).await.expect("an answer");
+        assert_eq!(reply.head.headers["grpc-status"], "4", "calls are POST");
     });
 }
 
