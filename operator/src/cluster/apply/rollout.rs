@@ -48,7 +48,7 @@ impl Queue {
         limit: usize,
     ) -> Self {
         let rejected: BTreeSet<&ObjectRef> = errors.values().flat_map(BTreeMap::keys).collect();
-        let (mut under_way, mut failed, mut due) = (0, None, Vec::new());
+        let (mut under_way, mut failed, mut due, mut paused) = (0, None, Vec::new(), Vec::new());
         for workload in desired.translation.plans.values().filter_map(|plan| plan.workload.as_ref()) {
             let wanted = &workload.deployment.metadata;
             let name = ("Deployment", key(wanted));
@@ -56,7 +56,12 @@ impl Queue {
             let present = desired.cluster.managed.get(&name).filter(|_| !rejected.contains(&name));
             let Some(present) = present else { continue };
             let progress = Progress::of(present);
-            if annotation(&present.metadata, REVISION_ANNOTATION) == annotation(wanted, REVISION_ANNOTATION) {
+            let has_revision =
+                annotation(&present.metadata, REVISION_ANNOTATION) == annotation(wanted, REVISION_ANNOTATION);
+            if present.data["spec"]["paused"] == true {
+                // It replaces no pods and has no deadline, so it would keep its turn for ever.
+                paused.extend((!has_revision).then_some(name.1));
+            } else if has_revision {
                 match progress {
                     _ if annotation(&present.metadata, WATCHED).is_none() => {}
                     Progress::Complete => {}
@@ -71,7 +76,8 @@ impl Queue {
         }
         due.sort();
         let free = if failed.is_some() { 0 } else { limit.saturating_sub(under_way) };
-        let waiting: BTreeSet<ObjectKey> = due.into_iter().skip(free).map(|(_, key)| key).collect();
+        let mut waiting: BTreeSet<ObjectKey> = due.into_iter().skip(free).map(|(_, key)| key).collect();
+        waiting.extend(paused.into_iter().filter(|_| failed.is_some()));
         Self { failed: failed.filter(|_| !waiting.is_empty()), waiting }
     }
 }

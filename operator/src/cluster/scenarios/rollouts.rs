@@ -93,3 +93,17 @@ async fn gateway_that_was_broken_before_an_upgrade_comes_last_and_stops_no_other
     };
     running.until("all are upgraded", all_but_the_first).await;
 }
+
+#[tokio::test]
+async fn paused_deployments_keep_no_other_from_an_upgrade() {
+    let cluster = Cluster::default();
+    run_first_release(&cluster, &GATEWAYS).await;
+    for gateway in ["a", "b"] {
+        cluster.change("deployments", "shop", &format!("{gateway}-postern"), |it| {
+            it["spec"]["paused"] = true.into()
+        });
+        complete(&cluster, gateway);
+    }
+    let running = start_release(&cluster, "example.com/postern:2");
+    running.until("two that run are upgraded", |it| upgraded(it) == ["a", "b", "c", "d"]).await;
+}
