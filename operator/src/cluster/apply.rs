@@ -2,6 +2,7 @@
 
 mod drift;
 mod finalizer;
+mod jobs;
 mod object;
 mod prune;
 mod record;
@@ -13,24 +14,23 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::BoxFuture;
-use futures::stream::FuturesUnordered;
-use futures::{FutureExt, StreamExt};
+use futures::FutureExt;
+use jobs::Jobs;
 use kube::api::{DeleteParams, DynamicObject, Preconditions};
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
 use object::{ApplyError, DesiredObject, Outcome, desired_object, objects};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
+use prune::Prunes;
 use record::ApplyRecord;
 use rollout::Queue;
 use serde_json::json;
 use settled::Settled;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep_until, timeout, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::cluster::observe::WorkloadErrors;
-use crate::cluster::queue::FairQueue;
 use crate::cluster::telemetry::{KindLabel, Telemetry, Write};
 use crate::cluster::translation::DesiredState;
 use crate::cluster::watch::{ClusterState, MANAGED_KINDS, ManagedKind};
@@ -38,10 +38,6 @@ use crate::cluster::{ObjectRef, next_backoff};
 
 /// Time limit for one object; the next round tries again.
 const TIMEOUT: Duration = Duration::from_secs(15);
-/// Maximum number of objects that are pruned concurrently.
-const MAX_CONCURRENT: usize = 8;
-/// Time after which a round ends without what still is under way: one namespace with a slow admission webhook delays no other.
-const ROUND: Duration = Duration::from_secs(1);
 
 /// Creates, updates and prunes the objects of workloads.
 #[derive(Clone)]
@@ -59,13 +55,12 @@ pub struct Applier {
 /// The objects of one owner with what came of each.
 type Results = Vec<(ObjectRef, Result<Outcome, ApplyError>)>;
 
-/// What is to be applied, by owner.
+/// What is left of one round for the next.
 #[derive(Default)]
 struct Work {
-    queue: FairQueue<BoxFuture<'static, Results>>,
-    under_way: FuturesUnordered<BoxFuture<'static, (ObjectRef, Results)>>,
-    /// Results that came after their round.
-    late: Vec<(ObjectRef, Results)>,
+    /// By owner.
+    applies: Jobs<Results>,
+    prunes: Prunes,
     /// The workloads that need nothing.
     settled: Settled,
 }
@@ -101,10 +96,8 @@ impl Applier {
                 changed = leads.changed() => if changed.is_err() { return },
                 Ok(()) = ca.changed() => {}
                 () = sleep_until(retry_at.unwrap_or_else(Instant::now)), if retry_at.is_some() => {}
-                Some(late) = work.under_way.next() => {
-                    work.late.push(late);
-                    retry_at = Some(Instant::now());
-                }
+                () = work.applies.ended_late() => retry_at = Some(Instant::now()),
+                () = work.prunes.jobs.ended_late() => retry_at = Some(Instant::now()),
             }
             let newest = desired.borrow_and_update().clone();
             let Some(newest) = newest.filter(|_| *leads.borrow_and_update()) else {
@@ -145,7 +138,7 @@ impl Applier {
         leads: &watch::Receiver<bool>,
         errors: &mut WorkloadErrors,
     ) -> bool {
-        let (pruned, mut retry) = self.prune(desired, leads).await;
+        let (pruned, mut retry) = self.prune(desired, &mut work.prunes, leads).await;
         for name in pruned {
             // When it is needed again, nobody has undone our last apply of it.
             Arc::make_mut(&mut self.records).remove(&name);
@@ -153,11 +146,11 @@ impl Applier {
         let rollouts = Queue::new(desired, &self.records, errors, self.concurrent_rollouts);
         self.report(&rollouts);
         self.enqueue(desired, ca, &rollouts, work, leads);
-        errors.retain(|owner, _| work.queue.contains(owner));
-        for (owner, results) in work.results().await {
+        errors.retain(|owner, _| work.applies.queue.contains(owner));
+        for (owner, results) in work.applies.results().await {
             retry |= self.record(&owner, results, errors);
         }
-        retry |= !work.under_way.is_empty();
+        retry |= work.applies.is_busy();
         let still_leads = *leads.borrow();
         retry |= still_leads && self.sync_finalizers(desired).await;
         let managed = &desired.cluster.managed;
@@ -177,7 +170,7 @@ impl Applier {
         leads: &watch::Receiver<bool>,
     ) {
         // What waits was meant for an older state.
-        work.queue.clear();
+        work.applies.queue.clear();
         work.settled.follow(desired, ca);
         let apply = |objects| {
             let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
@@ -189,17 +182,18 @@ impl Applier {
             };
             let (owner, mut objects) = ((GatewaySpec::KIND, key.clone()), objects(workload, ca));
             // An earlier apply that is still under way must not have the last word.
-            if !work.queue.contains(&owner) && objects.iter().all(|it| self.is_in_sync(&desired.cluster, it))
+            if !work.applies.queue.contains(&owner)
+                && objects.iter().all(|it| self.is_in_sync(&desired.cluster, it))
             {
                 work.settled.insert(key, workload);
                 continue;
             }
             objects.retain(|it| it.kind != "Deployment" || !rollouts.waiting.contains(&it.key));
-            work.queue.push(owner, apply(objects));
+            work.applies.queue.push(owner, apply(objects));
         }
         for (key, service) in &desired.translation.pod_selectors {
             let service = desired_object("Service", "v1", json!(service));
-            work.queue.push((XBackendSpec::KIND, key.clone()), apply(vec![service]));
+            work.applies.queue.push((XBackendSpec::KIND, key.clone()), apply(vec![service]));
         }
     }
 
@@ -295,23 +289,6 @@ impl Applier {
 
     fn count(&self, kind: &'static str, result: &'static str) {
         self.telemetry.workload_writes.get_or_create(&Write { kind, result }).inc();
-    }
-}
-
-impl Work {
-    /// Returns what comes of the work within a round. What takes longer is in the results of a later one.
-    async fn results(&mut self) -> Vec<(ObjectRef, Results)> {
-        let end = Instant::now() + ROUND;
-        let mut all = std::mem::take(&mut self.late);
-        all.iter().for_each(|(owner, _)| self.queue.finish(owner));
-        loop {
-            while let Some((owner, apply)) = self.queue.pop() {
-                self.under_way.push(apply.map(|results| (owner, results)).boxed());
-            }
-            let Ok(Some((owner, results))) = timeout_at(end, self.under_way.next()).await else { return all };
-            self.queue.finish(&owner);
-            all.push((owner, results));
-        }
     }
 }
 

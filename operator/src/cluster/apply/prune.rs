@@ -6,25 +6,46 @@
 //! workload takes its address along.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
 
-use futures::{StreamExt, stream};
+use futures::FutureExt;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
-use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
 use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
 use tokio::sync::watch;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
-use super::{Applier, MAX_CONCURRENT, TIMEOUT, delete_params};
-use crate::cluster::ObjectRef;
+use super::jobs::Jobs;
+use super::{Applier, TIMEOUT, delete_params};
 use crate::cluster::translation::DesiredState;
+use crate::cluster::{ObjectRef, next_backoff};
 
-/// An object that may have to be deleted.
-struct Candidate<'a> {
-    resource: &'a ApiResource,
-    name: &'a ObjectRef,
-    metadata: &'a ObjectMeta,
+/// What the API groups of the Gateway API begin with. Others have a kind `Gateway`, too.
+const GROUPS: &str = "gateway.networking.";
+
+/// The deletions that are under way, and those that have failed.
+#[derive(Default)]
+pub struct Prunes {
+    /// By object, or by the owner that is missing.
+    pub jobs: Jobs<Pruned>,
+    /// When each failed last, and how long it waits since.
+    failed: BTreeMap<ObjectRef, (Instant, Duration)>,
+}
+
+/// What came of a job.
+#[derive(Default)]
+pub struct Pruned {
+    gone: Vec<ObjectRef>,
+    has_failed: bool,
+}
+
+/// Objects to delete.
+struct Orphans {
+    /// The owner that has to be gone for it.
+    owner: Option<OwnerReference>,
+    objects: Vec<ObjectRef>,
 }
 
 enum Verdict<'a> {
@@ -36,51 +57,87 @@ enum Verdict<'a> {
 }
 
 impl Applier {
-    /// Deletes objects that nothing needs, as long as this replica `leads`. Returns those that are gone, and whether to retry.
+    /// Deletes objects that nothing needs, for a round and as long as this replica `leads`. Returns those that are gone, and
+    /// whether to retry.
     pub(super) async fn prune(
         &self,
-        desired: &DesiredState,
+        desired: &Arc<DesiredState>,
+        Prunes { jobs, failed }: &mut Prunes,
         leads: &watch::Receiver<bool>,
     ) -> (Vec<ObjectRef>, bool) {
-        let (mut orphans, mut unowned) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
-        for (name @ (kind, key), object) in &desired.cluster.managed {
-            let Some(resource) = desired.cluster.resources.get(kind) else { continue };
-            let candidate = Candidate { resource, name, metadata: &object.metadata };
-            match self.judge(desired, kind, key, &object.metadata) {
-                Verdict::Keep => {}
-                Verdict::Prune => orphans.push(candidate),
-                Verdict::OwnerMissing(owner) => {
-                    let OwnerReference { kind, name, uid, .. } = owner;
-                    let owner = [kind.as_str(), key.namespace.as_str(), name.as_str(), uid.as_str()];
-                    unowned.entry(owner).or_default().push(candidate);
-                }
+        let all = self.orphans(desired);
+        failed.retain(|name, _| all.contains_key(name));
+        // What waits was judged by an older state.
+        jobs.queue.clear();
+        // Those that hang would take all turns of their namespace.
+        let mut all = Vec::from_iter(all);
+        all.sort_by_key(|(name, _)| failed.get(name).map(|(at, _)| *at));
+        let mut retry = false;
+        for (name, orphans) in all {
+            if jobs.queue.contains(&name) {
+                // It may be about an earlier object of the name.
+                retry = true;
+            } else if failed.get(&name).is_none_or(|(at, backoff)| at.elapsed() >= *backoff) {
+                let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
+                let namespace = name.1.namespace.clone();
+                let job = async move { this.delete_all(&desired, &namespace, orphans, &leads).await };
+                jobs.queue.push(name, job.boxed());
             }
         }
-        let mut checks = Vec::new();
-        for (owner, objects) in unowned {
-            checks.push(async move {
-                let is_gone = timeout(TIMEOUT, self.is_gone(desired, owner)).await;
-                (is_gone.unwrap_or(None), objects)
-            });
+        let mut gone = Vec::new();
+        for (name, pruned) in jobs.results().await {
+            let last = failed.remove(&name).map(|(_, backoff)| backoff);
+            if pruned.has_failed {
+                failed.insert(name, (Instant::now(), next_backoff(last, true)));
+            }
+            gone.extend(pruned.gone);
         }
-        let mut retry = false;
-        for (is_gone, objects) in
-            stream::iter(checks).buffer_unordered(MAX_CONCURRENT).collect::<Vec<_>>().await
-        {
-            retry |= is_gone.is_none();
-            orphans.extend(objects.into_iter().filter(|_| is_gone == Some(true)));
+        (gone, retry || !failed.is_empty())
+    }
+
+    /// Returns what may have to be deleted, by job.
+    fn orphans(&self, desired: &DesiredState) -> BTreeMap<ObjectRef, Orphans> {
+        let mut all = BTreeMap::<_, Orphans>::new();
+        for (name @ (kind, key), object) in &desired.cluster.managed {
+            let (job, owner) = match self.judge(desired, kind, key, &object.metadata) {
+                Verdict::Keep => continue,
+                Verdict::Prune => (name.clone(), None),
+                Verdict::OwnerMissing(owner) => {
+                    // Anybody may write these, and what is proven of one owner says nothing about another.
+                    let OwnerReference { kind, name, uid, .. } = owner;
+                    let id = ObjectKey::new(key.namespace.as_str(), format!("{kind}/{name}/{uid}"));
+                    (("OwnerReference", id), Some(owner))
+                }
+            };
+            let new = || Orphans { owner: owner.cloned(), objects: Vec::new() };
+            all.entry(job).or_insert_with(new).objects.push(name.clone());
         }
-        let mut deletions = Vec::new();
-        for candidate in &orphans {
-            deletions.push(async move {
-                let still_leads = *leads.borrow();
-                let is_gone = still_leads && timeout(TIMEOUT, self.delete(candidate)).await.unwrap_or(false);
-                (candidate.name.clone(), is_gone)
-            });
+        all
+    }
+
+    async fn delete_all(
+        &self,
+        desired: &DesiredState,
+        namespace: &str,
+        Orphans { owner, objects }: Orphans,
+        leads: &watch::Receiver<bool>,
+    ) -> Pruned {
+        let mut pruned = Pruned::default();
+        if let Some(owner) = owner {
+            let is_gone = timeout(TIMEOUT, self.is_gone(desired, namespace, &owner)).await.unwrap_or(None);
+            if is_gone != Some(true) {
+                return Pruned { has_failed: is_gone.is_none(), ..pruned };
+            }
         }
-        let deleted: Vec<_> = stream::iter(deletions).buffer_unordered(MAX_CONCURRENT).collect().await;
-        let (gone, left): (Vec<_>, Vec<_>) = deleted.into_iter().partition(|(_, is_gone)| *is_gone);
-        (gone.into_iter().map(|(name, _)| name).collect(), retry || !left.is_empty())
+        for name in objects {
+            let still_leads = *leads.borrow();
+            if still_leads && timeout(TIMEOUT, self.delete(desired, &name)).await.unwrap_or(false) {
+                pruned.gone.push(name);
+            } else {
+                pruned.has_failed = true;
+            }
+        }
+        pruned
     }
 
     fn judge<'a>(
@@ -92,7 +149,8 @@ impl Applier {
     ) -> Verdict<'a> {
         let annotations = metadata.annotations.as_ref();
         let is_ours = annotations.and_then(|all| all.get(CONTROLLER_ANNOTATION)) == Some(&self.controller);
-        let mut owners = metadata.owner_references.iter().flatten();
+        let mut owners =
+            metadata.owner_references.iter().flatten().filter(|it| it.api_version.starts_with(GROUPS));
         let owner =
             owners.find(|owner| [GatewaySpec::KIND, XBackendSpec::KIND].contains(&owner.kind.as_str()));
         let Some(owner) = owner.filter(|_| is_ours && metadata.deletion_timestamp.is_none()) else {
@@ -120,7 +178,8 @@ impl Applier {
     }
 
     /// Asks the API server whether an owner is gone; `None` if it does not answer.
-    async fn is_gone(&self, desired: &DesiredState, [kind, namespace, name, uid]: [&str; 4]) -> Option<bool> {
+    async fn is_gone(&self, desired: &DesiredState, namespace: &str, owner: &OwnerReference) -> Option<bool> {
+        let [kind, name, uid] = [&owner.kind, &owner.name, &owner.uid].map(String::as_str);
         let Some(resource) = desired.cluster.resources.get(kind) else { return Some(false) };
         match self.api(resource, namespace).get_metadata(name).await {
             Ok(present) => Some(present.metadata.uid.as_deref() != Some(uid)),
@@ -139,8 +198,10 @@ impl Applier {
     }
 
     /// Deletes an object; returns whether it is gone or has been replaced.
-    async fn delete(&self, Candidate { resource, name: (kind, key), metadata }: &Candidate<'_>) -> bool {
-        let params = delete_params(metadata.uid.clone());
+    async fn delete(&self, desired: &DesiredState, name @ (kind, key): &ObjectRef) -> bool {
+        let found = desired.cluster.resources.get(kind).zip(desired.cluster.managed.get(name));
+        let Some((resource, object)) = found else { return true };
+        let params = delete_params(object.metadata.uid.clone());
         match self.api(resource, &key.namespace).delete(&key.name, &params).await {
             Ok(_) => tracing::info!(kind, object = %key, "pruned: nothing needs it"),
             Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => {}

@@ -4,20 +4,22 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use http::Request;
+use futures::FutureExt;
+use http::{Method, Request, StatusCode};
 use kube::Client;
 use kube::client::Body;
 use postern_config::ObjectKey;
 use postern_translate::snapshot::{Hosts, Settings, Snapshot};
 use postern_translate::translate;
+use postern_translate::workload::CONTROLLER_ANNOTATION;
 use serde_json::json;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use super::{Running, SHOP, has_workload, shop, start, start_with};
+use super::{CONTROLLER, Running, SHOP, has_no_workload, has_workload, shop, start, start_with};
 use crate::cluster::budget::Budget;
 use crate::cluster::desired::publish;
-use crate::cluster::fake::Cluster;
+use crate::cluster::fake::{Cluster, failure};
 use crate::cluster::observe::{Acknowledgements, WorkloadErrors};
 use crate::cluster::session_keys::SessionSecrets;
 use crate::cluster::telemetry::Telemetry;
@@ -101,6 +103,57 @@ async fn workload_that_hangs_in_one_namespace_delays_no_other() {
     running.until("its workload is there", has_workload).await;
     // An object is given up after 15 seconds, and each workload has several.
     assert!(began.elapsed() < Duration::from_secs(10), "{:?}", began.elapsed());
+}
+
+/// Puts ConfigMaps that look like ours, each with an owner that does not exist.
+fn put_orphans(cluster: &Cluster, namespace: &str, owners_version: &str) {
+    for name in (0..40).map(|number| format!("orphan-{number}")) {
+        let owner = json!({ "apiVersion": owners_version, "kind": "Gateway", "name": name, "uid": name });
+        let metadata = json!({
+            "labels": { "app.kubernetes.io/managed-by": "postern" }, "ownerReferences": [owner],
+            "annotations": { CONTROLLER_ANNOTATION: CONTROLLER },
+        });
+        cluster.change("configmaps", namespace, &name, |map| *map = json!({ "metadata": metadata }));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn pruning_that_hangs_in_one_namespace_delays_no_other() {
+    let cluster = Cluster::default();
+    cluster.hang("slow");
+    put_orphans(&cluster, "slow", "gateway.networking.k8s.io/v1");
+    let running = start(&cluster);
+    sleep(Duration::from_secs(2)).await;
+    let began = tokio::time::Instant::now();
+    cluster.put(SHOP);
+    running.until("its workload is there", has_workload).await;
+    cluster.remove("gateways", "shop", "web");
+    running.until("its workload is pruned", has_no_workload).await;
+    assert!(began.elapsed() < Duration::from_secs(10), "{:?}", began.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
+async fn pruning_that_is_refused_backs_off_and_spares_gateways_of_other_apis() {
+    let (cluster, deletions) = (Cluster::default(), Arc::new(Mutex::new(Vec::new())));
+    put_orphans(&cluster, "guarded", "gateway.networking.k8s.io/v1");
+    put_orphans(&cluster, "mesh", "networking.istio.io/v1");
+    let (server, seen) = (cluster.clone(), deletions.clone());
+    let refusing = tower::service_fn(move |request: Request<Body>| {
+        if request.method() == Method::DELETE {
+            seen.lock().expect("no panic").push(request.uri().path().to_owned());
+            return async { Ok(failure(StatusCode::FORBIDDEN, "Forbidden")) }.boxed();
+        }
+        server.clone().answer(request)
+    });
+    let _running = start_with(&cluster, Client::new(refusing, "default"), "postern:1", Hosts::default());
+    // Each begins a round.
+    for number in 0..20 {
+        cluster.put(&SHOP.replace("name: web,", &format!("name: web-{number},")));
+        sleep(Duration::from_millis(500)).await;
+    }
+    let deletions = deletions.lock().expect("no panic");
+    assert!(deletions.iter().all(|path| path.contains("/guarded/")), "{deletions:?}");
+    assert!((2 * 40..=7 * 40).contains(&deletions.len()), "{}", deletions.len());
 }
 
 #[tokio::test(start_paused = true)]
