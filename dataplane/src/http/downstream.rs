@@ -252,6 +252,14 @@ impl Downstream {
         }
     }
 
+    /// Aborts the response, over HTTP/2 with this code.
+    pub(super) fn reset(&mut self, code: h2::Reason) {
+        match self {
+            Self::H1(_) => self.abort(),
+            Self::H2(downstream) => downstream.reset(code),
+        }
+    }
+
     /// Closes the connection after this request.
     pub(super) fn disable_keep_alive(&mut self) {
         if let Self::H1(downstream) = self {

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use h2::Reason;
 use http::StatusCode;
 
 use crate::backend::DialError;
@@ -56,6 +57,8 @@ pub(crate) enum Fault {
     Unprocessed(String),
     /// 502: the endpoint closed the connection or violated the protocol.
     Upstream(String),
+    /// 502: the endpoint has reset the stream with this code. A gRPC call is reset with the same.
+    Reset(Reason),
     /// 504: a timeout of the rule expired, that of the request or that of an attempt.
     Timeout,
     /// 504: no data moved for too long while the endpoint was expected to act.
@@ -90,9 +93,8 @@ impl Fault {
             // backend MUST return a 503 response to the client."
             Self::NoEndpoint | Self::RetryBudget | Self::Authorization(_) => StatusCode::SERVICE_UNAVAILABLE,
             Self::Overload | Self::ConnectionLimit => StatusCode::SERVICE_UNAVAILABLE,
-            Self::Connect(_) | Self::Tls(_) | Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => {
-                StatusCode::BAD_GATEWAY
-            }
+            Self::Connect(_) | Self::Tls(_) | Self::Reset(_) => StatusCode::BAD_GATEWAY,
+            Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => StatusCode::BAD_GATEWAY,
             Self::Timeout | Self::Idle => StatusCode::GATEWAY_TIMEOUT,
             Self::ClientGone => return None,
         })
@@ -100,13 +102,14 @@ impl Fault {
 
     /// Returns the status for gRPC clients: that of gRPC's "HTTP to gRPC Status Code Mapping", unless there is a more
     /// precise one.
-    pub(crate) fn grpc_status(&self) -> u16 {
-        const CANCELLED: u16 = 1;
-        const DEADLINE_EXCEEDED: u16 = 4;
-        const RESOURCE_EXHAUSTED: u16 = 8;
-        const UNIMPLEMENTED: u16 = 12;
-        const INTERNAL: u16 = 13;
-        const UNAVAILABLE: u16 = 14;
+    pub(crate) fn grpc_status(&self) -> u8 {
+        const CANCELLED: u8 = 1;
+        const DEADLINE_EXCEEDED: u8 = 4;
+        const PERMISSION_DENIED: u8 = 7;
+        const RESOURCE_EXHAUSTED: u8 = 8;
+        const UNIMPLEMENTED: u8 = 12;
+        const INTERNAL: u8 = 13;
+        const UNAVAILABLE: u8 = 14;
         match self {
             Self::ClientGone => CANCELLED,
             Self::ClientTooSlow | Self::Timeout | Self::Idle => DEADLINE_EXCEEDED,
@@ -120,6 +123,11 @@ impl Fault {
             Self::Overload | Self::ConnectionLimit | Self::Authorization(_) => UNAVAILABLE,
             Self::Connect(_) | Self::Tls(_) => UNAVAILABLE,
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => UNAVAILABLE,
+            // "gRPC over HTTP2", section "Errors".
+            Self::Reset(Reason::CANCEL) => CANCELLED,
+            Self::Reset(Reason::ENHANCE_YOUR_CALM) => RESOURCE_EXHAUSTED,
+            Self::Reset(Reason::INADEQUATE_SECURITY) => PERMISSION_DENIED,
+            Self::Reset(_) => INTERNAL,
         }
     }
 
@@ -145,7 +153,7 @@ impl Fault {
             Self::ConnectionLimit => "connection_limit",
             Self::Connect(_) => "connect",
             Self::Tls(_) => "backend_tls",
-            Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => "upstream",
+            Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) | Self::Reset(_) => "upstream",
             Self::Timeout => "timeout",
             Self::Idle => "idle",
             Self::ClientGone => "client_gone",
@@ -161,6 +169,7 @@ impl Fault {
             | Self::Stale(cause)
             | Self::Unprocessed(cause)
             | Self::Upstream(cause) => Some(cause),
+            Self::Reset(reason) => Some(reason.description()),
             _ => None,
         }
     }
@@ -215,6 +224,7 @@ impl fmt::Display for Fault {
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => {
                 "the backend sent an invalid response"
             }
+            Self::Reset(_) => "the backend has given up the request",
             Self::Timeout | Self::Idle => "the backend did not respond in time",
             Self::ClientGone => "the client has disconnected",
         })

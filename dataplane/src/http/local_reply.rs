@@ -60,7 +60,7 @@ impl LocalReply {
         headers.insert(header::CONTENT_TYPE, TEXT);
         let body = Bytes::from(format!("{fault}\n"));
         let reply = Self { status, headers, body, reason: Some(fault.reason()), is_fault: true };
-        if is_grpc(request) { reply.into_grpc(fault.grpc_status(), &fault.to_string()) } else { reply }
+        if is_grpc(request) { reply.into_grpc(fault.grpc_status().into(), &fault.to_string()) } else { reply }
     }
 
     /// Turns the response into one for gRPC clients, which expect a gRPC status in the headers and no body.

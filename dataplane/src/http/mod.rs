@@ -347,6 +347,11 @@ async fn conclude(
             tracing::debug!(reason = fault.reason(), cause = fault.cause(), "request failed");
             record.reason = Some(fault.reason());
             record.is_abandoned = matches!(fault, Fault::ClientGone);
+            if let (Fault::Reset(code), true) = (&fault, downstream.is_grpc_call()) {
+                // Servers end calls like this when their deadline is over, which only the client can tell from a cancellation.
+                (record.is_aborted, record.progress.grpc_status) = (true, Some(fault.grpc_status()));
+                return downstream.reset(*code);
+            }
             let Some(status) = fault.status().filter(|_| !downstream.is_response_started()) else {
                 record.is_aborted = true;
                 return downstream.abort();

@@ -193,6 +193,11 @@ fn h2_fault(error: &pingora::Error) -> Fault {
     if cause.reason() == Some(h2::Reason::REFUSED_STREAM) || graceful {
         return Fault::Unprocessed(cause.to_string());
     }
+    // Without an error, it would look like the end of a whole response.
+    let reason = cause.reason().filter(|reason| *reason != h2::Reason::NO_ERROR);
+    if let Some(reason) = reason.filter(|_| cause.is_reset() && cause.is_remote()) {
+        return Fault::Reset(reason);
+    }
     if cause.get_io().is_some_and(is_handshake_refused) {
         return Fault::Tls(cause.to_string());
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use h2::Reason;
 use http::{HeaderMap, Request, Response};
 use serde_json::json;
 
@@ -160,5 +161,28 @@ fn grpc_call_beyond_its_timeout_is_deadline_exceeded() {
             (reply.head.status.as_u16(), &reply.head.headers["grpc-status"]),
             (200, &"4".parse().expect("a value"))
         );
+    });
+}
+
+/// As UNAVAILABLE, a call whose deadline is over would be retried.
+#[test]
+fn grpc_call_is_reset_with_the_code_of_its_backend() {
+    let (gateway, _runtime) = h2c_gateway(|request, mut respond| async move {
+        if request.uri().path() == "/s/Early" {
+            return respond.send_reset(Reason::CANCEL);
+        }
+        let response = Response::builder().header("content-type", "application/grpc").body(());
+        let mut stream = respond.send_response(response.expect("a response"), false).expect("a stream");
+        tokio::time::sleep(Duration::from_millis(50)).await;
+        stream.send_reset(Reason::ENHANCE_YOUR_CALM);
+    });
+    gateway.runtime().block_on(async {
+        let sender = h2c::connect(gateway.address(80)).await;
+        for (path, code) in [("/s/Early", Reason::CANCEL), ("/s/Late", Reason::ENHANCE_YOUR_CALM)] {
+            let reset = h2c::ask(&sender, call(path)).await.expect_err("a reset");
+            assert_eq!(reset.reason(), Some(code), "{path}");
+        }
+        let other = h2c::ask(&sender, h2c::get("a", "/s/Early")).await.expect("an answer");
+        assert_eq!(other.head.status, 502);
     });
 }
