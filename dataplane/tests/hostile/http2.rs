@@ -9,16 +9,13 @@ use tokio::time::sleep;
 use crate::attack::send;
 use crate::common::client::Io;
 use crate::frames::{
-    DATA, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, PREFACE, ROOT, RST_STREAM, SETTINGS, WINDOW_UPDATE,
-    frame, literal,
+    DATA, END_HEADERS, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, POST, PREFACE, ROOT, RST_STREAM, SETTINGS,
+    WINDOW_UPDATE, frame, literal,
 };
 
 const PRIORITY: u8 = 2;
 const PING: u8 = 6;
 const CONTINUATION: u8 = 9;
-const END_HEADERS: u8 = 0x4;
-/// `:method: POST` in the static table of HPACK.
-const POST: u8 = 0x83;
 /// The largest window in bytes, and the largest number of a stream.
 const MAX_WINDOW: u32 = (1 << 31) - 1;
 const MAX_STREAM: u32 = MAX_WINDOW;

@@ -8,8 +8,8 @@ use std::time::Duration;
 use postern_dataplane::Settings;
 
 use super::common::frames::{
-    DATA, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, PREFACE, ROOT, RST_STREAM, SETTINGS, WINDOW_UPDATE,
-    frame, literal,
+    DATA, END_HEADERS, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, POST, PREFACE, ROOT, RST_STREAM, SETTINGS,
+    WINDOW_UPDATE, frame, literal,
 };
 use super::common::{Backend, Client, Gateway, config, gateway_with, rule};
 
@@ -115,8 +115,6 @@ fn response_that_is_taken_below_the_minimum_rate_is_reset() {
 #[test]
 fn response_that_is_not_taken_is_reset_while_the_request_body_trickles() {
     const INITIAL_WINDOW_SIZE_0: [u8; 6] = [0, 4, 0, 0, 0, 0];
-    const END_HEADERS: u8 = 0x4;
-    const POST: u8 = 0x83;
     let backend = Backend::start(|mut peer| {
         peer.head();
         peer.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");

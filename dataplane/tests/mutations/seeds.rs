@@ -4,8 +4,8 @@ use fastrand::Rng;
 
 use crate::common::client_hello::{ClientHello, ENCRYPTED_CLIENT_HELLO, PADDING, record};
 use crate::frames::{
-    DATA, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, PREFACE, ROOT, RST_STREAM, SETTINGS, WINDOW_UPDATE,
-    frame, literal,
+    DATA, END_HEADERS, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, POST, PREFACE, ROOT, RST_STREAM, SETTINGS,
+    WINDOW_UPDATE, frame, literal,
 };
 
 /// Inputs for one kind of port.
@@ -57,9 +57,7 @@ const TOKENS: &[&[u8]] = &[
     b"\xff\xff",
 ];
 
-const POST: u8 = 0x83;
 const END_STREAM: u8 = 1;
-const END_HEADERS: u8 = 4;
 
 impl Seeds {
     /// Requests over HTTP/1, one of them in a session.

@@ -8,10 +8,12 @@ pub const HEADERS: u8 = 1;
 pub const RST_STREAM: u8 = 3;
 pub const SETTINGS: u8 = 4;
 pub const WINDOW_UPDATE: u8 = 8;
+pub const END_HEADERS: u8 = 0x4;
 pub const END_STREAM_AND_HEADERS: u8 = 0x5;
 
-/// Fields of the static table of HPACK: `:method: GET`, `:scheme: http`, and `:path: /`.
+/// Fields of the static table of HPACK: `:method: GET`, `:method: POST`, `:scheme: http`, and `:path: /`.
 pub const GET: u8 = 0x82;
+pub const POST: u8 = 0x83;
 pub const HTTP: u8 = 0x86;
 pub const ROOT: u8 = 0x84;
 
