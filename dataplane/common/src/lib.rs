@@ -1,0 +1,11 @@
+//! Small tools that the operator and the data plane share. None of them knows about Gateways.
+
+mod backoff;
+mod log_filter;
+mod process;
+mod token_bucket;
+
+pub use backoff::Backoff;
+pub use log_filter::{MOVED_MODULES, log_filter};
+pub use process::ProcessStats;
+pub use token_bucket::TokenBucket;

@@ -1,0 +1,83 @@
+//! Builds the log filter from a variable such as `RUST_LOG`, in which the module paths of earlier releases keep working.
+
+mod moved;
+
+pub use moved::MOVED_MODULES;
+use tracing_subscriber::filter::{EnvFilter, LevelFilter};
+
+/// Returns the filter that the environment variable `variable` describes, or one for the level `default` if it is unset or empty.
+///
+/// A directive that names a module by its path in an earlier release applies to that module under its present path. Invalid
+/// directives are reported on standard error and skipped.
+pub fn log_filter(variable: &str, default: LevelFilter) -> EnvFilter {
+    parse(&std::env::var(variable).unwrap_or_default(), default, MOVED_MODULES)
+}
+
+fn parse(text: &str, default: LevelFilter, moved: &[(&str, &str)]) -> EnvFilter {
+    let builder = EnvFilter::builder().with_default_directive(default.into());
+    // Each directive as its target, and what follows it: `[span]=level`.
+    let directives: Vec<(&str, &str)> = text
+        .split(',')
+        .map(str::trim)
+        .filter(|directive| !directive.is_empty() && builder.parse(directive).is_ok())
+        .map(|directive| directive.split_at(directive.find(['[', '=']).unwrap_or(directive.len())))
+        .collect();
+    let is_released = |target: &str| moved.iter().any(|(old, _)| old.starts_with(target));
+    let mut text = text.to_owned();
+    for (old, new) in moved {
+        // A directive that names no released module was written for the present paths, and decides.
+        if directives.iter().any(|(target, _)| new.starts_with(target) && !is_released(target)) {
+            continue;
+        }
+        // As in `EnvFilter`, a target is a prefix of the text, and the longest one decides.
+        let matching = directives.iter().filter(|(target, _)| old.starts_with(target));
+        if let Some((_, rest)) =
+            matching.max_by_key(|(target, _)| target.len()).filter(|it| !new.starts_with(it.0))
+        {
+            text += &format!(",{new}{rest}");
+        }
+    }
+    builder.parse_lossy(text)
+}
+
+#[cfg(test)]
+mod tests {
+    use tracing::Level;
+    use tracing_subscriber::layer::SubscriberExt;
+
+    use super::*;
+
+    const MOVED: &[(&str, &str)] = &[
+        ("app::cluster::watch", "core::watch"),
+        ("app::cluster::push", "core::channel"),
+        ("core::channel::tls", "core::channel::tls"),
+    ];
+
+    /// Returns whether `core::watch` and `core::channel` log at the level debug.
+    fn debugs(text: &str) -> (bool, bool) {
+        let subscriber = tracing_subscriber::registry().with(parse(text, LevelFilter::INFO, MOVED));
+        tracing::subscriber::with_default(subscriber, || {
+            let watch = tracing::enabled!(target: "core::watch", Level::DEBUG);
+            (watch, tracing::enabled!(target: "core::channel", Level::DEBUG))
+        })
+    }
+
+    #[test]
+    fn released_targets_select_the_modules_that_have_moved() {
+        for (text, expected) in [
+            ("", (false, false)),
+            ("debug", (true, true)),
+            ("info,app::cluster::watch=debug", (true, false)),
+            ("app::cluster::watch", (true, false)),
+            ("app::cluster=debug", (true, true)),
+            ("app::cluster::push=warn,app=debug", (true, false)),
+            ("debug,app::cluster::watch=off", (false, true)),
+            ("app::cluster=debug,core::watch=warn", (false, true)),
+            ("app::cluster=debug,app::cluster::watch=loud", (true, true)),
+            ("core::channel=debug", (false, true)),
+            ("core=warn,app::cluster::watch=debug", (true, false)),
+        ] {
+            assert_eq!(debugs(text), expected, "{text}");
+        }
+    }
+}
