@@ -34,7 +34,7 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Returns the kinds to look for. Those of Ingresses concern nobody who does not serve any.
 fn kinds(has_ingresses: bool) -> impl Iterator<Item = &'static KindInfo> {
-    KINDS.iter().filter(move |info| info.watched && (has_ingresses || !info.is_of_ingresses()))
+    KINDS.iter().filter(move |info| has_ingresses || !info.is_of_ingresses())
 }
 
 /// Polls the API server in the background, and sends each result that differs from the one before.

@@ -21,7 +21,7 @@ pub type Objects<T> = SharedMap<ObjectKey, Arc<T>>;
 macro_rules! objects {
     (
         $($role:ident { $(
-            $field:ident: $type:ident = $group:tt $kind:literal [$($version:literal),+] $scope:ident $watched:literal $($schema:ident)?,
+            $field:ident: $type:ident = $group:tt $kind:literal [$($version:literal),+] $scope:ident $($schema:ident)?,
         )+ })+
     ) => {
         /// All objects at one instant. Cluster-scoped objects have an empty namespace.
@@ -50,7 +50,6 @@ macro_rules! objects {
             versions: &[$($version),+],
             role: Role::$role,
             scope: Scope::$scope,
-            watched: $watched,
         },)+)+];
 
         impl ObjectSet {
@@ -164,7 +163,7 @@ macro_rules! routes {
         Class { $($class:tt)* }
         Gateway { $($gateway:tt)* }
         ListenerSet { $($listener_set:tt)* }
-        Route { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $watched:literal $schema:ident,)+ }
+        Route { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $schema:ident,)+ }
         $($rest:tt)*
     ) => {
         /// The kinds of routes with the protocols of the listeners that carry them.
@@ -274,8 +273,6 @@ pub struct KindInfo {
     pub role: Role,
     /// Whether its objects have a namespace.
     pub scope: Scope,
-    /// Whether an operator watches it.
-    pub watched: bool,
 }
 
 impl KindInfo {

@@ -19,7 +19,7 @@ fn rbac_reader_role_has_every_kind_that_is_watched() {
     let is_got = |info: &KindInfo| info.has_status() || ["ConfigMap", "Service"].contains(&info.kind);
     let verbs = |info: &KindInfo| if is_got(info) { "get, list, watch" } else { "list, watch" };
     for (file, is_of_ingresses) in [("kinds.yaml", false), ("ingress-kinds.yaml", true)] {
-        let watched = KINDS.iter().filter(|info| info.watched && info.is_of_ingresses() == is_of_ingresses);
+        let watched = KINDS.iter().filter(|info| info.is_of_ingresses() == is_of_ingresses);
         // Secrets have roles of their own, by `rbac.secrets`.
         let watched = watched.filter(|info| info.kind != "Secret");
         compare(file, &rules(watched.map(|info| (info.group, verbs(info), plural(info)))));
@@ -40,7 +40,7 @@ fn rbac_status_role_has_every_kind_with_a_status() {
 /// `UPDATE=1` writes the chart's file anew.
 #[test]
 fn rbac_reader_role_has_the_crd_of_every_kind_of_the_gateway_api() {
-    let kinds = KINDS.iter().filter(|info| info.watched && [GROUP, X_GROUP].contains(&info.group));
+    let kinds = KINDS.iter().filter(|info| [GROUP, X_GROUP].contains(&info.group));
     let names: BTreeSet<String> = kinds.map(|info| format!("{}.{}", plural(info), info.group)).collect();
     let names = Vec::from_iter(names).join(", ");
     compare(

@@ -188,7 +188,7 @@ fn is_same<K: Input>(old: &K, new: &K) -> bool {
 
 macro_rules! compare_all {
     (
-        $($role:ident { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $watched:literal $($schema:ident)?,)+ })+
+        $($role:ident { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $($schema:ident)?,)+ })+
     ) => {
         impl Changes {
             fn compare_all(&mut self, states: [&ObjectSet; 2]) {

@@ -77,13 +77,13 @@ impl<'a> Inputs<'a> {
     /// Returns what stages see of an object.
     pub(crate) fn get<K: Input>(&self, key: &ObjectKey) -> Option<&'a K::Content> {
         self.read(Subject::Object(K::KIND, key));
-        objects::<K>(self.objects).get(key).map(|object| object.content())
+        K::objects(self.objects).get(key).map(|object| object.content())
     }
 
     /// Returns an object whole. Its status is not to be read: a change of it is no change.
     pub(crate) fn object<K: Input>(&self, key: &ObjectKey) -> Option<&'a Arc<K>> {
         self.read(Subject::Object(K::KIND, key));
-        objects::<K>(self.objects).get(key)
+        K::objects(self.objects).get(key)
     }
 
     /// Returns what `parse` makes of an object. It is called once for all that refer to the object, so there is one for each kind.
@@ -103,7 +103,7 @@ impl<'a> Inputs<'a> {
     /// Returns all objects of a kind. Their statuses are not to be read: a change of them is no change.
     pub(crate) fn all<K: Input>(&self) -> &'a Objects<K> {
         self.read(Subject::Kind(K::KIND));
-        objects::<K>(self.objects)
+        K::objects(self.objects)
     }
 
     /// Returns a route of any kind.
@@ -154,7 +154,7 @@ impl<'a> Inputs<'a> {
     ) -> impl Iterator<Item = (&'a ObjectKey, &'a Arc<K>)> {
         self.depend_on::<K>(namespace);
         let from = ObjectKey::new(namespace, "");
-        let others = objects::<K>(self.objects).range(from.clone()..);
+        let others = K::objects(self.objects).range(from.clone()..);
         others.take_while(move |(key, _)| key.namespace == from.namespace)
     }
 
@@ -239,17 +239,10 @@ fn by_gateway(sets: &Objects<ListenerSet>) -> BTreeMap<ObjectKey, Vec<&ObjectKey
     by_gateway
 }
 
-fn objects<K: Input>(objects: &ObjectSet) -> &Objects<K> {
-    const { assert!(K::WATCHED, "an operator does not watch this kind: see the table of kinds") }
-    K::objects(objects)
-}
-
 /// A kind that stages can read. The table of kinds makes all of them so, and has changes of all of them looked for.
 pub(crate) trait Input: Readable + PartialEq {
     /// As in `kind:`
     const KIND: &'static str;
-    /// Whether an operator watches the kind.
-    const WATCHED: bool;
 
     /// Returns the objects of this kind.
     fn objects(objects: &ObjectSet) -> &Objects<Self>;
@@ -301,12 +294,11 @@ readable! {
 macro_rules! inputs {
     (
         $($role:ident { $(
-            $field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $watched:literal $($schema:ident)?,
+            $field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $($schema:ident)?,
         )+ })+
     ) => {
         $($(impl Input for api::$type {
             const KIND: &'static str = $kind;
-            const WATCHED: bool = $watched;
 
             fn objects(objects: &ObjectSet) -> &Objects<Self> {
                 &objects.$field

@@ -13,7 +13,7 @@ macro_rules! descendants {
         Gateway { $($gateway:tt)* }
         ListenerSet { $($listener_set:tt)* }
         Route { $($route:tt)* }
-        Descendant { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $watched:literal $schema:ident,)+ }
+        Descendant { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $schema:ident,)+ }
         $($rest:tt)*
     ) => {
         /// A descendant of Gateways as the object of its kind.

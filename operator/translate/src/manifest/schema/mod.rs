@@ -44,7 +44,7 @@ use crate::kinds::KindInfo;
 macro_rules! specs {
     (
         $($role:ident { $(
-            $field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $watched:literal $($schema:ident)?,
+            $field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $($schema:ident)?,
         )+ })+
     ) => {
         /// The schemas of `spec` by kind, for kinds of Gateway API and ours.
