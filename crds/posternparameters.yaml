@@ -1,4 +1,4 @@
-# Made of operator/translate/src/api/parameters: change it there, and run `UPDATE=1 cargo test -p postern-translate --test crds`.
+# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo test -p postern-translate --test crds`.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use crate::api::{GatewayAddress, GatewayStatusAddress};
+use postern_api::types::{GatewayAddress, GatewayStatusAddress};
+
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::ObservedGateway;
 

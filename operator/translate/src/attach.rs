@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use postern_api::kinds::AnyRoute;
+use postern_api::types::{Gateway, GatewaySpec, Kind, ListenerSet, Namespace, ParentReference};
 use postern_config::{Attachment, Hostname, ObjectKey};
 
-use crate::api::{Gateway, GatewaySpec, Kind, ListenerSet, Namespace, ParentReference};
 use crate::inputs::Inputs;
-use crate::kinds::AnyRoute;
 use crate::notes::Note;
 use crate::parents::{Exposure, ParentKey, ParentListener};
 use crate::refusal::{Reason, Refusal, quoted};

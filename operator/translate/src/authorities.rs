@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use postern_api::types::{AuthorityReference, ClusterTrustBundle, ClusterTrustBundleSpec, ConfigMap, Kind};
 use postern_config::{Authority, AuthorityKey, ObjectKey};
 use rustls::RootCertStore;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
-use crate::api::{AuthorityReference, ClusterTrustBundle, ClusterTrustBundleSpec, ConfigMap, Kind};
 use crate::certificates::to_pem;
 use crate::grants::{CONFIG_MAP, Referrer};
 use crate::inputs::Inputs;

@@ -5,13 +5,13 @@ use std::net::{IpAddr, SocketAddr};
 
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::api::discovery::v1::Endpoint;
+use postern_api::types::{
+    BackendTlsPolicy, EndpointSlice, Kind, ObjectReference, Service, XBackend, XBackendProtocol, XBackendSpec,
+};
 use postern_config::{
     AppProtocol, Backend, BackendKey, BackendKind, ObjectKey, Port, ProxyProtocol, Transport,
 };
 
-use crate::api::{
-    BackendTlsPolicy, EndpointSlice, Kind, ObjectReference, Service, XBackend, XBackendProtocol, XBackendSpec,
-};
 use crate::grants::{Referrer, SERVICE};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};

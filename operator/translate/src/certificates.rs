@@ -5,6 +5,7 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
+use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerTls, Secret, SecretObjectReference};
 use postern_config::{Certificate, CertificateKey, ObjectKey, PrivateKey};
 use rustls::crypto::ring::sign::any_supported_type;
 use rustls::pki_types::pem::PemObject;
@@ -12,7 +13,6 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-use crate::api::{GatewaySpec, Ingress, Kind, ListenerTls, Secret, SecretObjectReference};
 use crate::grants::{Referrer, SECRET};
 use crate::inputs::{Input, Inputs};
 use crate::refusal::{Reason, Refusal};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use postern_api::types::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, Kind};
 use postern_config::ObjectKey;
 
-use crate::api::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, Kind};
 use crate::inputs::Inputs;
 use crate::notes::Note;
 use crate::parameters::Found;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::types::{ClientValidationMode, FrontendTlsValidation, GatewaySpec, Kind};
 use postern_config::{ClientValidation, ObjectKey};
 
-use crate::api::{ClientValidationMode, FrontendTlsValidation, GatewaySpec, Kind};
 use crate::authorities::{self, Authorities};
 use crate::grants::Referrer;
 use crate::inputs::Inputs;

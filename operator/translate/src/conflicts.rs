@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use postern_api::types::{GatewaySpec, Kind, ProtocolType};
 use postern_config::Hostname;
 
-use crate::api::{GatewaySpec, Kind, ProtocolType};
 use crate::listeners::OurListener;
 use crate::parents::{Exposure, ParentKey};
 use crate::refusal::{Reason, Refusal, quoted};

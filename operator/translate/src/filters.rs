@@ -4,20 +4,19 @@ mod external_auth;
 mod header_modifier;
 mod listener;
 
-pub(crate) use header_modifier::is_framing;
-pub(crate) use listener::{PreRoutingFilters, of_listener};
-
 use std::collections::BTreeSet;
 
+pub(crate) use header_modifier::is_framing;
+pub(crate) use listener::{PreRoutingFilters, of_listener};
+use postern_api::types::{
+    CorsFilter, FilterType, Fraction, HttpFilter, HttpPathModifier, ObjectReference, PathModifierType,
+    RequestMirrorFilter, RequestRedirectFilter, UnknownFields, UrlRewriteFilter,
+};
 use postern_config::{
     AppProtocol, BackendKey, Cors, Filter, Hostname, PathMatch, PathModifier, RequestMirror, RequestRedirect,
     RouteKind, RouteMatch, Scheme, UrlRewrite,
 };
 
-use crate::api::{
-    CorsFilter, FilterType, Fraction, HttpFilter, HttpPathModifier, ObjectReference, PathModifierType,
-    RequestMirrorFilter, RequestRedirectFilter, UnknownFields, UrlRewriteFilter,
-};
 use crate::refusal::{Reason, Refusal};
 
 /// Where a filter is used.

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use postern_api::types::{Gateway, GatewaySpec, ParametersReference, ProtocolType};
 use postern_config::{CertificateKey, Config, ObjectKey};
 
-use crate::api::{Gateway, GatewaySpec, ParametersReference, ProtocolType};
 use crate::certificates::{self, Pair};
 use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::listener_sets::{self, ListenerSets, OurListenerSet};

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::kinds::{KindInfo, Objects};
+use postern_api::types::{GROUP, Kind, ReferenceGrant, ReferenceGrantFrom, ReferenceGrantSpec};
 use postern_config::ObjectKey;
 
-use crate::api::{GROUP, Kind, ReferenceGrant, ReferenceGrantFrom, ReferenceGrantSpec};
-use crate::kinds::{KindInfo, Objects};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
 

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use k8s_openapi::api::networking::v1::{
     IngressLoadBalancerIngress, IngressLoadBalancerStatus, IngressStatus,
 };
+use postern_api::types::{Condition, ConditionStatus, GatewayStatus, GatewayStatusAddress, ParentStatus};
 use postern_config::{ObjectKey, PathMatch, Route, RouteKind, RouteName, SharedMap};
 
-use crate::api::{Condition, ConditionStatus, GatewayStatus, GatewayStatusAddress, ParentStatus};
 use crate::ingresses::{IngressHost, Ingresses, OurIngress, ingress_of};
 use crate::owners::Owners;
 use crate::refusal::{Reason, Refusal};

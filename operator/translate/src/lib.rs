@@ -1,9 +1,6 @@
 //! Objects in, configuration and statuses out: the pure core, with no clock, file, client or channel.
 
-pub mod api;
 pub mod ingress;
-pub mod kinds;
-pub mod manifest;
 pub mod snapshot;
 pub mod workload;
 
@@ -15,20 +12,17 @@ mod certificates;
 mod classes;
 mod clients;
 mod conflicts;
-mod durations;
 mod expiries;
 mod filters;
 mod gateways;
 mod grants;
 mod host_listeners;
-mod ingress_fields;
 mod ingress_outcomes;
 mod ingresses;
 mod inputs;
 mod listener_sets;
 mod listeners;
 mod namespaces;
-mod nearest;
 mod notes;
 mod owners;
 mod parameters;
@@ -51,12 +45,13 @@ mod x_backends;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{ObjectKey, RouteName, SharedMap};
-
-use crate::api::{
+use postern_api::types::{
     BackendTlsPolicy, Gateway, Ingress, Kind, ListenerSet, PolicyStatus, ReferenceGrant, XBackend,
     XBackendSpec,
 };
+pub use postern_api::{kinds, manifest, types as api};
+use postern_config::{ObjectKey, RouteName, SharedMap};
+
 pub use crate::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 pub use crate::certificates::{CERTIFICATE_ENTRIES, MAX_CERTIFICATE_ENTRY};
 use crate::classes::Classes;

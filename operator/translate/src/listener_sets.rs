@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use postern_api::types::{Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Namespace};
 use postern_config::ObjectKey;
 
-use crate::api::{Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Namespace};
 use crate::inputs::{Inputs, Memo};
 use crate::listeners::{self, OurListener};
 use crate::namespaces::AllowedNamespaces;

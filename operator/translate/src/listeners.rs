@@ -3,17 +3,17 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use postern_api::kinds::routes_over;
+use postern_api::types::{CertificateMode, GROUP, GatewaySpec, Listener, ProtocolType};
 use postern_config::{
     self as config, Authority, AuthorityKey, CertificateKey, ClientValidation, Filter, Hostname, ObjectKey,
     Port, Protocol, RouteKind,
 };
 
-use crate::api::{CertificateMode, GROUP, GatewaySpec, Listener, ProtocolType};
 use crate::certificates::{self, Certificates, Pair};
 use crate::filters::{self, PreRoutingFilters};
 use crate::grants::Referrer;
 use crate::inputs::Inputs;
-use crate::kinds::routes_over;
 use crate::namespaces::AllowedNamespaces;
 use crate::parents::{Exposure, ListenerKey, ParentKey, ParentListener};
 use crate::refusal::{Reason, Refusal, one_of};

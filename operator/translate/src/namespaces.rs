@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use kube_core::{Selector, SelectorExt};
+use postern_api::types::{AllowedListeners, AllowedRoutes, FromNamespaces, RouteNamespaces};
 
-use crate::api::{AllowedListeners, AllowedRoutes, FromNamespaces, RouteNamespaces};
 use crate::refusal::{Reason, Refusal};
 
 /// The label that every namespace has, with its own name.

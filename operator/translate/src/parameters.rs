@@ -3,15 +3,15 @@
 mod locked;
 
 use k8s_openapi::api::core::v1::Affinity;
+use postern_api::types::{
+    DataPlaneParameters, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec,
+    ProxyProtocolParameters, has_parameter, is_network,
+};
 use postern_config::ObjectKey;
 use serde::Deserialize;
 use serde::de::IntoDeserializer;
 use serde_json::{Map, Value};
 
-use crate::api::{
-    DataPlaneParameters, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec,
-    ProxyProtocolParameters, has_parameter,
-};
 use crate::inputs::{Input, Inputs};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
@@ -232,16 +232,6 @@ fn check(spec: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns whether a text is an address with the length of its prefix, such as 10.0.0.0/8.
-pub(crate) fn is_network(text: &str) -> bool {
-    let parts = text.split_once('/').map(|(address, bits)| (address.parse(), bits.parse::<u8>()));
-    matches!(parts, Some((Ok(address), Ok(bits))) if bits <= max_bits(address))
-}
-
-fn max_bits(address: std::net::IpAddr) -> u8 {
-    if address.is_ipv4() { 32 } else { 128 }
-}
-
 /// Refuses fields of an affinity that Kubernetes does not have: they would be dropped, and pods run where they must not. The
 /// schema leaves them open.
 fn affinity(given: &Map<String, Value>) -> Result<(), String> {
@@ -306,15 +296,5 @@ mod tests {
         assert_eq!(merged(&fixed, &scaled), (None, Some(4)));
         assert_eq!(merged(&scaled, &fixed), (Some(2), None));
         assert_eq!(merged(&scaled, &json!({ "autoscaling": { "minReplicas": 2 } })), (None, Some(4)));
-    }
-
-    #[test]
-    fn networks_are_addresses_with_a_prefix_length() {
-        for good in ["10.0.0.0/8", "0.0.0.0/0", "2001:db8::/32", "::1/128"] {
-            assert!(is_network(good), "{good}");
-        }
-        for wrong in ["10.0.0.0", "10.0.0.0/33", "300.0.0.0/8", "::/129", "/8", "a/8", ""] {
-            assert!(!is_network(wrong), "{wrong}");
-        }
     }
 }

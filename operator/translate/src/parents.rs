@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
+use postern_api::types::{GROUP, GatewaySpec, Kind, ListenerSetSpec, ParentReference, SectionName};
 use postern_config::{Hostname, ListenerName, ObjectKey, RouteKind, SharedMap};
 
-use crate::api::{GROUP, GatewaySpec, Kind, ListenerSetSpec, ParentReference, SectionName};
 use crate::namespaces::AllowedNamespaces;
 
 /// The listeners of our parents, in the order of their objects.

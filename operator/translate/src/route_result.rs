@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use postern_api::kinds::{AnyRoute, RouteObject};
+use postern_api::types::RouteStatus;
 use postern_config::{CertificateKey, ObjectKey, RouteName};
 
-use crate::api::RouteStatus;
 use crate::certificates::Pair;
 use crate::ingresses::{Ingresses, ingress_of};
 use crate::inputs::{Inputs, Memo, Refreshed};
-use crate::kinds::{AnyRoute, RouteObject};
 use crate::notes::Note;
 use crate::parents::{ParentKey, ParentListener};
 use crate::routes::ServedRoute;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use postern_api::types::RouteStatus;
 use postern_config::{ObjectKey, RouteName, SharedMap};
 
-use crate::api::RouteStatus;
 use crate::ingresses::ingress_of;
 use crate::inputs::{Inputs, Refreshed};
 use crate::owners::Owners;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use postern_api::types::{BackendTlsPolicy, BackendTrafficPolicy};
 use postern_config::{Backend, BackendKey, BackendKind, BackendTls, CertificateKey, Resource};
 
-use crate::api::{BackendTlsPolicy, BackendTrafficPolicy};
 use crate::authorities::Found;
 use crate::backends;
 use crate::certificates::Pair;

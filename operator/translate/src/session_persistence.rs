@@ -1,11 +1,11 @@
 //! Translates session persistence (GEP-1619).
 
-use postern_config::{self as config, Digest, SessionToken};
-
-use crate::api::{
+use postern_api::durations;
+use postern_api::types::{
     CookieConfig, CookieLifetimeType, HeaderConfig, SessionPersistence, SessionPersistenceType, UnknownFields,
 };
-use crate::durations;
+use postern_config::{self as config, Digest, SessionToken};
+
 use crate::filters::is_framing;
 use crate::refusal::{Reason, Refusal};
 

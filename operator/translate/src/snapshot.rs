@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 use std::sync::Arc;
 
+use postern_api::kinds::ObjectSet;
+use postern_api::types::{Gateway, GatewayClassSpec, GatewayStatusAddress};
 use postern_config::{ObjectKey, RouteName, SharedMap};
 use serde_json::Value;
-
-use crate::api::{Gateway, GatewayClassSpec, GatewayStatusAddress};
-use crate::kinds::ObjectSet;
 
 /// The controller name that we go by.
 pub const CONTROLLER_NAME: &str = "postern.dev/gateway-controller";

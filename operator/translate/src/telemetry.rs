@@ -6,6 +6,10 @@ mod provider;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use postern_api::types::{
+    self, AccessLogFormat, AccessLogParameters, Fraction, MetricsParameters, ParentBasedSampling,
+    ParentBasedSamplingMode, TracePropagation, TracingMode, TracingParameters,
+};
 use postern_config::{
     AccessLogSettings, BackendKey, Config, LogExport, LogLevel, MetricsSettings, ObjectKey, Otlp,
     SamplingRate, TraceFormat, Tracing,
@@ -13,10 +17,6 @@ use postern_config::{
 
 pub(crate) use self::policy::Verdict;
 pub use self::provider::HEADERS_ENTRY;
-use crate::api::{
-    self, AccessLogFormat, AccessLogParameters, Fraction, MetricsParameters, ParentBasedSampling,
-    ParentBasedSamplingMode, TracePropagation, TracingMode, TracingParameters,
-};
 use crate::inputs::Inputs;
 use crate::parameters::GatewayParameters;
 use crate::refusal::{Reason, Refusal};
@@ -80,12 +80,12 @@ fn tracing(
     }
 }
 
-fn log_level(level: api::LogLevel) -> LogLevel {
+fn log_level(level: types::LogLevel) -> LogLevel {
     match level {
-        api::LogLevel::Error => LogLevel::Error,
-        api::LogLevel::Warn => LogLevel::Warn,
-        api::LogLevel::Info => LogLevel::Info,
-        api::LogLevel::Debug => LogLevel::Debug,
+        types::LogLevel::Error => LogLevel::Error,
+        types::LogLevel::Warn => LogLevel::Warn,
+        types::LogLevel::Info => LogLevel::Info,
+        types::LogLevel::Debug => LogLevel::Debug,
     }
 }
 

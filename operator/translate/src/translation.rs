@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::networking::v1::IngressStatus;
-use postern_config::{Config, ObjectKey, RouteKind, RouteName, SharedMap};
-
-use crate::api::{
+use postern_api::types::{
     Condition, GatewayClassSpec, GatewayClassStatus, GatewaySpec, GatewayStatus, Kind, ListenerSetSpec,
     ListenerSetStatus, ListenerStatus, ParentReference, PolicyStatus, RouteStatus,
 };
+use postern_config::{Config, ObjectKey, RouteKind, RouteName, SharedMap};
+
 use crate::notes::Notes;
 use crate::workload::Workload;
 

@@ -1,10 +1,12 @@
 //! What Gateways and listeners can ask for that we do not do: what must not be served without it, and what may.
 
+use postern_api::kinds::{routes_over, served_protocols};
+use postern_api::types::{
+    CertificateMode, GatewaySpec, GatewayTls, Kind, Listener, ListenerTls, ProtocolType,
+};
 use postern_config::ObjectKey;
 
 use crate::addresses::{HOSTNAME, IP_ADDRESS};
-use crate::api::{CertificateMode, GatewaySpec, GatewayTls, Kind, Listener, ListenerTls, ProtocolType};
-use crate::kinds::{routes_over, served_protocols};
 use crate::notes::Note;
 use crate::parents::ParentKey;
 use crate::refusal::{Reason, Refusal, one_of};

@@ -3,18 +3,19 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use postern_config::{Backend, BackendTls, CertificateKey, ExternalHostname, Hostname, ObjectKey, Transport};
-
-use crate::api::{
+use postern_api::kinds;
+use postern_api::types::{
     Kind, Service, XBackend, XBackendProtocol, XBackendSpec, XBackendTls, XBackendTlsMode, XBackendType,
 };
+use postern_config::{Backend, BackendTls, CertificateKey, ExternalHostname, Hostname, ObjectKey, Transport};
+
 use crate::authorities::{self, Authorities, Found};
 use crate::certificates::{self, Pair};
 use crate::grants::Referrer;
 use crate::inputs::{Inputs, Memo};
 use crate::policies::backend_tls;
 use crate::refusal::{Reason, Refusal};
-use crate::{backends, kinds, session_persistence, workload};
+use crate::{backends, session_persistence, workload};
 
 /// What all XBackends ask for.
 pub(crate) type Destinations = Memo<ObjectKey, Destination>;

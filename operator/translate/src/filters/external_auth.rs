@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use postern_api::types::{ExternalAuthFilter, ExternalAuthProtocol, GrpcAuthConfig, HttpAuthConfig};
 use postern_config::routing::path;
 use postern_config::{AppProtocol, AuthService, ExternalAuth, GrpcAuthService, HttpAuthService};
 
 use super::{Context, is_framing, known, path_text, unsupported};
-use crate::api::{ExternalAuthFilter, ExternalAuthProtocol, GrpcAuthConfig, HttpAuthConfig};
 use crate::refusal::Refusal;
 
 /// The largest `forwardBody.maxSize`. A data plane holds that much in memory for each request that waits for a decision.

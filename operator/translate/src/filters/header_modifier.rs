@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use postern_api::types::{HeaderModifierFilter, HttpHeader};
 use postern_config::{HeaderModifier, HeaderValue};
 
 use super::{known, unsupported};
-use crate::api::{HeaderModifierFilter, HttpHeader};
 use crate::refusal::Refusal;
 
 /// Headers that frame the message or belong to the connection. With other values, the next hop would read

@@ -1,9 +1,9 @@
 //! Filters of listeners, which requests pass before a route is selected (GEP-5224).
 
+use postern_api::types::{FilterType, Listener};
 use postern_config::{Filter, RouteKind};
 
 use super::{Context, Position, Problem, Resolve, one};
-use crate::api::{FilterType, Listener};
 use crate::refusal::{Reason, Refusal};
 
 /// The filters of a listener, in order, and what is wrong with them.

@@ -1,9 +1,9 @@
 //! Carries over the answers to pages of other origins.
 
+use postern_api::types::HTTP_METHODS;
 use serde_json::{Value, json};
 
 use super::annotations::Annotations;
-use crate::api::HTTP_METHODS;
 
 /// The defaults of ingress-nginx.
 const DEFAULT_METHODS: &str = "GET, PUT, POST, DELETE, PATCH, OPTIONS";

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::types;
 use postern_config::ObjectKey;
 use serde_json::{Value, json};
 
 use super::rules::Rules;
 use super::servers::{Location, Server};
-use crate::api;
 use crate::workload::short;
 
 /// The most rules of an HTTPRoute.
@@ -73,7 +73,7 @@ impl<'a> Gateways<'a> {
         }
         objects.extend(self.routes);
         objects.extend(self.grants.iter().map(|(service, namespace)| {
-            let from = json!({ "group": api::GROUP, "kind": "HTTPRoute", "namespace": namespace });
+            let from = json!({ "group": types::GROUP, "kind": "HTTPRoute", "namespace": namespace });
             let to = json!({ "group": "", "kind": "Service", "name": service.name });
             let name = format!("{}-for-{namespace}", service.name);
             object("ReferenceGrant", &service.namespace, &name, json!({ "from": [from], "to": [to] }))
@@ -176,7 +176,7 @@ impl<'a> Gateways<'a> {
 
 fn object(kind: &str, namespace: &str, name: &str, spec: Value) -> Value {
     json!({
-        "apiVersion": format!("{}/v1", api::GROUP),
+        "apiVersion": format!("{}/v1", types::GROUP),
         "kind": kind,
         "metadata": { "name": name, "namespace": namespace },
         "spec": spec,

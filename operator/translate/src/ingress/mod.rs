@@ -20,6 +20,8 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::networking::v1::Ingress;
+use postern_api::kinds::Objects;
+use postern_api::{ingress as fields, kinds};
 use postern_config::ObjectKey;
 use serde_json::Value;
 
@@ -27,8 +29,6 @@ use self::annotations::{Annotations, PREFIX};
 pub(crate) use self::demands::Demands;
 use self::servers::Source;
 use self::settings::Settings;
-use crate::kinds::Objects;
-use crate::{ingress_fields, kinds};
 
 const EXTERNAL_DNS: &str = "external-dns reads it on the HTTPRoutes or the Gateway: copy it there";
 const OTHER_CONTROLLER: &str = "it is for another controller than ingress-nginx, and is not converted";
@@ -143,5 +143,5 @@ fn oldest_first<'a>(
 
 /// Returns whether an Ingress is of a class, or of none.
 fn is_of_class(ingress: &Ingress, class: &str) -> bool {
-    ingress_fields::class(ingress).is_none_or(|found| found == class)
+    fields::class(ingress).is_none_or(|found| found == class)
 }

@@ -1,9 +1,8 @@
 //! Finds the match, and the change of the path, that do what a location of ingress-nginx does.
 
+use postern_api::ingress::is_normal;
 use postern_config::routing::check_regex;
 use postern_config::{PathMatch, PathModifier};
-
-use crate::ingress_fields::is_normal;
 
 /// How expressions end that take what is below a prefix, with the group that has it.
 const TAILS: [(&str, &str); 3] = [("(/|$)(.*)", "$2"), ("/?(.*)", "$1"), ("/(.*)", "$1")];

@@ -3,16 +3,15 @@
 use std::cmp::Reverse;
 
 use k8s_openapi::api::core::v1::Service;
+use postern_api::kinds::Objects;
 use postern_config::{ObjectKey, PathMatch};
 use serde_json::Value;
 
 use super::gateways::{Gateways, section};
-use super::paths;
 use super::proof::{Served, differences};
 use super::rules::Rules;
 use super::servers::{Location, Server};
-use super::{Finding, Verdict};
-use crate::kinds::Objects;
+use super::{Finding, Verdict, paths};
 
 /// Returns the objects, and what else than the annotations is not as before.
 pub(super) fn objects(

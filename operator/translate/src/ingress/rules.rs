@@ -3,14 +3,14 @@
 use k8s_openapi::api::core::v1::{Service, ServicePort};
 use k8s_openapi::api::networking::v1::IngressServiceBackend;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use postern_api::ingress as fields;
+use postern_api::kinds::Objects;
+use postern_api::manifest::{self, FieldError};
 use postern_config::{ObjectKey, PathMatch, PathModifier};
 use serde_json::{Value, json};
 
 use super::paths;
 use super::servers::{Location, Server, Source};
-use crate::ingress_fields;
-use crate::kinds::Objects;
-use crate::manifest::{self, FieldError};
 
 /// What to do about a prefix that would take requests for a protected path.
 const PROTECTED: &str =
@@ -45,7 +45,7 @@ impl Rules {
                 PathMatch::PathPrefix(around)
             })
         } else {
-            ingress_fields::literal(path, location.is_exact)
+            fields::literal(path, location.is_exact)
         };
         let mut filters = settings.filters.clone();
         let choices = if settings.is_redirect {
@@ -80,7 +80,7 @@ impl Rules {
             let is_taken = || server.locations.iter().any(|other| other.path == *shorter);
             !server.has_expressions && !shorter.is_empty() && !is_taken()
         });
-        let without_slash = without_slash.map(ingress_fields::escaped);
+        let without_slash = without_slash.map(fields::escaped);
         let mut rules = Self { matched, guard: None, actions, obstacles, without_slash };
         if rules.obstacles.is_empty() {
             let why = refusal(&rules.objects());

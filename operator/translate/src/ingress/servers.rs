@@ -4,11 +4,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressRule, IngressServiceBackend, IngressSpec};
+use postern_api::ingress as fields;
+use postern_api::ingress::host;
 use postern_config::ObjectKey;
 
 use super::settings::Settings;
 use super::{Finding, Verdict};
-use crate::ingress_fields::{self, host};
 
 /// An Ingress, with what its annotations ask for.
 pub(super) struct Source<'a> {
@@ -128,8 +129,7 @@ impl<'a> Server<'a> {
     /// Adds the certificate that an Ingress has for the host, unless an older one has another.
     fn add_certificate(&mut self, source: &'a Source<'a>) {
         self.has_tls |= source.spec.tls.as_ref().is_some_and(|entries| !entries.is_empty());
-        self.secret =
-            self.secret.or_else(|| Some((source, ingress_fields::secret(source.spec, &self.host)?)));
+        self.secret = self.secret.or_else(|| Some((source, fields::secret(source.spec, &self.host)?)));
     }
 
     /// Returns the Ingress that has its first path.
@@ -179,7 +179,7 @@ impl<'a> Server<'a> {
 
 impl<'a> Location<'a> {
     fn new(source: &'a Source<'a>, path: &HTTPIngressPath, backend: &'a IngressServiceBackend) -> Self {
-        let (path, is_exact) = ingress_fields::path(path);
+        let (path, is_exact) = fields::path(path);
         Self { source, path: path.into(), is_exact, backend: Some(backend), canary: None, is_default: false }
     }
 

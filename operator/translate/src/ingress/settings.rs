@@ -6,10 +6,9 @@ use http::Uri;
 use postern_config::Hostname;
 use serde_json::{Value, json};
 
-use super::Verdict;
 use super::annotations::{self, Annotations};
 use super::canary::Canary;
-use super::cors;
+use super::{Verdict, cors};
 
 /// What differs about redirects to a path.
 const QUERY: &str = "the new URL has the query of the request";

@@ -1,9 +1,9 @@
 //! The IngressClasses that are ours, each with the Gateway that serves its Ingresses.
 
+use postern_api::ingress::our_class;
+use postern_api::types::{GROUP, Gateway, GatewaySpec, Ingress, IngressClass, Kind};
 use postern_config::ObjectKey;
 
-use crate::api::{GROUP, Gateway, GatewaySpec, Ingress, IngressClass, Kind};
-use crate::ingress_fields::our_class;
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 

@@ -6,16 +6,16 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::networking::v1::{IngressBackend, IngressServiceBackend, IngressSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::{CertificateKey, Hostname, ObjectKey, PathMatch, RouteKind, RouteName};
-
-use crate::api::{
+use postern_api::ingress as fields;
+use postern_api::types::{
     GROUP, GatewaySpec, HttpBackendRef, HttpPathMatch, HttpRoute, HttpRouteMatch, HttpRouteRule,
     HttpRouteSpec, Ingress, Kind, ObjectReference, ParentReference, PathMatchType, Service, UnknownFields,
 };
+use postern_config::{CertificateKey, Hostname, ObjectKey, PathMatch, RouteKind, RouteName};
+
 use crate::certificates::{self, Pair};
 use crate::grants::SERVICE;
 use crate::ingress::Demands;
-use crate::ingress_fields;
 use crate::inputs::{Input, Inputs, Memo};
 use crate::refusal::{Reason, Refusal, quoted};
 
@@ -128,13 +128,13 @@ fn rules(inputs: &Inputs<'_>, key: &ObjectKey, spec: &IngressSpec) -> BTreeMap<S
     let mut rules: BTreeMap<String, Vec<HttpRouteRule>> = BTreeMap::new();
     for rule in spec.rules.iter().flatten() {
         for path in rule.http.iter().flat_map(|http| &http.paths) {
-            let rule_of_path = self::rule(inputs, key, ingress_fields::path_match(path), &path.backend);
-            rules.entry(ingress_fields::host(rule)).or_default().push(rule_of_path);
+            let rule_of_path = self::rule(inputs, key, fields::path_match(path), &path.backend);
+            rules.entry(fields::host(rule)).or_default().push(rule_of_path);
         }
     }
     if let Some(backend) = &spec.default_backend {
         // Without paths, a host has nothing else, and still belongs to the Ingress.
-        for host in spec.rules.iter().flatten().map(ingress_fields::host).filter(|host| !host.is_empty()) {
+        for host in spec.rules.iter().flatten().map(fields::host).filter(|host| !host.is_empty()) {
             rules.entry(host).or_insert_with(|| vec![rule(inputs, key, PathMatch::default(), backend)]);
         }
         rules.entry(String::new()).or_default().push(rule(inputs, key, PathMatch::default(), backend));
@@ -198,7 +198,7 @@ fn certificate(
     spec: &IngressSpec,
     host: &str,
 ) -> Option<Result<(CertificateKey, Pair), Refusal>> {
-    let secret = ingress_fields::secret(spec, host)?;
+    let secret = fields::secret(spec, host)?;
     if host.is_empty() || host.starts_with('*') {
         let hosts = if host.is_empty() { "all hosts".into() } else { format!("`{host}`") };
         let message = format!(

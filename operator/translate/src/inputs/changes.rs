@@ -2,18 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::kinds;
+use postern_api::kinds::{KindInfo, ObjectSet, Role};
+use postern_api::types::{self, GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceGrantSpec};
 use postern_config::{ObjectKey, RouteKind, RouteName};
-
-use crate::api::{self, GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceGrantSpec, kinds};
-use crate::kinds::{KindInfo, ObjectSet, Role};
-use crate::parents::Parents;
-use crate::snapshot::{Absence, Settings, Snapshot};
 
 use super::parsed::Parsed;
 use super::question::{Subject, Topic};
 use super::quotas::Usage;
 use super::slices::Slices;
 use super::{Input, Inputs, Question, Refreshed};
+use crate::parents::Parents;
+use crate::snapshot::{Absence, Settings, Snapshot};
 
 /// What was read last, and what of it is still to be translated.
 #[derive(Debug, Default)]
@@ -192,7 +192,7 @@ macro_rules! compare_all {
     ) => {
         impl Changes {
             fn compare_all(&mut self, states: [&ObjectSet; 2]) {
-                $($(self.compare_kind::<api::$type>(states);)+)+
+                $($(self.compare_kind::<types::$type>(states);)+)+
             }
         }
     };

@@ -18,6 +18,10 @@ use k8s_openapi::api::networking::v1::{IngressClassSpec, IngressSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 pub(crate) use memo::{Memo, Refreshed};
 use parsed::Parsed;
+use postern_api::kinds;
+use postern_api::kinds::{AnyRoute, ObjectSet, Objects};
+use postern_api::nearest::nearest;
+use postern_api::types::{self, EndpointSlice, Kind, ListenerSet, Object};
 use postern_config::{ObjectKey, RouteName};
 pub(crate) use question::Question;
 use question::Subject;
@@ -25,10 +29,7 @@ use quotas::Usage;
 use serde_json::Value;
 use slices::Slices;
 
-use crate::api::{self, EndpointSlice, Kind, ListenerSet, Object, kinds};
 use crate::grants::{Grants, Reference, Referrer, TargetKind};
-use crate::kinds::{AnyRoute, ObjectSet, Objects};
-use crate::nearest::nearest;
 use crate::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::Refusal;
 use crate::snapshot::{Absence, Observed, Settings, Snapshot};
@@ -270,7 +271,7 @@ impl<S: Kind + PartialEq> Readable for Object<S> {
 
 macro_rules! readable {
     ($($type:ident $(.$field:ident)*: $content:ty,)+) => {
-        $(impl Readable for api::$type {
+        $(impl Readable for types::$type {
             type Content = $content;
 
             fn content(&self) -> &$content {
@@ -297,7 +298,7 @@ macro_rules! inputs {
             $field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $($schema:ident)?,
         )+ })+
     ) => {
-        $($(impl Input for api::$type {
+        $($(impl Input for types::$type {
             const KIND: &'static str = $kind;
 
             fn objects(objects: &ObjectSet) -> &Objects<Self> {

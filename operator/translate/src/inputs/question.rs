@@ -2,9 +2,9 @@
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
+use postern_api::types::{Kind, ReferenceGrantSpec};
 use postern_config::ObjectKey;
 
-use crate::api::{Kind, ReferenceGrantSpec};
 use crate::grants::Reference;
 use crate::parents::ParentKey;
 

@@ -5,15 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::networking::v1::HTTPIngressPath;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::{ObjectKey, PathMatch, RouteName};
-
-use super::{Changes, Input};
-use crate::api::{
+use postern_api::ingress::{our_class, path_match};
+use postern_api::kinds::{AnyRoute, ObjectSet, Objects, RouteObject};
+use postern_api::types::{
     GatewaySpec, GrpcMethodMatchType, GrpcRouteMatch, HttpHeaderMatch, HttpRouteMatch, Ingress, IngressClass,
     Kind, ListenerSetSpec, MatchType, PathMatchType,
 };
-use crate::ingress_fields::{our_class, path_match};
-use crate::kinds::{AnyRoute, ObjectSet, Objects, RouteObject};
+use postern_config::{ObjectKey, PathMatch, RouteName};
+
+use super::{Changes, Input};
 use crate::parents::ParentKey;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Quotas;

@@ -1,9 +1,8 @@
 //! EndpointSlices by the Service that they are for.
 
+use postern_api::kinds::Objects;
+use postern_api::types::EndpointSlice;
 use postern_config::{ObjectKey, SharedMap};
-
-use crate::api::EndpointSlice;
-use crate::kinds::Objects;
 
 /// The label by which an EndpointSlice names its Service.
 const SERVICE_NAME_LABEL: &str = "kubernetes.io/service-name";

@@ -1,12 +1,12 @@
 //! BackendTLSPolicy: how to speak TLS with the backends of a Service, and whom to trust.
 
-use postern_config::{self as config, BackendKey, BackendTls, Hostname, ObjectKey};
-
-use super::Attached;
-use crate::api::{
+use postern_api::types::{
     BackendTlsPolicy, BackendTlsPolicySpec, BackendTlsValidation, Kind, Service, SubjectAltName,
     SubjectAltNameType,
 };
+use postern_config::{self as config, BackendKey, BackendTls, Hostname, ObjectKey};
+
+use super::Attached;
 use crate::authorities::{self, Authorities};
 use crate::grants::Referrer;
 use crate::inputs::{Inputs, Memo};

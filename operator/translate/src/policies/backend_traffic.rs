@@ -3,13 +3,13 @@
 
 use std::time::Duration;
 
+use postern_api::durations;
+use postern_api::types::{
+    BackendTrafficPolicy, BackendTrafficPolicySpec, Kind, RequestRate, RetryBudgetDetails, RetryConstraint,
+};
 use postern_config::{Backend, BackendKey, ObjectKey, RetryBudget, SessionPersistence};
 
 use super::Attached;
-use crate::api::{
-    BackendTrafficPolicy, BackendTrafficPolicySpec, Kind, RequestRate, RetryBudgetDetails, RetryConstraint,
-};
-use crate::durations;
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 use crate::session_persistence;

@@ -8,9 +8,9 @@ pub(crate) mod backend_traffic;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use postern_api::types::{DescendantSpec, Object, PolicyTargetReference};
 use postern_config::{BackendKey, ObjectKey, SharedMap, Transport};
 
-use crate::api::{DescendantSpec, Object, PolicyTargetReference};
 use crate::backends;
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal, quoted};

@@ -1,10 +1,12 @@
 //! Rules of a GRPCRoute: service and method are the two segments of the path.
 
+use postern_api::types::{
+    GrpcMethodMatch, GrpcMethodMatchType, GrpcRouteMatch, GrpcRouteRule, GrpcRouteSpec,
+};
 use postern_config::{PathMatch, RouteMatch, Timeouts};
 
 use super::RuleDraft;
 use super::http::{headers, plain_start, regex, unknown};
-use crate::api::{GrpcMethodMatch, GrpcMethodMatchType, GrpcRouteMatch, GrpcRouteRule, GrpcRouteSpec};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use postern_config::{HeaderMatch, PathMatch, Retry, RouteMatch, Timeouts, ValueMatch};
-
-use super::RuleDraft;
-use crate::api::{
+use postern_api::durations;
+use postern_api::types::{
     HTTP_METHODS, HttpHeaderMatch, HttpPathMatch, HttpRouteMatch, HttpRouteRetry, HttpRouteRule,
     HttpRouteSpec, HttpRouteTimeouts, MatchType, PathMatchType, UnknownFields,
 };
-use crate::durations;
+use postern_config::{HeaderMatch, PathMatch, Retry, RouteMatch, Timeouts, ValueMatch};
+
+use super::RuleDraft;
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 

@@ -1,13 +1,13 @@
 //! The rule of a TCPRoute, TLSRoute or UDPRoute.
 
+use postern_api::kinds::AnyRoute;
+use postern_api::types::{Layer4RouteRule, UnknownFields};
 use postern_config::{Fault, RouteKind, Target, Transport, WeightedTarget};
 
 use super::{Rules, ServedRules, http};
-use crate::api::{Layer4RouteRule, UnknownFields};
 use crate::backends;
 use crate::grants::Referrer;
 use crate::inputs::Inputs;
-use crate::kinds::AnyRoute;
 
 /// Translates the rule. `unknown` are the fields of the spec that we do not know.
 ///

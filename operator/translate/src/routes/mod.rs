@@ -6,19 +6,18 @@ mod layer4;
 
 use std::sync::Arc;
 
+use postern_api::kinds::{AnyRoute, RouteObject};
+use postern_api::types::{HttpBackendRef, HttpFilter, ObjectReference, SessionPersistence};
 use postern_config::{
     self as config, AppProtocol, Attachment, BackendKey, BackendRef, Fault, Filter, Layer4Route, Retry,
     Route, RouteKind, RouteMatch, RouteRule, RuleAction, Target, Timeouts, WeightedTarget,
 };
 
-use crate::api::{HttpBackendRef, HttpFilter, ObjectReference, SessionPersistence};
-use crate::backends;
 use crate::filters::{self, Context, Position};
 use crate::grants::Referrer;
 use crate::inputs::Inputs;
-use crate::kinds::{AnyRoute, RouteObject};
 use crate::refusal::{Reason, Refusal};
-use crate::session_persistence;
+use crate::{backends, session_persistence};
 
 /// The rules of one route.
 pub(crate) struct Rules {

@@ -1,7 +1,8 @@
 //! The status of a GatewayClass.
 
+use postern_api::types::{GatewayClass, GatewayClassStatus, SupportedFeature};
+
 use super::conditions::{ConditionType, Conditions};
-use crate::api::{GatewayClass, GatewayClassStatus, SupportedFeature};
 use crate::classes::Classes;
 use crate::refusal::{Reason, Refusal};
 

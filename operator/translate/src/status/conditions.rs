@@ -1,8 +1,8 @@
 //! Conditions as they stand in a status.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::types::{Condition, ConditionStatus};
 
-use crate::api::{Condition, ConditionStatus};
 use crate::refusal::{Reason, Refusal, names, sentence};
 
 /// The types of conditions that are ours to set and to remove; others on the same object are not.

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::{BackendKind, ObjectKey, SharedMap};
-
-use super::conditions::{ConditionType, Conditions};
-use crate::api::{
+use postern_api::types::{
     AncestorStatus, BackendTlsPolicySpec, BackendTrafficPolicy, BackendTrafficPolicySpec, DescendantSpec,
     GROUP, GatewaySpec, Kind, Object, ParentReference, PolicyStatus, TelemetryPolicySpec, UnknownFields,
     XBackend, XBackendSpec,
 };
+use postern_config::{BackendKind, ObjectKey, SharedMap};
+
+use super::conditions::{ConditionType, Conditions};
 use crate::gateways::{self, Gateways};
 use crate::inputs::{Input, Inputs};
 use crate::policies::backend_tls::BackendTlsPolicies;

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::types::{
+    GROUP, GatewayStatus, GatewayStatusAddress, ListenerStatus, RouteGroupKind, UnknownFields,
+};
 use postern_config::ObjectKey;
 
 use super::conditions::{ConditionType, Conditions};
 use crate::addresses::Assignment;
-use crate::api::{GROUP, GatewayStatus, GatewayStatusAddress, ListenerStatus, RouteGroupKind, UnknownFields};
 use crate::clients;
 use crate::gateways::OurGateway;
 use crate::listeners::OurListener;
@@ -83,7 +85,7 @@ fn conditions(
     assignment: &Assignment,
     not_yet: Option<Refusal>,
     states: &[Option<Refusal>],
-) -> Vec<crate::api::Condition> {
+) -> Vec<postern_api::types::Condition> {
     let conditions = Conditions::new(&ours.object.metadata);
     if let Some(pending) = pending(ours) {
         // As the API server writes them by default, for a Gateway that no controller has reconciled.

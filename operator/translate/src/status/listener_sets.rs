@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use postern_api::types::{Condition, ListenerSetStatus};
 use postern_config::ObjectKey;
 
 use super::conditions::{ConditionType, Conditions};
 use super::gateways::{entry, names, not_programmed, observe, why};
-use crate::api::{Condition, ListenerSetStatus};
 use crate::gateways::OurGateway;
 use crate::listener_sets::OurListenerSet;
 use crate::listeners::OurListener;

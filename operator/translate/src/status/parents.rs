@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use postern_api::types::{GatewayStatus, ListenerSetStatus};
 use postern_config::{ObjectKey, SharedMap};
 
 use super::listener_sets::{self, Basis};
-use crate::api::{GatewayStatus, ListenerSetStatus};
 use crate::gateways::{Gateways, OurGateway, RefreshedGateways};
 use crate::inputs::Inputs;
 use crate::parents::{AttachedRoutes, ParentKey};

@@ -1,9 +1,10 @@
 //! The status of a route: one entry for each parentRef to a Gateway or a ListenerSet of ours.
 
+use postern_api::kinds::AnyRoute;
+use postern_api::types::{Condition, ConditionStatus, ParentStatus, RouteStatus};
+
 use super::conditions::{ConditionType, Conditions};
-use crate::api::{Condition, ConditionStatus, ParentStatus, RouteStatus};
 use crate::attach::ParentResult;
-use crate::kinds::AnyRoute;
 use crate::parents::ParentKey;
 use crate::refusal::{Reason, Refusal, sentence};
 use crate::routes::{Rules, numbered};

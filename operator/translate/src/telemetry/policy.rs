@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use postern_api::types::{
+    AttributeSourceType, GROUP, GatewaySpec, Kind, PolicyMode, PolicyProvider, PolicyTargetReference,
+    PolicyTracing, SpanAttribute, TelemetryPolicy, TelemetryPolicySpec, TracingParameters,
+};
 use postern_config::{AttributeSource, ObjectKey, Otlp, Tracing};
 use serde_json::json;
 
 use super::{provider, rate, settings};
-use crate::api::{
-    AttributeSourceType, GROUP, GatewaySpec, Kind, PolicyMode, PolicyProvider, PolicyTargetReference,
-    PolicyTracing, SpanAttribute, TelemetryPolicy, TelemetryPolicySpec, TracingParameters,
-};
 use crate::backends;
 use crate::grants::Referrer;
 use crate::inputs::Inputs;

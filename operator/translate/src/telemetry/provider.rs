@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use http::{HeaderName, HeaderValue};
+use postern_api::types::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
 use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp};
 
-use crate::api::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
 use crate::filters::is_framing;
 use crate::grants::{Referrer, SECRET};
 use crate::inputs::Inputs;

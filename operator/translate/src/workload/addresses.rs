@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use k8s_openapi::api::core::v1::{Service, ServiceSpec};
+use postern_api::kinds::ObjectSet;
+use postern_api::types::{Gateway, GatewayAddress, GatewayStatusAddress};
 use postern_config::ObjectKey;
 
 use super::{LONGEST, hashed, is_of};
 use crate::addresses::{CLUSTER, HOSTNAME, Wanted};
-use crate::api::{Gateway, GatewayAddress, GatewayStatusAddress};
-use crate::kinds::ObjectSet;
 use crate::snapshot::ServiceType;
 
 /// What the Services of a Gateway have to be.

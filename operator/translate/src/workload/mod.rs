@@ -19,12 +19,14 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference}
 pub(crate) use pod::ADMIN_PORT;
 pub(crate) use pod_selector::pod_selector;
 pub use pod_selector::{add_pod_selectors, pod_selector_name};
+use postern_api::types::{
+    Gateway, GatewayInfrastructure, Kind, Object, PosternParametersSpec, ServiceParameters,
+};
 use postern_config::Config;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use self::addresses::Services;
-use crate::api::{Gateway, GatewayInfrastructure, Kind, Object, PosternParametersSpec, ServiceParameters};
 use crate::snapshot::{Infrastructure, ServiceType, Settings};
 
 /// The label that names the Gateway of an object (GEP-1762).
@@ -223,11 +225,6 @@ fn laid_under(
     let mut all = below.clone();
     all.extend(above.into_iter().flatten().map(|(key, value)| (key.clone(), value.clone())));
     all
-}
-
-/// Whether pods may have an annotation: one can take AppArmor away, which no user of the Gateway API is to decide.
-pub(crate) fn is_safe_for_pods(annotation: &str) -> bool {
-    !annotation.starts_with("container.apparmor.security.beta.kubernetes.io/")
 }
 
 /// Keys whose values a controller of Kubernetes, kubectl or this operator sets on the objects that it manages.

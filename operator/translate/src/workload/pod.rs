@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::types::{
+    AccessLog, DataPlaneParameters, PodParameters, PosternParametersSpec, ProxyProtocolParameters, Quantity,
+    Resources, TopologySpread, is_safe_for_pods,
+};
 use serde_json::{Value, json};
 
-use super::{AUDIENCE, CA_KEY, is_safe_for_pods, laid_under, selector, typed};
-use crate::api::{
-    AccessLog, DataPlaneParameters, PodParameters, PosternParametersSpec, ProxyProtocolParameters, Quantity,
-    Resources, TopologySpread,
-};
+use super::{AUDIENCE, CA_KEY, laid_under, selector, typed};
 use crate::snapshot::Infrastructure;
 
 /// The port for readiness and metrics of a data plane.

@@ -3,12 +3,12 @@
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::kinds::{self, ObjectSet};
+use postern_api::types::XBackend;
 use postern_config::ObjectKey;
 use serde_json::json;
 
 use super::{CONTROLLER_ANNOTATION, LONGEST, MANAGED_BY, hashed, owner_reference, typed};
-use crate::api::XBackend;
-use crate::kinds::{self, ObjectSet};
 use crate::snapshot::Settings;
 
 /// Returns the Service that finds the pods of an XBackend. The hash keeps it apart from Services of users, and from those of other

@@ -3,10 +3,10 @@
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::types::{AutoscalingParameters, DisruptionParameters};
 use serde_json::json;
 
 use super::{selector, typed};
-use crate::api::{AutoscalingParameters, DisruptionParameters};
 
 /// The CPU that a pod uses on average when their number is right, unless parameters say otherwise.
 const CPU: &str = "500m";

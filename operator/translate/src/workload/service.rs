@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::types::{ServiceKind, ServiceParameters};
 use postern_config::{Config, Port};
 use serde_json::{Value, json};
 
 use super::{laid_under, selector, typed};
-use crate::api::{ServiceKind, ServiceParameters};
 use crate::snapshot::ServiceType;
 
 /// Returns a Service of this type, with this address unless it is `None`; nothing while no listener has a port. `own` is the name of

@@ -1,0 +1,124 @@
+//! What the fields of Ingresses and their classes mean, whatever annotations ask for.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressRule, IngressSpec, IngressTLS};
+use postern_config::{ObjectKey, PathMatch};
+
+use crate::kinds::Objects;
+use crate::types::{Ingress, IngressClass};
+
+/// The annotation that named the class before there was a field for it.
+const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
+
+/// Returns the class that an Ingress names.
+pub fn class(ingress: &Ingress) -> Option<&str> {
+    let field = ingress.spec.as_ref().and_then(|spec| spec.ingress_class_name.as_deref());
+    field.or_else(|| ingress.metadata.annotations.as_ref()?.get(CLASS_ANNOTATION).map(String::as_str))
+}
+
+/// Returns the host of a rule; it is empty for all hosts.
+pub fn host(rule: &IngressRule) -> String {
+    rule.host.clone().unwrap_or_default().to_ascii_lowercase()
+}
+
+/// Returns the text of a path, and whether it is the whole path of requests. ImplementationSpecific is Prefix.
+pub fn path(path: &HTTPIngressPath) -> (&str, bool) {
+    let text = path.path.as_deref().filter(|path| !path.is_empty()).unwrap_or("/");
+    (text, path.path_type == "Exact")
+}
+
+/// Returns what a path matches.
+pub fn path_match(wanted: &HTTPIngressPath) -> PathMatch {
+    let (text, is_exact) = path(wanted);
+    literal(text, is_exact)
+}
+
+/// Returns the Secret with the certificate of a host: that of the entry that names the host, or else of the first that can be for it.
+pub fn secret<'a>(spec: &'a IngressSpec, host: &str) -> Option<&'a str> {
+    let entries = spec.tls.iter().flatten();
+    let names = |entry: &&IngressTLS| entry.hosts.iter().flatten().any(|it| it.eq_ignore_ascii_case(host));
+    let fits = |entry: &&IngressTLS| {
+        let mut hosts = entry.hosts.iter().flatten().peekable();
+        hosts.peek().is_none() || hosts.any(|wildcard| is_below(host, wildcard))
+    };
+    let entry = entries.clone().find(names).or_else(|| entries.clone().find(fits))?;
+    entry.secret_name.as_deref().filter(|name| !name.is_empty())
+}
+
+/// Returns whether a wildcard covers a host. Both are compared as text: an Ingress may have thousands of each.
+fn is_below(host: &str, wildcard: &str) -> bool {
+    let suffix = wildcard.strip_prefix('*').filter(|suffix| suffix.starts_with('.'));
+    suffix.is_some_and(|suffix| {
+        let start = host.len().saturating_sub(suffix.len());
+        start > 0 && host.get(start..).is_some_and(|end| end.eq_ignore_ascii_case(suffix))
+    })
+}
+
+/// Returns the match of a location whose path ingress-nginx takes as it is written.
+pub fn literal(path: &str, is_exact: bool) -> PathMatch {
+    let escaped = escaped(path);
+    if !is_normal(path) {
+        // The API has no place for a path that no request has, but for such an expression.
+        let special = |char: char| if ".$()*+".contains(char) { format!(r"\{char}") } else { char.into() };
+        return PathMatch::RegularExpression(escaped.chars().map(special).collect());
+    }
+    if is_exact { PathMatch::Exact(escaped) } else { PathMatch::PathPrefix(escaped) }
+}
+
+/// Returns a path as clients send it. ingress-nginx decodes the paths of requests before it compares them.
+pub fn escaped(path: &str) -> String {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-/._~!$&'()*+,;=:@".contains(&byte);
+    let escape = |byte| if is_plain(byte) { char::from(byte).into() } else { format!("%{byte:02X}") };
+    path.bytes().map(escape).collect()
+}
+
+/// Returns whether requests can have a path. Without escapes, slashes are merged, and dot segments removed, before it is looked at.
+pub fn is_normal(path: &str) -> bool {
+    !path.contains("//") && !path.split('/').any(|segment| [".", ".."].contains(&segment))
+}
+
+/// What IngressClasses of ours have in `spec.controller`.
+const CONTROLLER: &str = "postern.dev/ingress-controller";
+/// Marks the class of the Ingresses that name none.
+const IS_DEFAULT: &str = "ingressclass.kubernetes.io/is-default-class";
+
+/// Returns the class of an Ingress, if it is ours. One class is looked up by its name, or all of them for the default.
+pub fn our_class<'a>(
+    named: impl FnOnce(&ObjectKey) -> Option<&'a Arc<IngressClass>>,
+    all: impl FnOnce() -> &'a Objects<IngressClass>,
+    ingress: &Ingress,
+) -> Option<&'a IngressClass> {
+    let class: &'a IngressClass = match class(ingress) {
+        Some(name) => named(&ObjectKey::new("", name))?,
+        None => default(all())?,
+    };
+    let is_ours = class.spec.as_ref().and_then(|spec| spec.controller.as_deref()) == Some(CONTROLLER);
+    is_ours.then_some(class)
+}
+
+/// Returns the default class. Of several, the API server gives the newest to new Ingresses, then the first by name.
+fn default(classes: &Objects<IngressClass>) -> Option<&IngressClass> {
+    let is_default = |class: &IngressClass| {
+        let annotations = class.metadata.annotations.as_ref();
+        annotations.and_then(|all| all.get(IS_DEFAULT)).is_some_and(|value| value == "true")
+    };
+    let defaults = classes.iter().filter(|(_, class)| is_default(class));
+    let age = |class: &IngressClass| class.metadata.creation_timestamp.as_ref().map(|time| time.0);
+    defaults.max_by_key(|(key, class)| (age(class), Reverse(*key))).map(|(_, class)| &**class)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_match_as_clients_send_them() {
+        assert_eq!(
+            literal("/shop/caf\u{e9} (new)", false),
+            PathMatch::PathPrefix("/shop/caf%C3%A9%20(new)".into())
+        );
+        assert_eq!(literal("/a//b.c", true), PathMatch::RegularExpression(r"/a//b\.c".into()));
+    }
+}

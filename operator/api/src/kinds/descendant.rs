@@ -1,0 +1,80 @@
+//! Descendants of Gateways, for all that treats them alike: policies and XBackends.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_config::ObjectKey;
+use serde::Serialize;
+
+use super::ObjectSet;
+use crate::kinds;
+use crate::types::{self, DescendantSpec, Object, PolicyStatus, PolicyTargetReference};
+
+macro_rules! descendants {
+    (
+        Class { $($class:tt)* }
+        Gateway { $($gateway:tt)* }
+        ListenerSet { $($listener_set:tt)* }
+        Route { $($route:tt)* }
+        Descendant { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $schema:ident,)+ }
+        $($rest:tt)*
+    ) => {
+        /// A descendant of Gateways as the object of its kind.
+        #[derive(Clone, Copy, Debug, Serialize)]
+        #[serde(untagged)]
+        pub enum DescendantObject<'a> {
+            $(#[doc = concat!("`", $kind, "`")] $type(&'a types::$type),)+
+        }
+
+        impl ObjectSet {
+            /// The descendants of all kinds, by kind and name.
+            pub fn descendants(&self) -> impl Iterator<Item = AnyDescendant<'_>> {
+                std::iter::empty()$(.chain(self.$field.iter().map(|(key, descendant)| {
+                    AnyDescendant::new(key, descendant, DescendantObject::$type(descendant))
+                })))+
+            }
+
+            /// The descendant of a kind and name.
+            pub fn descendant(&self, kind: &str, key: &ObjectKey) -> Option<AnyDescendant<'_>> {
+                $(if kind == $kind {
+                    let (key, descendant) = self.$field.get_key_value(key)?;
+                    return Some(AnyDescendant::new(key, descendant, DescendantObject::$type(descendant)));
+                })+
+                None
+            }
+        }
+    };
+}
+kinds!(descendants);
+
+/// An object of any kind whose status has an entry for each ancestor, which is a Gateway at which it has an effect.
+#[derive(Clone, Copy, Debug)]
+pub struct AnyDescendant<'a> {
+    /// The kind, as in `kind:`
+    pub kind: &'static str,
+    /// Namespace and name.
+    pub key: &'a ObjectKey,
+    /// The object's metadata.
+    pub metadata: &'a ObjectMeta,
+    /// The objects that a policy is for; other descendants have none.
+    pub target_refs: &'a [PolicyTargetReference],
+    /// The status that the object came with.
+    pub status: Option<&'a PolicyStatus>,
+    /// The whole object.
+    pub object: DescendantObject<'a>,
+}
+
+impl<'a> AnyDescendant<'a> {
+    fn new<S: DescendantSpec>(
+        key: &'a ObjectKey,
+        descendant: &'a Object<S>,
+        object: DescendantObject<'a>,
+    ) -> Self {
+        Self {
+            kind: S::KIND,
+            key,
+            metadata: &descendant.metadata,
+            target_refs: descendant.spec.target_refs(),
+            status: descendant.status.as_ref(),
+            object,
+        }
+    }
+}

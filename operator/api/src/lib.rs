@@ -1,0 +1,10 @@
+//! The Kubernetes objects that Postern reads: their types, the table of their kinds, and the loader of manifests.
+//!
+//! The crate is pure, like translation: it has no clock, file, client or channel.
+
+pub mod durations;
+pub mod ingress;
+pub mod kinds;
+pub mod manifest;
+pub mod nearest;
+pub mod types;

@@ -1,0 +1,234 @@
+//! Reads one object: identifies its kind, validates it, sets defaults and parses it.
+
+use super::base64;
+use super::defaults::set_defaults;
+use super::schema::metadata::metadata_of;
+use super::schema::{self, Finding, check};
+use super::tree::{Content, Entry, Flaw, Node, push_key};
+use crate::kinds::{AnyObject, KINDS, KindInfo, Scope};
+use crate::types;
+
+/// The result of reading an object.
+pub(super) enum Validated {
+    Valid(&'static KindInfo, AnyObject),
+    /// The object's label, such as `HTTPRoute shop/app`, and the errors.
+    Invalid(Option<String>, Vec<Finding>),
+    /// An object of a kind that is not read.
+    Ignored {
+        api_version: String,
+        kind: String,
+    },
+}
+
+/// Reads an object, which is of `namespace` if it names none.
+pub(super) fn read(mut node: Node, namespace: &str) -> Validated {
+    let (info, api_version) = match identify(&node) {
+        Ok(Kind::Known(info)) => (info, node.text("apiVersion").unwrap_or_default().to_owned()),
+        Ok(Kind::Ignored { api_version, kind }) => return Validated::Ignored { api_version, kind },
+        Err(finding) => return Validated::Invalid(label(&node), vec![finding]),
+    };
+    let found = validate(&mut node, info, namespace);
+    if !found.is_empty() {
+        return Validated::Invalid(label(&node), found);
+    }
+    match typed(info, &node, &api_version) {
+        Ok(mut object) => {
+            set_defaults(&mut object);
+            Validated::Valid(info, object)
+        }
+        Err(finding) => Validated::Invalid(label(&node), vec![finding]),
+    }
+}
+
+/// Validates an object, and sets its namespace and defaults. Returns the errors in the order of the text.
+fn validate(node: &mut Node, info: &KindInfo, namespace: &str) -> Vec<Finding> {
+    let mut found: Vec<Finding> = node.flaws().into_iter().map(Finding::from).collect();
+    set_namespace(node, info, namespace);
+    if found.is_empty() {
+        found = if [types::GROUP, types::X_GROUP, types::OWN_GROUP].contains(&info.group) {
+            validate_custom(node, info)
+        } else {
+            validate_core(node, info)
+        };
+    }
+    found.sort_by_key(|finding| (finding.at.line, finding.at.column));
+    found
+}
+
+enum Kind {
+    Known(&'static KindInfo),
+    Ignored { api_version: String, kind: String },
+}
+
+fn identify(node: &Node) -> Result<Kind, Finding> {
+    let missing = |field: &str, hint: &str| finding(node, field, "is required", hint);
+    if !matches!(node.content, Content::Map(_)) {
+        return Err(finding(
+            node,
+            "",
+            "is not a Kubernetes object",
+            "an object has apiVersion, kind and metadata",
+        ));
+    }
+    let api_version = node.text("apiVersion").filter(|text| !text.is_empty());
+    let kind = node.text("kind").filter(|text| !text.is_empty());
+    let kind = kind.ok_or_else(|| missing("kind", "for example kind: HTTPRoute"))?;
+    let known = |info: &KindInfo| info.kind.eq_ignore_ascii_case(kind);
+    let api_version = api_version.ok_or_else(|| {
+        let like = KINDS.iter().find(|info| known(info)).map_or_else(|| "v1".into(), newest);
+        missing("apiVersion", &format!("for example apiVersion: {like}"))
+    })?;
+    let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
+    if (api_version, kind) == ("v1", "List") {
+        return Err(finding(node, "items", "must be a list of objects", ""));
+    }
+    let ignored = || Ok(Kind::Ignored { api_version: api_version.into(), kind: kind.into() });
+    let mut kinds = KINDS.iter().filter(|info| !info.is_of_ingresses());
+    let Some(info) = kinds.find(|info| known(info) && (info.group == group || group.is_empty())) else {
+        return ignored();
+    };
+    if info.group != group {
+        let message = format!("no kind {kind} in {api_version}");
+        return Err(finding(node, "apiVersion", message, &format!("use apiVersion: {}", newest(info))));
+    }
+    if info.kind != kind {
+        let message = format!("no kind {kind} in {api_version}");
+        return Err(finding(node, "kind", message, &format!("use kind: {}", info.kind)));
+    }
+    if !info.versions.contains(&version) {
+        let supported =
+            info.versions.iter().map(|version| qualified(info, version)).collect::<Vec<_>>().join(" or ");
+        let message = format!("version {api_version} of {kind} is not supported");
+        return Err(finding(node, "apiVersion", message, &format!("use {supported}")));
+    }
+    Ok(Kind::Known(info))
+}
+
+fn newest(info: &KindInfo) -> String {
+    qualified(info, info.versions[0])
+}
+
+fn qualified(info: &KindInfo, version: &str) -> String {
+    if info.group.is_empty() { version.into() } else { format!("{}/{version}", info.group) }
+}
+
+/// Sets the namespace as `kubectl apply -n` does, and removes that of cluster-scoped objects.
+fn set_namespace(node: &mut Node, info: &KindInfo, namespace: &str) {
+    let Some(metadata) = node.field_mut("metadata") else { return };
+    if info.scope == Scope::Cluster {
+        metadata.remove("namespace");
+    } else if !metadata.has("namespace") || metadata.text("namespace") == Some("") {
+        metadata.set("namespace", Content::Text(namespace.into()));
+    }
+}
+
+/// Returns `HTTPRoute shop/app`, as far as it is known.
+pub(super) fn label(node: &Node) -> Option<String> {
+    let kind = node.text("kind")?;
+    let metadata = node.field("metadata");
+    let text = |field| metadata.and_then(|metadata| metadata.text(field));
+    Some(match (text("namespace"), text("name").or_else(|| text("generateName"))) {
+        (Some(namespace), Some(name)) => format!("{kind} {namespace}/{name}"),
+        (None, Some(name)) => format!("{kind} {name}"),
+        (_, None) => kind.into(),
+    })
+}
+
+fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
+    let mut found = check(schema::top_of(info), node, "");
+    found.extend(validate_metadata(node, info));
+    if let (Some(schema), Some(spec)) = (schema::spec_of(info.kind), node.field_mut("spec")) {
+        found.extend(check(schema, spec, "spec"));
+    }
+    found
+}
+
+/// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every
+/// release of Kubernetes.
+fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
+    let schema = metadata_of(info.kind);
+    let Some(Node { content: Content::Map(entries), .. }) = node.field_mut("metadata") else {
+        return vec![finding(node, "metadata", "is required", "give the object a name")];
+    };
+    if let schema::Shape::Object(fields) = &schema.shape {
+        entries.retain(|entry| fields.iter().any(|field| field.name == entry.key));
+    }
+    let mut found = validate_metadata(node, info);
+    let (text, binary) = match info.kind {
+        "Secret" => ("stringData", "data"),
+        "ConfigMap" => ("data", "binaryData"),
+        _ => return found,
+    };
+    for field in [text, binary] {
+        empty_nulls(node, field);
+    }
+    found.extend(canonical_base64(node, binary, text));
+    found
+}
+
+/// Rewrites base64 values in the one form that the typed object accepts. `text` is the field for plain text.
+fn canonical_base64(node: &mut Node, field: &str, text: &str) -> Vec<Finding> {
+    let Some(Node { content: Content::Map(entries), .. }) = node.field_mut(field) else { return Vec::new() };
+    let mut found = Vec::new();
+    for Entry { key, value, .. } in entries {
+        let Content::Text(encoded) = &mut value.content else { continue };
+        match base64::decode(encoded) {
+            Some(bytes) => *encoded = base64::encode(&bytes),
+            None => {
+                let mut path = field.to_owned();
+                push_key(&mut path, key);
+                let hint = Some(format!("put plain text into `{text}`"));
+                found.push(Finding { at: value.at, path, message: "is not base64".into(), hint });
+            }
+        }
+    }
+    found
+}
+
+/// Replaces null values in a mapping of strings by empty ones, which is what they are to the API server.
+fn empty_nulls(node: &mut Node, field: &str) {
+    if let Some(Node { content: Content::Map(entries), .. }) = node.field_mut(field) {
+        let nulls = entries.iter_mut().filter(|entry| entry.value.is_null());
+        nulls.for_each(|entry| entry.value.content = Content::Text(String::new()));
+    }
+}
+
+fn validate_metadata(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
+    let Some(metadata_node) = node.field_mut("metadata") else { return Vec::new() };
+    for field in ["labels", "annotations"] {
+        empty_nulls(metadata_node, field);
+    }
+    check(metadata_of(info.kind), metadata_node, "metadata")
+}
+
+fn typed(info: &KindInfo, node: &Node, api_version: &str) -> Result<AnyObject, Finding> {
+    let mut value = node.to_value();
+    let parsed = match AnyObject::parse(info.group, info.kind, &value) {
+        // Controllers write the status: if it cannot be parsed, the object is read without it.
+        Some(Err(error)) if error.path.starts_with("status") => {
+            value.as_object_mut().and_then(|object| object.remove("status"));
+            AnyObject::parse(info.group, info.kind, &value)
+        }
+        other => other,
+    };
+    match parsed {
+        Some(Ok(object)) => Ok(object),
+        Some(Err(error)) => {
+            let at = node.nearest(&error.path).at;
+            Err(Finding { at, path: error.path, message: error.message, hint: None })
+        }
+        None => Err(finding(node, "kind", format!("{} is not supported in {api_version}", info.kind), "")),
+    }
+}
+
+fn finding(node: &Node, path: &str, message: impl Into<String>, hint: &str) -> Finding {
+    let at = node.nearest(path).at;
+    let hint = (!hint.is_empty()).then(|| hint.to_owned());
+    Finding { at, path: path.into(), message: message.into(), hint }
+}
+
+impl From<Flaw> for Finding {
+    fn from(flaw: Flaw) -> Self {
+        Self { at: flaw.at, path: flaw.path, message: flaw.message, hint: None }
+    }
+}

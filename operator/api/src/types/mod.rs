@@ -1,0 +1,202 @@
+//! The types of the objects that Postern reads: its own types for the Gateway API, and those of Kubernetes.
+//!
+//! The types parse leniently. Values of a newer API parse into `Unknown`, and its fields are kept in `unknown`: one
+//! surprising object never fails a whole list, and a condition that we do not know is never taken for absent.
+
+mod cluster_trust_bundle;
+mod external_auth;
+mod gateway;
+mod gateway_class;
+mod gateway_tls;
+mod grpc_route;
+mod http_route;
+mod layer4_routes;
+mod listener_set;
+mod open;
+mod parameters;
+mod policy;
+mod reference_grant;
+mod session_persistence;
+mod shared;
+mod status;
+mod x_backend;
+
+use std::collections::BTreeMap;
+
+pub use cluster_trust_bundle::ClusterTrustBundleSpec;
+pub use external_auth::{
+    ExternalAuthFilter, ExternalAuthProtocol, ForwardBody, GrpcAuthConfig, HttpAuthConfig,
+};
+pub use gateway::{
+    AllowedListeners, AllowedRoutes, CertificateMode, FromNamespaces, GatewayAddress, GatewayInfrastructure,
+    GatewaySpec, Listener, ListenerFilters, ListenerTls, ProtocolType, RouteGroupKind, RouteNamespaces,
+};
+pub use gateway_class::{GatewayClassSpec, ParametersReference};
+pub use gateway_tls::{
+    ClientValidationMode, FrontendPortTls, FrontendTls, FrontendTlsConfig, FrontendTlsValidation,
+    GatewayBackendTls, GatewayTls,
+};
+pub use grpc_route::{GrpcMethodMatch, GrpcMethodMatchType, GrpcRouteMatch, GrpcRouteRule, GrpcRouteSpec};
+pub use http_route::*;
+pub use k8s_openapi::api::core::v1::{ConfigMap, Namespace, Secret, Service};
+pub use k8s_openapi::api::discovery::v1::EndpointSlice;
+pub use k8s_openapi::api::networking::v1::{Ingress, IngressClass};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+pub use layer4_routes::{Layer4BackendRef, Layer4RouteRule, TcpRouteSpec, TlsRouteSpec, UdpRouteSpec};
+pub use listener_set::{ListenerSetSpec, ParentGatewayReference};
+pub use parameters::{
+    AccessLog, AccessLogFilter, AccessLogFormat, AccessLogParameters, AutoscalingParameters,
+    DataPlaneParameters, DisruptionParameters, ExternalTrafficPolicy, IpFamily, IpFamilyPolicy, LogLevel,
+    MetricsParameters, OWN_GROUP, OtlpProtocol, OtlpProvider, Parameters, ParentBasedSampling,
+    ParentBasedSamplingMode, PodParameters, PosternParameters, PosternParametersSpec,
+    ProxyProtocolParameters, Quantity, Resources, RouteSampling, ServiceKind, ServiceParameters, TaintEffect,
+    TelemetryParameters, Toleration, TolerationOperator, TopologySpread, TracePropagation, TracingMode,
+    TracingParameters, WhenUnsatisfiable, billionths, crd, has_field as has_parameter, is_network,
+    is_safe_for_pods,
+};
+pub use policy::backend_tls::{
+    BackendTlsPolicySpec, BackendTlsValidation, SubjectAltName, SubjectAltNameType,
+};
+pub use policy::backend_traffic::{
+    BackendTrafficPolicySpec, RequestRate, RetryBudgetDetails, RetryConstraint,
+};
+pub use policy::telemetry::{
+    AttributeSourceType, PolicyMode, PolicyParentSampling, PolicyProvider, PolicyTracing, SpanAttribute,
+    TelemetryPolicySpec,
+};
+pub use policy::{AncestorStatus, MAX_ANCESTORS, PolicyStatus, PolicyTargetReference};
+use postern_config::RouteKind;
+pub use reference_grant::{ReferenceGrantFrom, ReferenceGrantSpec, ReferenceGrantTo};
+use serde::de::DeserializeOwned;
+use serde::ser::SerializeStruct;
+use serde::{Deserialize, Serialize, Serializer};
+pub use session_persistence::{
+    CookieConfig, CookieLifetimeType, HeaderConfig, SessionPersistence, SessionPersistenceType,
+};
+pub use shared::{AuthorityReference, ObjectReference, ParentReference, SecretObjectReference, SectionName};
+pub use status::{
+    Condition, ConditionStatus, GatewayClassStatus, GatewayStatus, GatewayStatusAddress, ListenerSetStatus,
+    ListenerStatus, ParentStatus, RouteStatus, StatusEntry, SupportedFeature,
+};
+pub use x_backend::{
+    EndpointSelectorBackend, ExternalHostnameBackend, XBackendPort, XBackendProtocol, XBackendSpec,
+    XBackendTls, XBackendTlsMode, XBackendType,
+};
+
+/// The API group of Gateway API.
+pub const GROUP: &str = "gateway.networking.k8s.io";
+
+/// The API group of experimental kinds of Gateway API. Clusters with the standard channel do not have them.
+pub const X_GROUP: &str = "gateway.networking.x-k8s.io";
+
+/// The API group of ClusterTrustBundles. Clusters before Kubernetes 1.37 do not have them by default.
+pub const CERTIFICATES_GROUP: &str = "certificates.k8s.io";
+
+/// The API group of Ingresses. Its kinds are read where Ingresses are served, and nowhere else.
+pub const INGRESS_GROUP: &str = "networking.k8s.io";
+
+/// Fields of a newer API, which we do not know.
+pub type UnknownFields = BTreeMap<String, serde_json::Value>;
+
+/// A `GatewayClass`
+pub type GatewayClass = Object<GatewayClassSpec>;
+/// A `Gateway`
+pub type Gateway = Object<GatewaySpec>;
+/// A `ListenerSet`
+pub type ListenerSet = Object<ListenerSetSpec>;
+/// An `HTTPRoute`
+pub type HttpRoute = Object<HttpRouteSpec>;
+/// A `GRPCRoute`
+pub type GrpcRoute = Object<GrpcRouteSpec>;
+/// A `TCPRoute`
+pub type TcpRoute = Object<TcpRouteSpec>;
+/// A `TLSRoute`
+pub type TlsRoute = Object<TlsRouteSpec>;
+/// A `UDPRoute`
+pub type UdpRoute = Object<UdpRouteSpec>;
+/// A `BackendTLSPolicy`
+pub type BackendTlsPolicy = Object<BackendTlsPolicySpec>;
+/// An `XBackendTrafficPolicy`
+pub type BackendTrafficPolicy = Object<BackendTrafficPolicySpec>;
+/// An `XTelemetryPolicy`
+pub type TelemetryPolicy = Object<TelemetryPolicySpec>;
+/// An `XBackend`
+pub type XBackend = Object<XBackendSpec>;
+/// A `ReferenceGrant`
+pub type ReferenceGrant = Object<ReferenceGrantSpec>;
+/// A `ClusterTrustBundle`
+pub type ClusterTrustBundle = Object<ClusterTrustBundleSpec>;
+
+/// The spec of a kind that has a type of ours.
+pub trait Kind: DeserializeOwned + Serialize + 'static {
+    /// The API group.
+    const GROUP: &'static str = GROUP;
+    /// As in `kind:`
+    const KIND: &'static str;
+    /// The newest version that we support.
+    const VERSION: &'static str;
+    /// The type of `status`; `()` where the kind has none.
+    type Status: Clone + std::fmt::Debug + PartialEq + Serialize + DeserializeOwned;
+}
+
+/// What the specs of all kinds of routes have.
+pub trait RouteSpec: Kind<Status = RouteStatus> {
+    /// The kind.
+    const ROUTE_KIND: RouteKind;
+    /// The protocols of the listeners that carry it.
+    const PROTOCOLS: &[ProtocolType];
+
+    /// The parents that the route wants to attach to.
+    fn parent_refs(&self) -> &[ParentReference];
+
+    /// The hosts that the route is for; empty is all of its listeners.
+    fn hostnames(&self) -> &[String];
+}
+
+/// What the specs of all kinds have whose status has an entry for each ancestor: policies, and what Gateways forward to.
+pub trait DescendantSpec: Kind<Status = PolicyStatus> {
+    /// The objects that a policy is for, all of its own namespace.
+    fn target_refs(&self) -> &[PolicyTargetReference] {
+        &[]
+    }
+}
+
+/// An object with a spec of ours: metadata, spec and status.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(bound = "S: Kind")]
+pub struct Object<S: Kind> {
+    /// Name, namespace, labels, generation and age.
+    #[serde(default)]
+    pub metadata: ObjectMeta,
+    /// The desired state.
+    pub spec: S,
+    /// The state that controllers reported.
+    #[serde(default = "none")]
+    pub status: Option<S::Status>,
+}
+
+impl<S: RouteSpec> Object<S> {
+    /// The kind of the route.
+    pub const ROUTE_KIND: RouteKind = S::ROUTE_KIND;
+    /// The protocols of the listeners that carry it.
+    pub const PROTOCOLS: &[ProtocolType] = S::PROTOCOLS;
+}
+
+fn none<T>() -> Option<T> {
+    None
+}
+
+impl<S: Kind> Serialize for Object<S> {
+    fn serialize<T: Serializer>(&self, to: T) -> Result<T::Ok, T::Error> {
+        let mut object = to.serialize_struct("Object", 5)?;
+        object.serialize_field("apiVersion", &format!("{}/{}", S::GROUP, S::VERSION))?;
+        object.serialize_field("kind", S::KIND)?;
+        object.serialize_field("metadata", &self.metadata)?;
+        object.serialize_field("spec", &self.spec)?;
+        match &self.status {
+            Some(status) => object.serialize_field("status", status)?,
+            None => object.skip_field("status")?,
+        }
+        object.end()
+    }
+}

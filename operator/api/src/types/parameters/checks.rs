@@ -1,0 +1,31 @@
+//! Checks of single values that both the loader of manifests and translation apply to parameters.
+
+/// Returns whether a text is an address with the length of its prefix, such as 10.0.0.0/8.
+pub fn is_network(text: &str) -> bool {
+    let parts = text.split_once('/').map(|(address, bits)| (address.parse(), bits.parse::<u8>()));
+    matches!(parts, Some((Ok(address), Ok(bits))) if bits <= max_bits(address))
+}
+
+fn max_bits(address: std::net::IpAddr) -> u8 {
+    if address.is_ipv4() { 32 } else { 128 }
+}
+
+/// Returns whether pods may have an annotation: one can take AppArmor away, which no user of the Gateway API is to decide.
+pub fn is_safe_for_pods(annotation: &str) -> bool {
+    !annotation.starts_with("container.apparmor.security.beta.kubernetes.io/")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn networks_are_addresses_with_a_prefix_length() {
+        for good in ["10.0.0.0/8", "0.0.0.0/0", "2001:db8::/32", "::1/128"] {
+            assert!(is_network(good), "{good}");
+        }
+        for wrong in ["10.0.0.0", "10.0.0.0/33", "300.0.0.0/8", "::/129", "/8", "a/8", ""] {
+            assert!(!is_network(wrong), "{wrong}");
+        }
+    }
+}

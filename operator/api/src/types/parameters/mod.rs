@@ -1,0 +1,284 @@
+//! `PosternParameters`: settings for the data planes of a GatewayClass or a Gateway. Its CRD is generated
+//! from these types.
+
+mod checks;
+mod quantity;
+mod scaling;
+mod schema;
+mod service;
+mod telemetry;
+
+use std::collections::BTreeMap;
+
+pub use checks::{is_network, is_safe_for_pods};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use kube_derive::CustomResource;
+pub use quantity::{Quantity, billionths};
+pub use scaling::{AutoscalingParameters, DisruptionParameters};
+pub use schema::{crd, has_field};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+pub use service::{ExternalTrafficPolicy, IpFamily, IpFamilyPolicy, ServiceKind, ServiceParameters};
+pub use telemetry::{
+    AccessLogFilter, AccessLogFormat, AccessLogParameters, LogLevel, MetricsParameters, OtlpProtocol,
+    OtlpProvider, ParentBasedSampling, ParentBasedSamplingMode, RouteSampling, TelemetryParameters,
+    TracePropagation, TracingMode, TracingParameters,
+};
+
+/// The API group of our own kinds.
+pub const OWN_GROUP: &str = "postern.dev";
+
+/// A `PosternParameters` with an unparsed spec: errors in it are reported on the objects that refer to it.
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
+pub struct Parameters {
+    /// Name, namespace and generation.
+    #[serde(default)]
+    pub metadata: ObjectMeta,
+    /// A [`PosternParametersSpec`], if it is valid.
+    #[serde(default)]
+    pub spec: Value,
+}
+
+/// Settings for the data planes of Gateways. Every field is optional: an unset field takes its value from the
+/// GatewayClass's parameters, or else its default. Lists, references and fractions are replaced as a whole,
+/// everything else is merged field by field.
+#[derive(Clone, CustomResource, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[kube(
+    group = "postern.dev",
+    version = "v1alpha1",
+    kind = "PosternParameters",
+    plural = "posternparameters",
+    singular = "posternparameters",
+    shortname = "pparams",
+    category = "gateway-api",
+    category = "postern",
+    namespaced,
+    doc = "Settings for the data planes of Gateways: for all Gateways of a GatewayClass that refers to it in `parametersRef`, or for one Gateway that refers to it in `infrastructure.parametersRef`. If both do, the fields of the Gateway's win.",
+    crates(kube_core = "kube_core"),
+    printcolumn(name = "Replicas", type_ = "integer", json_path = ".spec.replicas"),
+    printcolumn(name = "Service", type_ = "string", json_path = ".spec.service.type"),
+    printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
+)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(extend("x-kubernetes-validations" = [
+    { "rule": "!has(self.replicas) || !has(self.autoscaling)", "message": "replicas cannot be set together with autoscaling" },
+]))]
+pub struct PosternParametersSpec {
+    /// The number of pods per Gateway. Leave it out if something else scales them: then it is never written.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1000))]
+    pub replicas: Option<i32>,
+    /// Scales the pods by their load, with a HorizontalPodAutoscaler for each Gateway. Replaces `replicas` of the
+    /// GatewayClass's parameters, as `replicas` replaces this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub autoscaling: Option<AutoscalingParameters>,
+    /// Limits how many pods may be evicted at a time, with a PodDisruptionBudget for each Gateway.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disruption: Option<DisruptionParameters>,
+    /// The pods and their scheduling. A change replaces them one by one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pod: Option<PodParameters>,
+    /// The Service through which a Gateway is reached. A change restarts no pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service: Option<ServiceParameters>,
+    /// The data plane in the pods. A change replaces them one by one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub data_plane: Option<DataPlaneParameters>,
+    /// What data planes tell about requests and themselves. A change restarts no pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub telemetry: Option<TelemetryParameters>,
+    /// Fields that the parameters of single Gateways may not set, such as `replicas` or `service.type`. This counts
+    /// in the parameters of a GatewayClass only.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(max = 64), regex(pattern = r"^[A-Za-z]+(\.[A-Za-z]+)*$")))]
+    pub locked: Vec<String>,
+}
+
+/// The pods of a Gateway. They comply with the Pod Security Standard *restricted*, and nothing here can
+/// change that.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct PodParameters {
+    /// Labels of the pods. Those of the Gateway's `infrastructure` win, and Postern's own win over all.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(schema_with = "schema::labels")]
+    pub labels: BTreeMap<String, String>,
+    /// Annotations of the pods. Those of the Gateway's `infrastructure` win.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(schema_with = "schema::pod_annotations")]
+    pub annotations: BTreeMap<String, String>,
+    /// CPU and memory of the data plane's container. By default it requests cpu 10m and memory 32Mi, without
+    /// limits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resources: Option<Resources>,
+    /// Labels that a node must have to run the pods.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(schema_with = "schema::labels")]
+    pub node_selector: BTreeMap<String, String>,
+    /// Taints that the pods tolerate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 32))]
+    pub tolerations: Option<Vec<Toleration>>,
+    /// Scheduling by the labels of nodes and of other pods: the `affinity` of a pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "schema::open_object")]
+    pub affinity: Option<Map<String, Value>>,
+    /// How the pods of a Gateway are spread. By default they are spread over nodes as far as possible; an
+    /// empty list leaves it to the scheduler.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 8))]
+    pub topology_spread_constraints: Option<Vec<TopologySpread>>,
+    /// The PriorityClass of the pods.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(
+        length(min = 1, max = 253),
+        regex(pattern = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$")
+    )]
+    pub priority_class_name: Option<String>,
+}
+
+/// CPU and memory of a container.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Resources {
+    /// What a node must have free for a pod. Resources with a limit but no request are requested up to the
+    /// limit.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(schema_with = "schema::quantities")]
+    pub requests: BTreeMap<String, Quantity>,
+    /// What a pod may use. A pod that uses more memory is killed, with all of its connections.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(schema_with = "schema::quantities")]
+    pub limits: BTreeMap<String, Quantity>,
+}
+
+/// A taint that pods tolerate.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(extend("x-kubernetes-validations" = [
+    { "rule": "has(self.key) || (has(self.operator) && self.operator == 'Exists')", "message": "a toleration without a key must have the operator Exists" },
+    { "rule": "!has(self.value) || !has(self.operator) || self.operator != 'Exists'", "message": "a toleration with the operator Exists must have no value" },
+    { "rule": "!has(self.tolerationSeconds) || (has(self.effect) && self.effect == 'NoExecute')", "message": "tolerationSeconds needs the effect NoExecute" },
+]))]
+pub struct Toleration {
+    /// The key of the taint; all keys by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 317))]
+    pub key: Option<String>,
+    /// How the taint is compared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub operator: Option<TolerationOperator>,
+    /// The value of the taint.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 63))]
+    pub value: Option<String>,
+    /// The effect of the taint.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub effect: Option<TaintEffect>,
+    /// How long a pod stays on a node that gets the taint; forever by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0))]
+    pub toleration_seconds: Option<i32>,
+}
+
+/// `Equal` (the default) compares the value, `Exists` only the key.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum TolerationOperator {
+    /// The key alone
+    Exists,
+    /// The key and the value
+    Equal,
+}
+
+/// The effect of the taint; all effects by default.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum TaintEffect {
+    /// New pods stay away
+    NoSchedule,
+    /// New pods stay away if possible
+    PreferNoSchedule,
+    /// All pods leave
+    NoExecute,
+}
+
+/// A spread constraint for the pods of one Gateway, which needs no label selector.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct TopologySpread {
+    /// The node label whose values are the domains to spread over, such as topology.kubernetes.io/zone.
+    #[schemars(length(min = 1, max = 317))]
+    pub topology_key: String,
+    /// By how many pods two domains may differ; 1 by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub max_skew: Option<i32>,
+    /// What to do if the constraint cannot be met.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub when_unsatisfiable: Option<WhenUnsatisfiable>,
+}
+
+/// What happens to a pod that cannot satisfy the constraint; `ScheduleAnyway` by default.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum WhenUnsatisfiable {
+    /// The pod waits
+    DoNotSchedule,
+    /// The pod is placed as well as possible
+    #[default]
+    ScheduleAnyway,
+}
+
+/// The data plane in the pods.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct DataPlaneParameters {
+    /// The number of worker threads; one for each core that the limits of the pod allow by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 256))]
+    pub workers: Option<i32>,
+    /// The access log.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub access_log: Option<AccessLog>,
+    /// How long open requests may take when a pod stops or a listener's port is removed, in seconds; 10 by
+    /// default. The pod itself gets 5 seconds more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 3600))]
+    pub drain_seconds: Option<i32>,
+    /// The maximum number of client connections per pod; as many as its file descriptors allow by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub connections: Option<i32>,
+    /// The maximum number of connections per client and pod; unlimited by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub connections_per_client: Option<i32>,
+    /// Networks of trusted proxies in front of the Gateway, such as 10.0.0.0/8. Their `X-Forwarded-*` and
+    /// `Forwarded` headers are kept; those of other clients are replaced. They alone may use the PROXY protocol.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64), inner(length(max = 64), regex(pattern = r"^[0-9A-Fa-f:.]+/[0-9]{1,3}$")))]
+    pub trusted_proxies: Option<Vec<String>>,
+    /// Requires the PROXY protocol (version 1 or 2), by which load balancers tell the address of the client.
+    /// Connections from others than `trustedProxies`, and those without a valid header, are refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy_protocol: Option<ProxyProtocolParameters>,
+}
+
+/// Where the PROXY protocol is required.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ProxyProtocolParameters {
+    /// The listener ports that require it; all by default, and none if the list is empty.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64), inner(range(min = 1, max = 65535)))]
+    pub ports: Option<Vec<i32>>,
+}
+
+/// The access log on standard output; `JSON` by default.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum AccessLog {
+    /// One JSON object per request
+    #[serde(rename = "JSON")]
+    Json,
+    /// No access log
+    None,
+}

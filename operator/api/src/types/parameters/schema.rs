@@ -1,0 +1,167 @@
+//! The CRD of `PosternParameters`, including the parts of its schema that Rust types cannot express.
+
+use std::sync::LazyLock;
+
+use kube_core::CustomResourceExt;
+use schemars::{Schema, SchemaGenerator, json_schema};
+use serde_json::{Value, json};
+
+use super::PosternParameters;
+
+const KEY: &str = r"^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$";
+
+/// Returns the CustomResourceDefinition.
+pub fn crd() -> Value {
+    let mut crd = serde_json::to_value(PosternParameters::crd()).expect("a CRD is plain data");
+    tidy(&mut crd);
+    crd
+}
+
+/// Returns whether `spec` has a field, which may be in another one: `service.type`.
+pub fn has_field(path: &str) -> bool {
+    static SPEC: LazyLock<Value> = LazyLock::new(|| {
+        let mut crd = crd();
+        crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"].take()
+    });
+    path.split('.').try_fold(&*SPEC, |schema, name| schema.get("properties")?.get(name)).is_some()
+}
+
+/// Rewrites what the generator expresses differently than Kubernetes' own CRDs.
+fn tidy(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            // The API server drops null fields, so nothing is nullable.
+            fields.remove("nullable");
+            if fields.contains_key("x-kubernetes-int-or-string") {
+                fields.insert("anyOf".into(), json!([{ "type": "integer" }, { "type": "string" }]));
+            }
+            // Line breaks of doc comments have no meaning in descriptions.
+            if let Some(Value::String(text)) = fields.get_mut("description") {
+                *text = text.replace('\n', " ");
+            }
+            fields.values_mut().for_each(tidy);
+        }
+        Value::Array(items) => items.iter_mut().for_each(tidy),
+        Value::Number(number) => {
+            let whole = number.as_f64().filter(|number| number.fract() == 0.0);
+            if let Some(whole) = whole {
+                *number = (whole as i64).into();
+            }
+        }
+        Value::Null | Value::Bool(_) | Value::String(_) => {}
+    }
+}
+
+/// Returns the schema of labels.
+pub(super) fn labels(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({
+        "type": "object",
+        "maxProperties": 64,
+        "additionalProperties": {
+            "type": "string", "maxLength": 63, "pattern": r"^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$",
+        },
+        "x-kubernetes-validations": [keys()],
+    })
+}
+
+/// Returns the schema of annotations.
+pub(super) fn annotations(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({
+        "type": "object",
+        "maxProperties": 64,
+        "additionalProperties": { "type": "string", "maxLength": 4096 },
+        "x-kubernetes-validations": [keys()],
+    })
+}
+
+/// Returns the schema of pod annotations, without those that would weaken the pods' security.
+pub(super) fn pod_annotations(generator: &mut SchemaGenerator) -> Schema {
+    let mut schema = annotations(generator);
+    let protections = json!({
+        "rule": "self.all(key, !key.startsWith('container.apparmor.security.beta.kubernetes.io/'))",
+        "message": "AppArmor cannot be set here: pods run under the Pod Security Standard restricted",
+    });
+    schema.insert("x-kubernetes-validations".into(), json!([keys(), protections]));
+    schema
+}
+
+fn keys() -> Value {
+    json!({
+        "rule": format!("self.all(key, key.matches('{KEY}'))"),
+        "message": "a key must be at most 63 letters, digits, '-', '_' and '.', with an optional domain and '/' in front",
+    })
+}
+
+/// Returns the schema of quantities by resource name.
+pub(super) fn quantities(generator: &mut SchemaGenerator) -> Schema {
+    json_schema!({
+        "type": "object",
+        "maxProperties": 8,
+        "additionalProperties": quantity(generator),
+    })
+}
+
+/// Returns the schema of a quantity.
+pub(super) fn quantity(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({
+        "x-kubernetes-int-or-string": true,
+        "minimum": 0,
+        "pattern": r"^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$",
+    })
+}
+
+/// Returns the schema of a reference to a backend, as routes have it.
+pub(super) fn backend(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({
+        "type": "object",
+        "properties": {
+            "group": {
+                "type": "string", "default": "", "maxLength": 253,
+                "pattern": r"^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$",
+            },
+            "kind": {
+                "type": "string", "default": "Service", "minLength": 1, "maxLength": 63,
+                "pattern": r"^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$",
+            },
+            "name": { "type": "string", "minLength": 1, "maxLength": 253 },
+            "namespace": {
+                "type": "string", "minLength": 1, "maxLength": 63, "pattern": r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?$",
+            },
+            "port": { "type": "integer", "format": "int32", "minimum": 1, "maximum": 65535 },
+        },
+        "required": ["name"],
+        "x-kubernetes-map-type": "atomic",
+        "x-kubernetes-validations": [{
+            "rule": "(size(self.group) == 0 && self.kind == 'Service') ? has(self.port) : true",
+            "message": "Must have port for Service reference",
+        }],
+    })
+}
+
+/// Returns the schema of a fraction, as routes have it.
+pub(super) fn fraction(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({
+        "type": "object",
+        "properties": {
+            "numerator": { "type": "integer", "format": "int32", "minimum": 0 },
+            "denominator": { "type": "integer", "format": "int32", "minimum": 1, "default": 100 },
+        },
+        "required": ["numerator"],
+        "x-kubernetes-map-type": "atomic",
+        "x-kubernetes-validations": [{
+            "rule": "self.numerator <= self.denominator",
+            "message": "numerator must be less than or equal to denominator",
+        }],
+    })
+}
+
+/// Returns the schema of a mapping that is defined elsewhere.
+pub(super) fn open_object(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({ "type": "object", "x-kubernetes-preserve-unknown-fields": true })
+}
+
+/// Keys of the access log, each once.
+pub(super) fn access_log_fields(_: &mut SchemaGenerator) -> Schema {
+    let items = json_schema!({ "type": "string", "enum": postern_config::ACCESS_LOG_FIELDS });
+    json_schema!({ "type": "array", "items": items, "x-kubernetes-list-type": "set" })
+}

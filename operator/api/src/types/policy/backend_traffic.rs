@@ -1,0 +1,82 @@
+//! `XBackendTrafficPolicy` (experimental): traffic to the backends of a Service, from all routes together.
+
+use serde::{Deserialize, Serialize};
+
+use crate::types::{
+    DescendantSpec, Kind, PolicyStatus, PolicyTargetReference, SessionPersistence, UnknownFields, X_GROUP,
+};
+
+/// `XBackendTrafficPolicy.spec`
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct BackendTrafficPolicySpec {
+    /// The Services that it is for.
+    pub target_refs: Vec<PolicyTargetReference>,
+    /// The limit on retries.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retry_constraint: Option<RetryConstraint>,
+    /// Session persistence.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub session_persistence: Option<SessionPersistence>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// The limit on retries.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct RetryConstraint {
+    /// The share of retries.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub budget: Option<RetryBudgetDetails>,
+    /// The retries that are permitted however few requests there are; 10 in `1s` by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub min_retry_rate: Option<RequestRate>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// The share of retries.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct RetryBudgetDetails {
+    /// At most this many retries for 100 requests; 20 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub percent: Option<u32>,
+    /// The time over which both are counted, in the GEP-2257 format; `10s` by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub interval: Option<String>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// A number of requests in some time.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct RequestRate {
+    /// The number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub count: Option<u32>,
+    /// The time, in the GEP-2257 format.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub interval: Option<String>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+impl Kind for BackendTrafficPolicySpec {
+    const GROUP: &'static str = X_GROUP;
+    const KIND: &'static str = "XBackendTrafficPolicy";
+    const VERSION: &'static str = "v1alpha1";
+    type Status = PolicyStatus;
+}
+
+impl DescendantSpec for BackendTrafficPolicySpec {
+    fn target_refs(&self) -> &[PolicyTargetReference] {
+        &self.target_refs
+    }
+}

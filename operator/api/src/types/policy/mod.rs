@@ -1,0 +1,67 @@
+//! What policies of all kinds share: their targets, and their status.
+
+pub(super) mod backend_tls;
+pub(super) mod backend_traffic;
+pub(super) mod telemetry;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Condition, ParentReference, SectionName, UnknownFields};
+
+/// The target of a policy, which is in the policy's own namespace.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PolicyTargetReference {
+    /// Group of the target; empty is the core group.
+    pub group: String,
+    /// Kind of the target.
+    pub kind: String,
+    /// Name of the target.
+    pub name: String,
+    /// A part of the target, which is a port of a Service; all of it by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub section_name: Option<SectionName>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+impl PolicyTargetReference {
+    /// Returns the name of the Service that it targets, if it does.
+    pub fn service(&self) -> Option<&str> {
+        (self.group.is_empty() && self.kind == "Service").then_some(&self.name)
+    }
+
+    /// Returns the part that it targets; `None` is all of the target.
+    pub fn section(&self) -> Option<&str> {
+        self.section_name.as_deref().filter(|name| !name.is_empty())
+    }
+
+    /// Returns whether it targets this port of this Service.
+    pub fn covers(&self, service: &str, port_name: &str) -> bool {
+        self.service() == Some(service) && self.section().is_none_or(|name| name == port_name)
+    }
+}
+
+/// `status` of all policies.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct PolicyStatus {
+    /// One entry for each ancestor and controller, at most [`MAX_ANCESTORS`].
+    pub ancestors: Vec<AncestorStatus>,
+}
+
+/// The most entries that the API server takes in the status of a policy.
+pub const MAX_ANCESTORS: usize = 16;
+
+/// What one controller reports about the effect of a policy on one ancestor, which is a Gateway.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct AncestorStatus {
+    /// The ancestor, with its namespace set.
+    pub ancestor_ref: ParentReference,
+    /// The name of the controller.
+    pub controller_name: String,
+    /// Accepted, ResolvedRefs
+    pub conditions: Vec<Condition>,
+}

@@ -1,0 +1,141 @@
+//! `XTelemetryPolicy` (experimental, GEP-4768): traces of the requests to Gateways.
+
+use serde::{Deserialize, Serialize};
+
+use crate::types::open::open_enum;
+use crate::types::{
+    DescendantSpec, Fraction, HttpHeader, Kind, ObjectReference, PolicyStatus, PolicyTargetReference,
+    UnknownFields, X_GROUP,
+};
+
+/// `XTelemetryPolicy.spec`
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TelemetryPolicySpec {
+    /// The Gateways that it is for.
+    pub target_refs: Vec<PolicyTargetReference>,
+    /// Traces.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tracing: Option<PolicyTracing>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// Traces. All but the mode is only there where that is `Enabled`.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PolicyTracing {
+    /// Whether requests are traced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mode: Option<PolicyMode>,
+    /// Who gets the spans.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub provider: Option<PolicyProvider>,
+    /// The share of new traces that are sampled.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sampling_rate: Option<Fraction>,
+    /// What holds for requests that belong to a trace already.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub parent_based_sampling: Option<PolicyParentSampling>,
+    /// `service.name` of the resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service_name: Option<String>,
+    /// The name of the spans of requests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub span_name: Option<String>,
+    /// Further attributes of all spans.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attributes: Option<Vec<SpanAttribute>>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// A collector that takes OTLP over gRPC.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PolicyProvider {
+    /// The collector.
+    pub backend_ref: ObjectReference,
+    /// The headers of each export.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub headers: Option<Vec<HttpHeader>>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// What holds for requests that belong to a trace already.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PolicyParentSampling {
+    /// Whether the decision of the parent counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mode: Option<PolicyMode>,
+    /// The share of those with a sampled parent that are sampled; all by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sampling_rate: Option<Fraction>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// An attribute of spans.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SpanAttribute {
+    /// Its key.
+    pub name: String,
+    /// Which of the following fields says what its value is.
+    pub source_type: AttributeSourceType,
+    /// A header of the request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub header_name: Option<String>,
+    /// A text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub literal_value: Option<String>,
+    /// Another attribute.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attribute_key: Option<String>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+open_enum! {
+    /// Whether something is done.
+    PolicyMode {
+        /// It is.
+        Enabled = "Enabled",
+        /// It is not.
+        Disabled = "Disabled",
+        /// As the parameters of the Gateway say; the default.
+        ImplementationDefault = "ImplementationDefault",
+    }
+}
+
+open_enum! {
+    /// Where the value of an attribute comes from.
+    AttributeSourceType {
+        /// A header of the request.
+        Header = "Header",
+        /// A text.
+        Literal = "Literal",
+        /// Another attribute.
+        Attribute = "Attribute",
+    }
+}
+
+impl Kind for TelemetryPolicySpec {
+    const GROUP: &'static str = X_GROUP;
+    const KIND: &'static str = "XTelemetryPolicy";
+    const VERSION: &'static str = "v1alpha1";
+    type Status = PolicyStatus;
+}
+
+impl DescendantSpec for TelemetryPolicySpec {
+    fn target_refs(&self) -> &[PolicyTargetReference] {
+        &self.target_refs
+    }
+}
