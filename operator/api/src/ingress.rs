@@ -1,4 +1,4 @@
-//! What the fields of Ingresses and their classes mean, whatever annotations ask for.
+//! Reads the fields of Ingresses and IngressClasses, for both serving and converting them. Annotations of ingress-nginx are not read here.
 
 use std::cmp::Reverse;
 use std::sync::Arc;

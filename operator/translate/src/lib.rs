@@ -4,43 +4,21 @@ pub mod ingress;
 pub mod snapshot;
 pub mod workload;
 
-mod addresses;
-mod attach;
-mod authorities;
-mod backends;
-mod certificates;
-mod classes;
-mod clients;
-mod conflicts;
-mod expiries;
+mod backend;
+mod conditions;
 mod filters;
-mod gateways;
-mod grants;
-mod host_listeners;
-mod ingress_outcomes;
-mod ingresses;
+mod gateway;
 mod inputs;
-mod listener_sets;
-mod listeners;
-mod namespaces;
 mod notes;
-mod owners;
 mod parameters;
-mod parents;
 mod plan;
-mod policies;
+mod policy;
 mod refusal;
-mod releases;
-mod route_result;
-mod route_totals;
-mod routes;
-mod served_backends;
-mod session_persistence;
+mod route;
 mod status;
 mod telemetry;
+mod tls;
 mod translation;
-mod unsupported;
-mod x_backends;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -52,33 +30,32 @@ use postern_api::types::{
 pub use postern_api::{kinds, manifest, types as api};
 use postern_config::{ObjectKey, RouteName, SharedMap};
 
-pub use crate::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
-pub use crate::certificates::{CERTIFICATE_ENTRIES, MAX_CERTIFICATE_ENTRY};
-use crate::classes::Classes;
-use crate::expiries::Expiries;
-use crate::gateways::{GatewayListeners, Gateways, RefreshedGateways};
-use crate::ingress_outcomes::IngressOutcomes;
-pub use crate::ingresses::ingress_of;
-use crate::ingresses::{Ingresses, OurIngress};
-use crate::inputs::{Changes, Former, Inputs, Question, Refreshed};
-use crate::listener_sets::ListenerSets;
+use crate::backend::x_backends;
+use crate::backend::x_backends::{Destination, Destinations};
+pub use crate::conditions::CONDITION_TYPES;
+use crate::gateway::classes::Classes;
+use crate::gateway::listener_sets::ListenerSets;
+pub use crate::gateway::releases::minor_version;
+use crate::gateway::{GatewayListeners, Gateways, RefreshedGateways, classes, listener_sets};
+use crate::ingress::live;
+pub use crate::ingress::live::ingress_of;
+use crate::ingress::live::{Ingresses, OurIngress};
+pub use crate::inputs::parents::listener_set_of;
+use crate::inputs::{Changes, Former, Inputs, Question, Refreshed, grants};
 pub use crate::notes::{Note, Notes};
-use crate::owners::Owners;
-pub use crate::parents::listener_set_of;
 use crate::plan::Plans;
-use crate::policies::Attached;
-use crate::policies::backend_tls::{self, BackendTlsPolicies, TlsSettings};
-use crate::policies::backend_traffic::BackendTrafficPolicies;
-pub use crate::releases::minor_version;
-use crate::route_result::{RouteResult, RouteResults, Touched};
-use crate::route_totals::RouteTotals;
-use crate::served_backends::Policies;
+use crate::plan::backends::Policies;
+use crate::policy::backend_tls::{BackendTlsPolicies, TlsSettings};
+use crate::policy::backend_traffic::BackendTrafficPolicies;
+use crate::policy::{Attached, backend_tls};
+use crate::route::owners::Owners;
+use crate::route::{RouteResult, RouteResults, Touched};
 use crate::snapshot::Snapshot;
-pub use crate::status::CONDITION_TYPES;
-use crate::status::ParentStatuses;
+use crate::status::{Expiries, IngressOutcomes, ParentStatuses, RouteTotals};
 pub use crate::telemetry::HEADERS_ENTRY;
+pub use crate::tls::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
+pub use crate::tls::certificates::{CERTIFICATE_ENTRIES, MAX_CERTIFICATE_ENTRY};
 pub use crate::translation::{Conditions, IngressOutcome, Part, Plan, Statuses, Translation, Warning};
-use crate::x_backends::{Destination, Destinations};
 
 /// Translates what the objects say into everything that we do about it.
 ///
@@ -157,12 +134,12 @@ impl Translator {
         self.asked = asked;
         let gateways = self.refresh_gateways(&inputs, &changes);
         let ingresses = self.ingresses.refresh(&inputs, &changes, changes.objects::<Ingress>(), |key| {
-            inputs.object::<Ingress>(key).map(|ingress| ingresses::resolve(&inputs, key, ingress))
+            inputs.object::<Ingress>(key).map(|ingress| live::resolve(&inputs, key, ingress))
         });
-        let inputs = inputs.with_parents(gateways::parents(&self.former.parents, &gateways, &self.gateways));
+        let inputs = inputs.with_parents(gateway::parents(&self.former.parents, &gateways, &self.gateways));
         let changes = changes.with_parents(&self.former, &inputs).with_ingresses(&ingresses);
         let routes = self.refresh_routes(&inputs, &changes, &ingresses);
-        let touched = route_result::touched(&routes, &self.routes);
+        let touched = route::touched(&routes, &self.routes);
         let mut fresh = Fresh { gateways, ingresses, routes, touched };
         let descendants = self.refresh_plans(&inputs, &changes, snapshot, &mut fresh);
         let statuses = Statuses { descendants, ..self.refresh_statuses(&inputs, snapshot, &classes, &fresh) };
@@ -179,7 +156,7 @@ impl Translator {
     /// Judges the listeners of each Gateway and ListenerSet by themselves, then beside each other.
     fn refresh_gateways(&mut self, inputs: &Inputs<'_>, changes: &Changes) -> RefreshedGateways {
         self.listeners.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
-            inputs.object::<Gateway>(key).map(|gateway| gateways::listeners(inputs, key, &gateway.spec))
+            inputs.object::<Gateway>(key).map(|gateway| gateway::listeners(inputs, key, &gateway.spec))
         });
         let sets = self.listener_sets.refresh(inputs, changes, changes.objects::<ListenerSet>(), |key| {
             inputs.object::<ListenerSet>(key).map(|set| listener_sets::resolve(inputs, key, set))
@@ -187,7 +164,7 @@ impl Translator {
         sets.balance(&self.listener_sets).for_each(|(set, more)| self.notes.count(&set.notes, more));
         let gateways = self.gateways.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
             let gateway = inputs.object::<Gateway>(key)?;
-            Some(gateways::resolve(inputs, &self.listeners, &self.listener_sets, key, gateway))
+            Some(gateway::resolve(inputs, &self.listeners, &self.listener_sets, key, gateway))
         });
         for (gateway, more) in gateways.balance(&self.gateways) {
             self.notes.count(gateway.iter().flat_map(|it| &it.notes), more);

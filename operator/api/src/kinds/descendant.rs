@@ -5,8 +5,8 @@ use postern_config::ObjectKey;
 use serde::Serialize;
 
 use super::ObjectSet;
-use crate::kinds;
-use crate::types::{self, DescendantSpec, Object, PolicyStatus, PolicyTargetReference};
+use crate::types::{DescendantSpec, Object, PolicyStatus, PolicyTargetReference};
+use crate::{kinds, types};
 
 macro_rules! descendants {
     (

@@ -1,4 +1,4 @@
-//! Sets of objects, made of the table of kinds.
+//! Sets of objects of all kinds, generated from the table of kinds.
 
 mod descendant;
 mod table;
@@ -11,11 +11,11 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
 
-use crate::kinds;
 use crate::types::{
-    self, CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, OWN_GROUP, Object, ParentReference, ProtocolType,
-    RouteSpec, RouteStatus, X_GROUP,
+    CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, OWN_GROUP, Object, ParentReference, ProtocolType, RouteSpec,
+    RouteStatus, X_GROUP,
 };
+use crate::{kinds, types};
 
 /// Objects of one kind by name, in order.
 pub type Objects<T> = SharedMap<ObjectKey, Arc<T>>;

@@ -1,10 +1,10 @@
 //! Reads one object: identifies its kind, validates it, sets defaults and parses it.
 
-use super::base64;
 use super::defaults::set_defaults;
 use super::schema::metadata::metadata_of;
-use super::schema::{self, Finding, check};
+use super::schema::{Finding, check};
 use super::tree::{Content, Entry, Flaw, Node, push_key};
+use super::{base64, schema};
 use crate::kinds::{AnyObject, KINDS, KindInfo, Scope};
 use crate::types;
 

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_api::kinds;
 use postern_api::kinds::{KindInfo, ObjectSet, Role};
-use postern_api::types::{self, GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceGrantSpec};
+use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceGrantSpec};
+use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName};
 
+use super::parents::Parents;
 use super::parsed::Parsed;
 use super::question::{Subject, Topic};
 use super::quotas::Usage;
 use super::slices::Slices;
 use super::{Input, Inputs, Question, Refreshed};
-use crate::parents::Parents;
 use crate::snapshot::{Absence, Settings, Snapshot};
 
 /// What was read last, and what of it is still to be translated.

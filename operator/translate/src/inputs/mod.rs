@@ -2,7 +2,10 @@
 //! for exactly as long as every answer stays the same.
 
 mod changes;
+pub(crate) mod grants;
 mod memo;
+pub(crate) mod namespaces;
+pub(crate) mod parents;
 mod parsed;
 mod question;
 mod quotas;
@@ -18,10 +21,10 @@ use k8s_openapi::api::networking::v1::{IngressClassSpec, IngressSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 pub(crate) use memo::{Memo, Refreshed};
 use parsed::Parsed;
-use postern_api::kinds;
 use postern_api::kinds::{AnyRoute, ObjectSet, Objects};
 use postern_api::nearest::nearest;
-use postern_api::types::{self, EndpointSlice, Kind, ListenerSet, Object};
+use postern_api::types::{EndpointSlice, Kind, ListenerSet, Object};
+use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteName};
 pub(crate) use question::Question;
 use question::Subject;
@@ -29,8 +32,8 @@ use quotas::Usage;
 use serde_json::Value;
 use slices::Slices;
 
-use crate::grants::{Grants, Reference, Referrer, TargetKind};
-use crate::parents::{ParentKey, ParentListener, Parents};
+use self::grants::{Grants, Reference, Referrer, TargetKind};
+use self::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::Refusal;
 use crate::snapshot::{Absence, Observed, Settings, Snapshot};
 

@@ -5,8 +5,8 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use postern_api::types::{Kind, ReferenceGrantSpec};
 use postern_config::ObjectKey;
 
-use crate::grants::Reference;
-use crate::parents::ParentKey;
+use super::grants::Reference;
+use super::parents::ParentKey;
 
 /// Something that stages read, and that can change.
 #[derive(Clone, Copy, Hash)]

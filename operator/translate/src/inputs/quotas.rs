@@ -13,8 +13,8 @@ use postern_api::types::{
 };
 use postern_config::{ObjectKey, PathMatch, RouteName};
 
+use super::parents::ParentKey;
 use super::{Changes, Input};
-use crate::parents::ParentKey;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Quotas;
 

@@ -5,11 +5,10 @@ use std::sync::Arc;
 
 use postern_config::{BackendKey, Config, Delta, Filter, ListenerName, Resource, ResourceKey, RouteName};
 
-use crate::gateways::OurGateway;
-use crate::host_listeners;
-use crate::route_result::RouteResults;
-use crate::routes::ServedRoute;
-use crate::served_backends::ServedBackends;
+use crate::gateway::OurGateway;
+use crate::plan::backends::ServedBackends;
+use crate::route::rules::ServedRoute;
+use crate::route::{RouteResults, host_listeners};
 
 /// The configuration of a Gateway. Changes mark what follows from them as [`Outdated`], and [`Self::finish`] makes that anew.
 #[derive(Debug, Default)]

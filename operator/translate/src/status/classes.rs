@@ -2,8 +2,8 @@
 
 use postern_api::types::{GatewayClass, GatewayClassStatus, SupportedFeature};
 
-use super::conditions::{ConditionType, Conditions};
-use crate::classes::Classes;
+use crate::conditions::{ConditionType, Conditions};
+use crate::gateway::classes::Classes;
 use crate::refusal::{Reason, Refusal};
 
 /// Returns the status of a class of ours, which may be refused.

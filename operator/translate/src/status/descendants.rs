@@ -11,15 +11,16 @@ use postern_api::types::{
 };
 use postern_config::{BackendKind, ObjectKey, SharedMap};
 
-use super::conditions::{ConditionType, Conditions};
-use crate::gateways::{self, Gateways};
+use crate::backend::x_backends::Destinations;
+use crate::conditions::{ConditionType, Conditions};
+use crate::gateway;
+use crate::gateway::Gateways;
 use crate::inputs::{Input, Inputs};
-use crate::policies::backend_tls::BackendTlsPolicies;
-use crate::policies::backend_traffic::{self, BackendTrafficPolicies};
-use crate::policies::{Ancestors, Attached};
+use crate::policy::backend_tls::BackendTlsPolicies;
+use crate::policy::backend_traffic::BackendTrafficPolicies;
+use crate::policy::{Ancestors, Attached, backend_traffic};
 use crate::refusal::{Reason, Refusal};
 use crate::translation::Plan;
-use crate::x_backends::Destinations;
 
 /// Statuses by kind and name.
 type Statuses = BTreeMap<(&'static str, ObjectKey), Arc<PolicyStatus>>;
@@ -66,7 +67,7 @@ pub(crate) fn backend_traffic(
 /// Returns the statuses of XTelemetryPolicies. Their ancestors are the Gateways that they target.
 pub(crate) fn telemetry(inputs: &Inputs<'_>, gateways: &Gateways) -> Statuses {
     let mut all = Statuses::new();
-    for (key, gateway) in gateways::ours(gateways) {
+    for (key, gateway) in gateway::ours(gateways) {
         for verdict in &gateway.telemetry_policies {
             let problems =
                 Problems { refusal: verdict.refusal.as_ref(), unresolved: verdict.unresolved.as_ref() };

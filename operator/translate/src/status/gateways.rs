@@ -8,14 +8,13 @@ use postern_api::types::{
 };
 use postern_config::ObjectKey;
 
-use super::conditions::{ConditionType, Conditions};
-use crate::addresses::Assignment;
-use crate::clients;
-use crate::gateways::OurGateway;
-use crate::listeners::OurListener;
-use crate::parents::{AttachedRoutes, Exposure};
+use crate::conditions::{ConditionType, Conditions};
+use crate::gateway::listeners::OurListener;
+use crate::gateway::{OurGateway, clients};
+use crate::inputs::parents::{AttachedRoutes, Exposure};
 use crate::refusal::{Reason, Refusal, quoted};
 use crate::snapshot::{Channel, Observed, ObservedGateway};
+use crate::workload::addresses::Assignment;
 
 /// The message where every reference leads somewhere.
 const RESOLVED: &str = "all references are resolved";

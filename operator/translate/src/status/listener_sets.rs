@@ -5,12 +5,12 @@ use std::sync::Arc;
 use postern_api::types::{Condition, ListenerSetStatus};
 use postern_config::ObjectKey;
 
-use super::conditions::{ConditionType, Conditions};
 use super::gateways::{entry, names, not_programmed, observe, why};
-use crate::gateways::OurGateway;
-use crate::listener_sets::OurListenerSet;
-use crate::listeners::OurListener;
-use crate::parents::AttachedRoutes;
+use crate::conditions::{ConditionType, Conditions};
+use crate::gateway::OurGateway;
+use crate::gateway::listener_sets::OurListenerSet;
+use crate::gateway::listeners::OurListener;
+use crate::inputs::parents::AttachedRoutes;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Observed, ObservedGateway};
 

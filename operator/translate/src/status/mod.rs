@@ -1,18 +1,20 @@
-//! Statuses: what authors are told of their objects.
+//! Builds the statuses of objects from the results of the other stages.
 
 mod classes;
-mod conditions;
 mod descendants;
+mod expiries;
 mod gateways;
+mod ingresses;
 mod listener_sets;
 mod parents;
 mod routes;
 
 pub(crate) use classes::status as class;
-pub use conditions::CONDITION_TYPES;
 pub(crate) use descendants::{
     backend_tls as backend_tls_policies, backend_traffic as backend_traffic_policies,
     telemetry as telemetry_policies, x_backends,
 };
+pub(crate) use expiries::Expiries;
+pub(crate) use ingresses::IngressOutcomes;
 pub(crate) use parents::ParentStatuses;
-pub(crate) use routes::{refuse as refuse_route, status as route, take_hosts, unserved as unserved_route};
+pub(crate) use routes::RouteTotals;

@@ -6,10 +6,11 @@ use std::sync::Arc;
 use postern_api::types::{GatewayStatus, ListenerSetStatus};
 use postern_config::{ObjectKey, SharedMap};
 
-use super::listener_sets::{self, Basis};
-use crate::gateways::{Gateways, OurGateway, RefreshedGateways};
+use super::listener_sets;
+use super::listener_sets::Basis;
+use crate::gateway::{Gateways, OurGateway, RefreshedGateways};
 use crate::inputs::Inputs;
-use crate::parents::{AttachedRoutes, ParentKey};
+use crate::inputs::parents::{AttachedRoutes, ParentKey};
 use crate::snapshot::Observed;
 
 /// The statuses, and what they were made of beside the objects.

@@ -1,135 +1,85 @@
-//! The status of a route: one entry for each parentRef to a Gateway or a ListenerSet of ours.
+//! The statuses of all routes and the number of routes of each listener, updated for the routes that change.
 
-use postern_api::kinds::AnyRoute;
-use postern_api::types::{Condition, ConditionStatus, ParentStatus, RouteStatus};
+use std::sync::Arc;
 
-use super::conditions::{ConditionType, Conditions};
-use crate::attach::ParentResult;
-use crate::parents::ParentKey;
-use crate::refusal::{Reason, Refusal, sentence};
-use crate::routes::{Rules, numbered};
+use postern_api::types::RouteStatus;
+use postern_config::{ObjectKey, RouteName, SharedMap};
 
-/// The most hosts that a message is about.
-const FEW_HOSTS: usize = 8;
+use crate::ingress::live::ingress_of;
+use crate::inputs::parents::{AttachedRoutes, ParentKey};
+use crate::inputs::{Inputs, Refreshed};
+use crate::route::owners::Owners;
+use crate::route::{RouteResult, RouteResults, status};
+use crate::snapshot::Observed;
 
-/// Returns the entries for our parents, in the order of the parentRefs.
-pub(crate) fn status(
-    controller: &str,
-    route: &AnyRoute<'_>,
-    parents: &[ParentResult],
-    rules: &Rules,
-) -> RouteStatus {
-    RouteStatus { parents: parents.iter().map(|parent| entry(controller, route, parent, rules)).collect() }
+/// The totals as if no route lost a host or were refused by data planes. Few are, and those are looked at each time.
+#[derive(Debug, Default)]
+pub(crate) struct RouteTotals {
+    statuses: SharedMap<RouteName, Arc<RouteStatus>>,
+    attached: AttachedRoutes,
 }
 
-/// Returns the same of a route that no parent takes, and at which nobody looked any further.
-pub(crate) fn unserved(
-    controller: &str,
-    route: &AnyRoute<'_>,
-    parents: &[ParentResult],
-    refusal: &Refusal,
-) -> RouteStatus {
-    let entry = |parent: &ParentResult| ParentStatus {
-        parent_ref: parent.reference.clone(),
-        controller_name: controller.into(),
-        conditions: Conditions::new(route.metadata).no(ConditionType::Accepted, refusal).sorted(),
-    };
-    RouteStatus { parents: parents.iter().map(entry).collect() }
-}
-
-fn entry(controller: &str, route: &AnyRoute<'_>, parent: &ParentResult, rules: &Rules) -> ParentStatus {
-    let conditions = Conditions::new(route.metadata);
-    let refusal = parent.listeners.as_ref().err().cloned().or_else(|| rules.refusal());
-    let accepted = refusal.is_none();
-    let conditions = conditions.unless(
-        refusal.as_ref(),
-        ConditionType::Accepted,
-        Reason::Accepted,
-        "the route is attached",
-    );
-    // "This condition MUST NOT be set if a Route is fully valid, fully invalid, or not accepted."
-    let conditions = if accepted && !rules.rejected.is_empty() {
-        let (one, it) = if let [_] = rules.rejected.as_slice() { ("", "it") } else { ("s", "them") };
-        let which = rules.rejected.iter().map(|(index, _)| index.to_string()).collect::<Vec<_>>().join(", ");
-        let why = numbered(&rules.rejected);
-        let message = format!("Dropped Rule{one} {which}, and requests for {it} answer 500: {why}");
-        conditions.yes(ConditionType::PartiallyInvalid, Reason::UnsupportedValue, message)
-    } else {
-        conditions
-    };
-    let unresolved =
-        rules.unresolved.first().map(|(_, first)| first.reason.because(numbered(&rules.unresolved)));
-    let message = "all references are resolved";
-    let conditions =
-        conditions.unless(unresolved.as_ref(), ConditionType::ResolvedRefs, Reason::ResolvedRefs, message);
-    ParentStatus {
-        parent_ref: parent.reference.clone(),
-        controller_name: controller.into(),
-        conditions: conditions.sorted(),
-    }
-}
-
-/// Adds a condition to the entries of those parents whose data planes refuse a part of the route.
-///
-/// The specification has none for it: Accepted is about the route alone, which is valid.
-pub(crate) fn refuse(
-    status: &mut RouteStatus,
-    route: &AnyRoute<'_>,
-    why: &str,
-    is_concerned: impl Fn(&ParentKey) -> bool,
-) {
-    let message = format!("data planes refuse {why}; requests for it are answered with an error");
-    let refusal = Reason::RefusedByDataPlane.because(message);
-    let is_concerned = |parent: &&mut ParentStatus| {
-        let parent = ParentKey::named(&parent.parent_ref, &route.key.namespace);
-        parent.is_some_and(|parent| is_concerned(&parent))
-    };
-    for parent in status.parents.iter_mut().filter(is_concerned) {
-        let refused = Conditions::new(route.metadata).no(ConditionType::Programmed, &refusal);
-        parent.conditions.extend(refused.sorted());
-        parent.conditions.sort_by(|a, b| a.kind.cmp(&b.kind));
-    }
-}
-
-/// Says of which hosts an owner was found that is not the route, at those parents that are concerned. A route that is left with none is
-/// not accepted there.
-pub(crate) fn take_hosts(
-    status: &mut RouteStatus,
-    route: &AnyRoute<'_>,
-    refusals: &[Refusal],
-    is_total: bool,
-    is_concerned: impl Fn(&ParentKey) -> bool,
-) {
-    let mut reasons = refusals.iter().map(|refusal| refusal.reason);
-    let is_below = is_total && reasons.all(|reason| reason == Reason::NotAllowedByListeners);
-    let reason = if is_below { Reason::NotAllowedByListeners } else { Reason::HostnameConflict };
-    let few = refusals.iter().take(FEW_HOSTS).map(|refusal| refusal.message.as_str());
-    let refusal = reason.because(few.collect::<Vec<_>>().join("; "));
-    let is_concerned = |parent: &&mut ParentStatus| {
-        let parent = ParentKey::named(&parent.parent_ref, &route.key.namespace);
-        parent.is_some_and(|parent| is_concerned(&parent))
-    };
-    for parent in status.parents.iter_mut().filter(is_concerned) {
-        let is = |it: &Condition, kind: ConditionType| it.kind == kind.as_str();
-        let accepted = parent.conditions.iter().find(|it| is(it, ConditionType::Accepted));
-        // Another refusal comes first.
-        if accepted.is_none_or(|accepted| accepted.status != ConditionStatus::True) {
-            continue;
+impl RouteTotals {
+    /// Follows a refresh of the routes.
+    pub(crate) fn refresh(&mut self, refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) {
+        for (result, more) in refreshed.balance(routes) {
+            for listener in &result.attached_listeners {
+                let count = self.attached.get(&listener.key).unwrap_or(&0) + more;
+                self.attached.set(&listener.key, (count > 0).then_some(count));
+            }
         }
-        let mut conditions = Conditions::new(route.metadata);
-        if is_total {
-            let is_outdated =
-                |it: &Condition| is(it, ConditionType::Accepted) || is(it, ConditionType::PartiallyInvalid);
-            parent.conditions.retain(|it| !is_outdated(it));
-            conditions = conditions.no(ConditionType::Accepted, &refusal);
-        } else if let Some(invalid) =
-            parent.conditions.iter_mut().find(|it| is(it, ConditionType::PartiallyInvalid))
-        {
-            invalid.message = sentence(format!("{}; {}", invalid.message, refusal.message));
-        } else {
-            conditions = conditions.yes(ConditionType::PartiallyInvalid, reason, &*refusal.message);
+        for name in refreshed.keys() {
+            let result = routes.peek(name);
+            match result.and_then(|it| it.status.clone()).filter(|_| ingress_of(&name.key).is_none()) {
+                // Replace an equal one, too, which would be a second copy.
+                Some(status) => self.statuses.insert(name.clone(), status),
+                None => self.statuses.remove(name),
+            };
         }
-        parent.conditions.extend(conditions.sorted());
-        parent.conditions.sort_by(|a, b| a.kind.cmp(&b.kind));
+    }
+
+    /// Returns the `attachedRoutes` of listeners.
+    pub(crate) fn attached(&self, routes: &RouteResults, owners: &Owners) -> AttachedRoutes {
+        let mut attached = self.attached.clone();
+        for (gateway, name, _) in owners.losses().filter(|(.., loss)| loss.is_total()) {
+            let listeners = routes.peek(name).into_iter().flat_map(|result| &result.attached_listeners);
+            for listener in listeners.filter(|listener| listener.gateway == *gateway) {
+                attached.get_mut(&listener.key).into_iter().for_each(|count| *count -= 1);
+            }
+        }
+        attached
+    }
+
+    /// Returns the statuses, with the hosts that routes have lost and what data planes refuse of them.
+    pub(crate) fn statuses(
+        &self,
+        inputs: &Inputs<'_>,
+        observed: &Observed,
+        owners: &Owners,
+    ) -> SharedMap<RouteName, Arc<RouteStatus>> {
+        let mut routes = self.statuses.clone();
+        let leads_to = |parent: &ParentKey, gateway: &ObjectKey| {
+            let mut listeners = inputs.parent(parent).into_iter().flatten();
+            listeners.any(|listener| listener.gateway == *gateway)
+        };
+        for (gateway, name, loss) in owners.losses() {
+            if let (Some(status), Some(route)) = (routes.get_mut(name), inputs.route(name)) {
+                let (status, is_total) = (Arc::make_mut(status), loss.is_total());
+                status::take_hosts(status, &route, &loss.refusals, is_total, |parent| {
+                    leads_to(parent, gateway)
+                });
+            }
+        }
+        if let Observed::Known(gateways) = observed {
+            let refused = gateways.iter().flat_map(|(gateway, observed)| {
+                observed.refused_routes.iter().map(move |(name, why)| (gateway, name, why))
+            });
+            for (gateway, name, why) in refused {
+                if let (Some(status), Some(route)) = (routes.get_mut(name), inputs.route(name)) {
+                    status::refuse(Arc::make_mut(status), &route, why, |parent| leads_to(parent, gateway));
+                }
+            }
+        }
+        routes
     }
 }

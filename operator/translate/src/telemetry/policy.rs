@@ -10,9 +10,9 @@ use postern_config::{AttributeSource, ObjectKey, Otlp, Tracing};
 use serde_json::json;
 
 use super::{provider, rate, settings};
-use crate::backends;
-use crate::grants::Referrer;
+use crate::backend;
 use crate::inputs::Inputs;
+use crate::inputs::grants::Referrer;
 use crate::parameters::GatewayParameters;
 use crate::refusal::{Reason, Refusal};
 
@@ -130,7 +130,7 @@ impl Verdict {
         let wanted = self.policy.spec.tracing.as_ref().filter(|it| it.mode == Some(PolicyMode::Enabled))?;
         let provider = wanted.provider.as_ref()?;
         let from = Referrer { kind: TelemetryPolicySpec::KIND, namespace: &gateway.namespace };
-        let found = backends::resolve(inputs, from, &provider.backend_ref);
+        let found = backend::resolve(inputs, from, &provider.backend_ref);
         self.unresolved = found.as_ref().err().cloned();
         let below = TracingParameters {
             sampling_rate: wanted.sampling_rate.or(below.sampling_rate),

@@ -6,11 +6,13 @@ use http::{HeaderName, HeaderValue};
 use postern_api::types::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
 use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp};
 
+use crate::backend::x_backends;
 use crate::filters::is_framing;
-use crate::grants::{Referrer, SECRET};
 use crate::inputs::Inputs;
+use crate::inputs::grants::{Referrer, SECRET};
 use crate::refusal::{Reason, Refusal};
-use crate::{backends, certificates, parameters, x_backends};
+use crate::tls::certificates;
+use crate::{backend, parameters};
 
 /// The entry of a Secret that has the headers for a collector.
 pub const HEADERS_ENTRY: &str = "otlp-headers";
@@ -23,7 +25,7 @@ pub(super) fn resolve(
     provider: &OtlpProvider,
 ) -> Result<(BackendKey, Otlp), Refusal> {
     let from = Referrer { kind: parameters::KIND, namespace };
-    let (collector, _) = backends::resolve(inputs, from, &provider.backend_ref)?;
+    let (collector, _) = backend::resolve(inputs, from, &provider.backend_ref)?;
     let secret = provider.headers_secret_name.as_ref().map(|name| ObjectKey::new(namespace, name));
     let client_certificate = match collector.kind {
         BackendKind::XBackend => x_backends::client_secret(inputs, &collector.object),

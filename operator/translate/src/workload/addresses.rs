@@ -1,208 +1,230 @@
-//! The Services that a Gateway has its addresses by. Its own one gives what the parameters say. For addresses of the cluster that it
-//! asks for besides, and that its own one does not bring along, there are others.
+//! Compares the addresses that a Gateway requests in `spec.addresses` with those that it has (GEP-5093).
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use k8s_openapi::api::core::v1::{Service, ServiceSpec};
-use postern_api::kinds::ObjectSet;
-use postern_api::types::{Gateway, GatewayAddress, GatewayStatusAddress};
-use postern_config::ObjectKey;
+use postern_api::types::{GatewayAddress, GatewayStatusAddress};
 
-use super::{LONGEST, hashed, is_of};
-use crate::addresses::{CLUSTER, HOSTNAME, Wanted};
-use crate::snapshot::ServiceType;
+use crate::refusal::{Reason, Refusal};
+use crate::snapshot::ObservedGateway;
 
-/// What the Services of a Gateway have to be.
-#[derive(Debug, Eq, PartialEq)]
-pub(super) struct Services {
-    /// The type of its own Service.
-    pub(super) kind: ServiceType,
-    /// The address that its load balancer has to have.
-    pub(super) balanced: Option<String>,
-    /// The addresses that the others have to have, by their names; `None` is any of the cluster.
-    pub(super) others: BTreeMap<String, Option<String>>,
+/// The type of addresses.
+pub(crate) const IP_ADDRESS: &str = "IPAddress";
+/// The type of names, which some load balancers have in place of addresses.
+pub(crate) const HOSTNAME: &str = "Hostname";
+/// The routability of an address that is the cluster IP of a Service.
+pub(crate) const CLUSTER: &str = "Cluster";
+/// The routability that is reserved for conformance tests. It guarantees nothing, so an address of the cluster will do.
+const SENTINEL: &str = "testing.x-k8s.io/sentinel";
+
+/// An address that a Gateway asks for.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum Wanted<'a> {
+    /// Any name.
+    Hostname,
+    /// An address as the Service type of the Gateway gives it: this one, or any.
+    Default(Option<&'a str>),
+    /// An address of the cluster: this one, or any.
+    Cluster(Option<&'a str>),
+    /// What no cluster gives.
+    Unsupported,
 }
 
-impl Services {
-    /// Returns the Services for these requests, where the own one has a name, and a type unless the requests exclude it.
-    pub(super) fn new(own: &str, kind: ServiceType, requests: &[GatewayAddress]) -> Self {
-        let wanted = || requests.iter().map(Wanted::new);
-        let has_default = requests.is_empty() || wanted().any(Wanted::is_default);
-        // Whoever asks for addresses of the cluster alone gets no public one, and no port of a node.
-        let kind = if has_default { kind } else { ServiceType::ClusterIp };
-        let is_balanced = kind == ServiceType::LoadBalancer;
-        let mut services = Self { kind, balanced: None, others: BTreeMap::new() };
-        // The own Service has an address of the cluster as well, which may be the one that the Gateway has by default.
-        let mut has_spare = is_balanced || !has_default;
-        for (index, wanted) in wanted().enumerate() {
-            match wanted {
-                Wanted::Hostname | Wanted::Default(None) | Wanted::Unsupported => {}
-                Wanted::Default(Some(address)) if is_balanced => {
-                    services.balanced.get_or_insert_with(|| address.into());
-                }
-                Wanted::Cluster(None) if has_spare => has_spare = false,
-                Wanted::Default(Some(_)) | Wanted::Cluster(_) => {
-                    services.others.insert(other_name(own, requests, index), wanted.value().map(canonical));
-                }
-            }
+impl<'a> Wanted<'a> {
+    /// Returns what an entry of `spec.addresses` asks for.
+    pub(crate) fn new(request: &'a GatewayAddress) -> Self {
+        let value = request.value.as_deref().filter(|value| !value.is_empty());
+        let routability = request.routability.as_deref().unwrap_or_default();
+        match (request.kind.as_deref().unwrap_or(IP_ADDRESS), routability) {
+            (HOSTNAME, "") => Self::Hostname,
+            (IP_ADDRESS, "") => Self::Default(value),
+            (IP_ADDRESS, CLUSTER | SENTINEL) => Self::Cluster(value),
+            _ => Self::Unsupported,
         }
-        services
+    }
+
+    /// Returns whether the Service type of the Gateway decides what it gets.
+    pub(crate) fn is_default(self) -> bool {
+        matches!(self, Self::Hostname | Self::Default(_))
+    }
+
+    /// Returns the very address that it asks for.
+    pub(crate) fn value(self) -> Option<&'a str> {
+        match self {
+            Self::Default(value) | Self::Cluster(value) => value,
+            Self::Hostname | Self::Unsupported => None,
+        }
+    }
+
+    fn fits(self, address: &GatewayStatusAddress) -> bool {
+        let kind = if self == Self::Hostname { HOSTNAME } else { IP_ADDRESS };
+        address.kind.as_deref() == Some(kind)
+            && self.value().is_none_or(|value| same_address(&address.value, value))
     }
 }
 
-/// Returns the name of the Service for the request at a place, if it has one. It depends on what is asked for and not on the place.
-fn other_name(own: &str, requests: &[GatewayAddress], index: usize) -> String {
-    let wanted = Wanted::new(&requests[index]);
-    let same = requests[..index].iter().filter(|request| Wanted::new(request) == wanted).count();
-    let value = match wanted {
-        Wanted::Cluster(None) => String::new(),
-        // What may be any address has no Service like this, and must not share the name of one.
-        _ => wanted.value().map_or_else(|| "-".into(), canonical),
-    };
-    hashed(own, &format!("{own}/{value}/{same}"), LONGEST)
+/// What a Gateway has of the addresses that it asks for.
+#[derive(Debug)]
+pub(crate) struct Assignment {
+    /// The addresses for its status.
+    pub(crate) addresses: Vec<GatewayStatusAddress>,
+    /// Whether it is a cluster that assigns them.
+    is_assigned: bool,
+    /// Whether any request is satisfied.
+    is_partial: bool,
+    /// The requests that are not satisfied.
+    missing: Vec<Missing>,
 }
 
-/// Returns an address as the API server spells it.
-fn canonical(address: &str) -> String {
-    address.parse::<IpAddr>().map_or_else(|_| address.into(), |address| address.to_string())
+/// A request that is not satisfied.
+#[derive(Debug)]
+struct Missing {
+    /// Its place in `spec.addresses`.
+    index: usize,
+    /// Whether it is for one address, and for no routability.
+    is_static: bool,
+    /// The fact, then what to do.
+    why: String,
 }
 
-/// Returns the Services that may exist for the requests of a Gateway besides its own, one for each request.
-pub fn other_services(own: &ObjectKey, gateway: &Gateway) -> Vec<ObjectKey> {
-    let requests = &gateway.spec.addresses;
-    let name = |index| ObjectKey::new(own.namespace.as_str(), other_name(&own.name, requests, index));
-    (0..requests.len()).map(name).collect()
-}
-
-/// Returns the addresses that a Gateway has by its own Service without asking, and those of the cluster that it has besides. Services
-/// that do not exist or are not ours have none.
-pub fn addresses(
-    objects: &ObjectSet,
-    own: &ObjectKey,
-    gateway: &Gateway,
-) -> (Vec<GatewayStatusAddress>, Vec<GatewayStatusAddress>) {
-    let find = |key: &ObjectKey| {
-        let service = objects.services.get(key).filter(|service| is_of(&service.metadata, gateway))?;
-        service.spec.as_ref().map(|spec| (&**service, spec))
-    };
-    let others = other_services(own, gateway);
-    let mut further =
-        Vec::from_iter(others.iter().filter_map(find).flat_map(|(_, spec)| cluster_addresses(spec)));
-    let Some((service, spec)) = find(own) else { return (Vec::new(), further) };
-    if spec.type_.as_deref() == Some("LoadBalancer") {
-        further.extend(cluster_addresses(spec));
-        return (balanced_addresses(service), further);
-    }
-    if spec.cluster_ip.as_deref() == Some("None") {
-        return (vec![host(format!("{}.{}.svc", own.name, own.namespace))], further);
-    }
-    let external = spec.external_ips.iter().flatten().map(GatewayStatusAddress::ip);
-    (cluster_addresses(spec).chain(external).collect(), further)
-}
-
-fn cluster_addresses(spec: &ServiceSpec) -> impl Iterator<Item = GatewayStatusAddress> {
-    let addresses =
-        spec.cluster_ips.iter().flatten().filter(|address| !["", "None"].contains(&address.as_str()));
-    addresses.map(|address| GatewayStatusAddress {
-        routability: Some(CLUSTER.into()),
-        ..GatewayStatusAddress::ip(address)
-    })
-}
-
-fn balanced_addresses(service: &Service) -> Vec<GatewayStatusAddress> {
-    let balancer = service.status.as_ref().and_then(|status| status.load_balancer.as_ref());
-    let ingress = balancer.and_then(|balancer| balancer.ingress.as_ref()).into_iter().flatten();
-    let given = ingress.filter_map(|ingress| match (&ingress.ip, &ingress.hostname) {
-        (Some(address), _) => Some(GatewayStatusAddress::ip(address)),
-        (None, Some(name)) => Some(host(name.clone())),
-        (None, None) => None,
-    });
-    given.collect()
-}
-
-fn host(name: String) -> GatewayStatusAddress {
-    GatewayStatusAddress { kind: Some(HOSTNAME.into()), ..GatewayStatusAddress::ip(name) }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use ServiceType::{ClusterIp, Headless, LoadBalancer, NodePort};
-
-    use super::*;
-
-    /// Requests as `VALUE ROUTABILITY`, `-` for any value, and `name` for a hostname.
-    fn requests(texts: &[&str]) -> Vec<GatewayAddress> {
-        let request = |text: &&str| {
-            let (value, routability) = text.split_once(' ').unwrap_or((text, ""));
-            GatewayAddress {
-                kind: (value == "name").then(|| HOSTNAME.into()),
-                value: Some(value.into()).filter(|_| !["-", "name"].contains(&value)),
-                routability: Some(routability.into()),
-            }
+impl Assignment {
+    /// Finds the addresses of a Gateway with these requests.
+    pub(crate) fn new(requests: &[GatewayAddress], observed: &ObservedGateway) -> Self {
+        let own = observed.addresses.clone();
+        let (addresses, missing) = match &observed.requested {
+            Some(requested) if !requests.is_empty() => assign(requests, own, requested.further.clone()),
+            _ => keep(requests, own),
         };
-        texts.iter().map(request).collect()
-    }
-
-    fn services(kind: ServiceType, texts: &[&str]) -> (ServiceType, Option<String>, Vec<Option<String>>) {
-        let Services { kind, balanced, others } = Services::new("web-postern", kind, &requests(texts));
-        let mut others = Vec::from_iter(others.into_values());
-        others.sort();
-        (kind, balanced, others)
-    }
-
-    #[test]
-    fn routability_cluster_alone_excludes_load_balancers_and_node_ports() {
-        for kind in [LoadBalancer, ClusterIp, NodePort, Headless] {
-            assert_eq!(services(kind, &["- Cluster"]), (ClusterIp, None, vec![]));
-            assert_eq!(services(kind, &["- example.com/corp-wan"]), (ClusterIp, None, vec![]));
-            assert_eq!(services(kind, &[]), (kind, None, vec![]));
-            assert_eq!(services(kind, &["-"]), (kind, None, vec![]));
+        let is_partial = missing.len() < requests.len();
+        let missing = missing.into_iter().map(|index| {
+            let wanted = Wanted::new(&requests[index]);
+            let obstacle = observed.requested.as_ref().and_then(|requested| requested.obstacles.get(&index));
+            let why = obstacle.cloned().unwrap_or_else(|| why(wanted, &requests[index], &observed.addresses));
+            Missing { index, is_static: matches!(wanted, Wanted::Default(Some(_))), why }
+        });
+        Self {
+            is_assigned: observed.requested.is_some() && !addresses.is_empty(),
+            is_partial,
+            missing: missing.collect(),
+            addresses,
         }
     }
 
-    #[test]
-    fn routability_cluster_beside_an_empty_one_needs_another_service_unless_there_is_a_load_balancer() {
-        assert_eq!(services(LoadBalancer, &["-", "- Cluster"]), (LoadBalancer, None, vec![]));
-        assert_eq!(services(LoadBalancer, &["name", "- Cluster"]), (LoadBalancer, None, vec![]));
-        assert_eq!(
-            services(LoadBalancer, &["-", "- Cluster", "- Cluster"]),
-            (LoadBalancer, None, vec![None])
-        );
-        for kind in [ClusterIp, NodePort, Headless] {
-            assert_eq!(services(kind, &["- Cluster", "-"]), (kind, None, vec![None]));
+    /// Returns why the Gateway is not programmed: it has none of the addresses that it asks for, or not the very one.
+    pub(crate) fn not_programmed(&self) -> Option<Refusal> {
+        if let Some(unusable) = self.missing.iter().find(|missing| missing.is_static) {
+            return Some(Reason::AddressNotUsable.because(unusable.why.as_str()));
+        }
+        let first = self.missing.first().filter(|_| self.addresses.is_empty())?;
+        Some(Reason::AddressNotAssigned.because(first.why.as_str()))
+    }
+
+    /// Returns the condition `AddressesAssigned`: fine, or which requests are not satisfied. There is none before there is an answer.
+    pub(crate) fn condition(&self) -> Option<Result<(), Refusal>> {
+        if self.missing.is_empty() {
+            return self.is_assigned.then_some(Ok(()));
+        }
+        let reason = if self.is_partial { Reason::PartiallyAssigned } else { Reason::NotAssigned };
+        let all =
+            self.missing.iter().map(|Missing { index, why, .. }| format!("`addresses[{index}]`: {why}"));
+        Some(Err(reason.because(Vec::from_iter(all).join("; "))))
+    }
+}
+
+/// Finds an address for each request, and returns them with the places of the requests that have none. `own` are the addresses that
+/// the Gateway has without asking, `further` those that it has besides.
+fn assign(
+    requests: &[GatewayAddress],
+    mut own: Vec<GatewayStatusAddress>,
+    mut further: Vec<GatewayStatusAddress>,
+) -> (Vec<GatewayStatusAddress>, Vec<usize>) {
+    let mut order = Vec::from_iter(0..requests.len());
+    // Whoever asks for one address can take no other.
+    order.sort_by_key(|index| Wanted::new(&requests[*index]).value().is_none());
+    let mut found = BTreeMap::new();
+    for index in order {
+        found.extend(take(&requests[index], &mut own, &mut further).map(|address| (index, address)));
+    }
+    let missing = Vec::from_iter((0..requests.len()).filter(|index| !found.contains_key(index)));
+    let mut addresses = Vec::from_iter(found.into_values());
+    // What the network gave in place of the address that was asked for is still where the Gateway is reached.
+    if missing.iter().any(|index| Wanted::new(&requests[*index]).is_default()) {
+        addresses.append(&mut own);
+    }
+    (addresses, missing)
+}
+
+/// Takes the address for a request out of those that are left.
+fn take(
+    request: &GatewayAddress,
+    own: &mut Vec<GatewayStatusAddress>,
+    further: &mut Vec<GatewayStatusAddress>,
+) -> Option<GatewayStatusAddress> {
+    let wanted = Wanted::new(request);
+    let fits = |address: &GatewayStatusAddress| wanted.fits(address);
+    match wanted {
+        Wanted::Unsupported => None,
+        Wanted::Hostname | Wanted::Default(None) => remove(own, fits),
+        Wanted::Default(Some(_)) => remove(own, fits).or_else(|| remove(further, fits)),
+        Wanted::Cluster(_) => {
+            let is_inside = |address: &GatewayStatusAddress| address.routability.as_deref() == Some(CLUSTER);
+            let found = remove(further, fits)
+                .or_else(|| remove(own, |address| is_inside(address) && fits(address)))?;
+            // The value for conformance tests is reported as it was asked for.
+            Some(GatewayStatusAddress { routability: request.routability.clone(), ..found })
         }
     }
+}
 
-    #[test]
-    fn static_address_is_that_of_the_load_balancer_or_of_another_service() {
-        let [balanced, inside] = ["192.0.2.1", "10.96.0.1"].map(|address| Some(address.to_owned()));
-        let both = ["192.0.2.1", "10.96.0.1 Cluster"];
-        assert_eq!(services(LoadBalancer, &both), (LoadBalancer, balanced, vec![inside.clone()]));
-        assert_eq!(services(LoadBalancer, &both[1..]), (ClusterIp, None, vec![inside.clone()]));
-        assert_eq!(services(ClusterIp, &["10.96.0.1"]), (ClusterIp, None, vec![inside]));
-    }
+fn remove(
+    from: &mut Vec<GatewayStatusAddress>,
+    fits: impl Fn(&GatewayStatusAddress) -> bool,
+) -> Option<GatewayStatusAddress> {
+    Some(from.remove(from.iter().position(fits)?))
+}
 
-    #[test]
-    fn requests_for_any_address_do_not_share_a_service() {
-        let spec = serde_json::json!({ "gatewayClassName": "postern", "listeners": [] });
-        let mut gateway: Gateway =
-            serde_json::from_value(serde_json::json!({ "spec": spec })).expect("valid");
-        gateway.spec.addresses = requests(&["-", "- Cluster", "- Cluster"]);
-        let services = other_services(&ObjectKey::new("shop", "web"), &gateway);
-        assert_eq!(BTreeSet::from_iter(&services).len(), 3, "{services:?}");
-    }
+/// Returns the addresses of a Gateway that asks for none, or that no cluster assigns any: then only what no cluster gives is missing.
+fn keep(
+    requests: &[GatewayAddress],
+    mut own: Vec<GatewayStatusAddress>,
+) -> (Vec<GatewayStatusAddress>, Vec<usize>) {
+    let is_missing = |index: &usize| Wanted::new(&requests[*index]) == Wanted::Unsupported;
+    let missing = Vec::from_iter((0..requests.len()).filter(is_missing));
+    own.retain(|_| requests.is_empty() || missing.len() < requests.len());
+    (own, missing)
+}
 
-    #[test]
-    fn names_of_other_services_do_not_depend_on_the_order_and_the_spelling_of_requests() {
-        let names = |texts: &[&str]| {
-            let services = Services::new("web-postern", ClusterIp, &requests(texts));
-            Vec::from_iter(services.others.into_keys())
-        };
-        let all = names(&["-", "fd00::1 Cluster", "- Cluster", "- Cluster"]);
-        assert_eq!(all.len(), 3);
-        assert_eq!(names(&["- Cluster", "- Cluster", "FD00:0::1 Cluster", "-"]), all);
+/// Returns why a request is not satisfied, and what to do, given the addresses that the Gateway has without asking.
+fn why(wanted: Wanted<'_>, request: &GatewayAddress, own: &[GatewayStatusAddress]) -> String {
+    let has = |kind: &str| own.iter().any(|address| address.kind.as_deref() == Some(kind));
+    match wanted {
+        Wanted::Unsupported if request.kind.as_deref() == Some(HOSTNAME) => {
+            "a hostname has no routability here: remove it, or use the type IPAddress".into()
+        }
+        Wanted::Unsupported => {
+            let routability = request.routability.as_deref().unwrap_or_default();
+            format!("the routability `{routability}` is not supported: use `{CLUSTER}`, or remove it")
+        }
+        Wanted::Default(Some(value)) | Wanted::Cluster(Some(value)) => {
+            format!("the address `{value}` was not assigned: use one that the network can give")
+        }
+        Wanted::Hostname if has(IP_ADDRESS) => {
+            "the network gives addresses and no hostname: use the type IPAddress".into()
+        }
+        Wanted::Default(None) if has(IP_ADDRESS) => format!(
+            "the network gives no further address: remove the entry, or ask for the routability `{CLUSTER}`"
+        ),
+        Wanted::Default(None) if has(HOSTNAME) => {
+            "the network gives a hostname and no address: use the type Hostname".into()
+        }
+        Wanted::Hostname | Wanted::Default(None) | Wanted::Cluster(None) => {
+            "no address has been assigned yet".into()
+        }
     }
+}
+
+/// Returns whether two texts are the same address. IPv6 addresses have several spellings.
+fn same_address(one: &str, other: &str) -> bool {
+    let ip = |text: &str| text.parse::<IpAddr>().ok();
+    one == other || ip(one).is_some_and(|one| ip(other) == Some(one))
 }

@@ -1,6 +1,7 @@
 //! What runs a Gateway on a cluster: its ServiceAccount, CA bundle, Deployment and Service, and the addresses that follow.
 
-mod addresses;
+mod address_services;
+pub(crate) mod addresses;
 mod network_policy;
 mod pod;
 mod pod_selector;
@@ -9,7 +10,7 @@ mod service;
 
 use std::collections::BTreeMap;
 
-pub use addresses::{addresses, other_services};
+pub use address_services::{addresses, other_services};
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use k8s_openapi::api::core::v1::{ConfigMap, Service, ServiceAccount};
@@ -26,7 +27,7 @@ use postern_config::Config;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use self::addresses::Services;
+use self::address_services::Services;
 use crate::snapshot::{Infrastructure, ServiceType, Settings};
 
 /// The label that names the Gateway of an object (GEP-1762).

@@ -3,7 +3,8 @@
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::kinds::{self, ObjectSet};
+use postern_api::kinds;
+use postern_api::kinds::ObjectSet;
 use postern_api::types::XBackend;
 use postern_config::ObjectKey;
 use serde_json::json;

@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use super::filters::{self, header_value};
+use super::filters::header_value;
 use super::grpc_route::backend_ref;
 use super::pattern::PATH;
 use super::references::{header_name, hostname, parents, section_name};
 use super::rules::{WithinField, max_128_matches, unique_names, violated, violating_items};
 use super::session::{duration, persistence};
 use super::{
-    Node, RelativePath, Schema, Step, integer, list, object, optional, required, string, string_enum,
+    Node, RelativePath, Schema, Step, filters, integer, list, object, optional, required, string, string_enum,
 };
 use crate::durations;
 use crate::types::HTTP_METHODS;

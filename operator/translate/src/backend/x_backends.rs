@@ -1,0 +1,202 @@
+//! Translates XBackends (GEP-4894): destinations that carry their own connection settings.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use postern_api::kinds;
+use postern_api::types::{
+    Kind, Service, XBackend, XBackendProtocol, XBackendSpec, XBackendTls, XBackendTlsMode, XBackendType,
+};
+use postern_config::{Backend, BackendTls, CertificateKey, ExternalHostname, Hostname, ObjectKey, Transport};
+
+use super::session_persistence;
+use crate::inputs::grants::Referrer;
+use crate::inputs::{Inputs, Memo};
+use crate::refusal::{Reason, Refusal};
+use crate::tls::authorities::{Authorities, Found};
+use crate::tls::certificates::Pair;
+use crate::tls::{authorities, certificates};
+use crate::{backend, workload};
+
+/// What all XBackends ask for.
+pub(crate) type Destinations = Memo<ObjectKey, Destination>;
+
+/// What an XBackend asks for.
+#[derive(Debug, Default)]
+pub(crate) struct Destination {
+    /// As data planes get it, but for the endpoints. Where it cannot be honored, it has no address to send anything to.
+    backend: Arc<Backend>,
+    /// The Service that finds its pods. It stays when something else cannot be honored, so that they are known again at once.
+    pub(crate) pod_selector: Option<Arc<Service>>,
+    /// Why it cannot be honored.
+    pub(crate) refusal: Option<Refusal>,
+    /// Why a reference of it cannot be followed.
+    pub(crate) unresolved: Option<Refusal>,
+    /// The authorities that it names.
+    authorities: Authorities,
+    /// The certificate that Gateways present to it.
+    pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
+}
+
+impl Destination {
+    /// Returns the backend with its endpoints.
+    pub(crate) fn backend(&self, inputs: &Inputs<'_>) -> Arc<Backend> {
+        let Some(service) = self.pod_selector.as_ref().filter(|_| self.refusal.is_none()) else {
+            return self.backend.clone();
+        };
+        let endpoints = backend::endpoints(inputs, &kinds::key(&service.metadata), "", Transport::Tcp);
+        Arc::new(Backend { endpoints, ..Backend::clone(&self.backend) })
+    }
+
+    /// Returns the authorities and the certificate that the backend refers to.
+    pub(crate) fn references(&self) -> (&[Found], Option<&(CertificateKey, Pair)>) {
+        match self.backend.tls {
+            Some(_) => (&self.authorities.found, self.client_certificate.as_ref()),
+            None => (&[], None),
+        }
+    }
+}
+
+/// Resolves what an XBackend asks for.
+pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &XBackend) -> Destination {
+    let spec = &object.spec;
+    let from = Referrer { kind: XBackendSpec::KIND, namespace: &key.namespace };
+    let mut destination = Destination::default();
+    let backend = check(spec).and_then(|()| {
+        let mut backend = Backend::default();
+        if spec.kind == XBackendType::EndpointSelector {
+            destination.pod_selector = Some(pod_selector(inputs, object)?);
+            let name = format!("{}/{key}", XBackendSpec::KIND);
+            let wanted = spec.session_persistence.as_ref();
+            backend.session_persistence =
+                wanted.map(|wanted| session_persistence::translate(wanted, &name)).transpose()?;
+        } else {
+            backend.external_hostname = Some(external_hostname(spec)?);
+        }
+        let tls = spec.tls.as_ref().filter(|tls| tls.mode != XBackendTlsMode::None);
+        backend.tls = tls.map(|tls| self::tls(inputs, from, tls, &mut destination)).transpose()?;
+        Ok(backend)
+    });
+    let backend = backend.unwrap_or_else(|refusal| {
+        let fault = Some((&refusal).into());
+        destination.refusal = Some(refusal);
+        Backend { fault, ..Backend::default() }
+    });
+    Destination { backend: Arc::new(backend), ..destination }
+}
+
+/// Returns the Secret whose key data planes get in order to connect to an XBackend.
+pub(crate) fn client_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Option<ObjectKey> {
+    let (secret, _) = resolve(inputs, key, inputs.object::<XBackend>(key)?).client_certificate?;
+    Some(secret)
+}
+
+/// Refuses what we do not do, and fields that we do not know: they may say how to protect a request.
+fn check(spec: &XBackendSpec) -> Result<(), Refusal> {
+    let for_hosts = [("externalHostname", spec.external_hostname.is_some())];
+    let for_pods = [
+        ("endpointSelector", spec.endpoint_selector.is_some()),
+        ("sessionPersistence", spec.session_persistence.is_some()),
+    ];
+    let misplaced = match &spec.kind {
+        XBackendType::ExternalHostname => for_pods.as_slice(),
+        XBackendType::EndpointSelector => &for_hosts,
+        XBackendType::Unknown(kind) => {
+            return unsupported(format!(
+                "the type {kind} is not supported: use ExternalHostname or EndpointSelector"
+            ));
+        }
+    };
+    if let Some((field, _)) = misplaced.iter().find(|(_, is_set)| *is_set) {
+        return unsupported(format!("`{field}` does not belong to the type {}: remove it", spec.kind));
+    }
+    if let Some(protocol @ (XBackendProtocol::Tcp | XBackendProtocol::Mcp | XBackendProtocol::Unknown(_))) =
+        &spec.protocol
+    {
+        let message = format!("the protocol {protocol} is not supported: use HTTP, HTTP2, H2C, GRPC or WSS");
+        return Err(Reason::UnsupportedProtocol.because(message));
+    }
+    let host = spec.external_hostname.iter().map(|host| &host.unknown);
+    let pods = spec.endpoint_selector.iter().map(|pods| &pods.unknown);
+    let tls = spec.tls.iter().map(|tls| &tls.unknown);
+    let mut fields = [&spec.unknown, &spec.port.unknown].into_iter().chain(host).chain(pods).chain(tls);
+    match fields.find_map(|fields| fields.keys().next()) {
+        Some(field) => unsupported(format!("the field `{field}` is not known: remove it")),
+        None => Ok(()),
+    }
+}
+
+/// Returns the host and its port. Names of the cluster or of the machine would lead past Services and ReferenceGrants.
+fn external_hostname(spec: &XBackendSpec) -> Result<ExternalHostname, Refusal> {
+    const INTERNAL: [&str; 2] = [".cluster.local", ".localhost"];
+    let text = spec.external_hostname.as_ref().map_or("", |host| &host.hostname);
+    let is_external = |name: &str| {
+        let suffixed = format!(".{name}");
+        name.parse::<IpAddr>().is_err() && !INTERNAL.iter().any(|domain| suffixed.ends_with(domain))
+    };
+    let hostname = match text.parse() {
+        Ok(Hostname::Exact(name)) if is_external(&name) => Hostname::Exact(name),
+        _ => {
+            return unsupported(format!(
+                "`{text}` is not the name of an external host: use a name such as api.example.com, and Services in the cluster"
+            ));
+        }
+    };
+    Ok(ExternalHostname { hostname, port: port(spec)? })
+}
+
+fn port(spec: &XBackendSpec) -> Result<u16, Refusal> {
+    match spec.port.number {
+        Some(port @ 1..) => Ok(port),
+        _ => unsupported("`port.number` is missing: add it".into()),
+    }
+}
+
+/// Returns the Service that finds the pods, unless its name is taken: its endpoints would be those that somebody else chose.
+fn pod_selector(inputs: &Inputs<'_>, object: &XBackend) -> Result<Arc<Service>, Refusal> {
+    port(&object.spec)?;
+    let Some(service) = workload::pod_selector(inputs.settings, object) else {
+        return unsupported("`endpointSelector.matchLabels` selects no pods: add a label".into());
+    };
+    let key = kinds::key(&service.metadata);
+    match inputs.object::<Service>(&key) {
+        Some(present) if !workload::is_of(&present.metadata, object) => Err(Reason::Invalid.because(format!(
+            "Service `{key}`, which is to find the pods, exists and does not belong to this XBackend: delete it"
+        ))),
+        _ => Ok(Arc::new(service)),
+    }
+}
+
+fn tls(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    wanted: &XBackendTls,
+    destination: &mut Destination,
+) -> Result<BackendTls, Refusal> {
+    let with_client = match &wanted.mode {
+        XBackendTlsMode::ClientAndServer => true,
+        XBackendTlsMode::ServerOnly => false,
+        mode => return unsupported(format!("the TLS mode {mode} is not supported: use ClientAndServer")),
+    };
+    let Some(validation) = &wanted.validation else {
+        return unsupported("`tls.validation` is missing: say whom to trust".into());
+    };
+    let references = &validation.ca_certificate_refs;
+    destination.authorities = authorities::resolve(inputs, from, references, Reason::InvalidKind);
+    destination.unresolved = destination.authorities.refusal.clone();
+    let mut tls = backend::tls::settings(validation, &destination.authorities)?;
+    if with_client {
+        let Some(reference) = &wanted.client_certificate_ref else {
+            return unsupported("`tls.clientCertificateRef` is missing: name a Secret".into());
+        };
+        let (key, pair) = certificates::for_backends(inputs, from, reference)
+            .inspect_err(|refusal| destination.unresolved = Some(refusal.clone()))?;
+        tls.client_certificate = Some(key.clone());
+        destination.client_certificate = Some((key, pair));
+    }
+    Ok(tls)
+}
+
+fn unsupported<T>(message: String) -> Result<T, Refusal> {
+    Err(Reason::UnsupportedValue.because(message))
+}

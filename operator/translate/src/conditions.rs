@@ -1,0 +1,97 @@
+//! Conditions as they stand in a status.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::types::{Condition, ConditionStatus};
+
+use crate::refusal::{Reason, Refusal, names, sentence};
+
+/// The types of conditions that are ours to set and to remove; others on the same object are not.
+pub const CONDITION_TYPES: &[&str] = &[
+    ConditionType::Accepted.as_str(),
+    ConditionType::AddressesAssigned.as_str(),
+    ConditionType::Conflicted.as_str(),
+    ConditionType::InsecureFrontendValidationMode.as_str(),
+    ConditionType::OverlappingTLSConfig.as_str(),
+    ConditionType::PartiallyInvalid.as_str(),
+    ConditionType::Programmed.as_str(),
+    ConditionType::ResolvedRefs.as_str(),
+    ConditionType::SupportedVersion.as_str(),
+];
+
+names! {
+    /// The types of our conditions.
+    ConditionType {
+        Accepted,
+        AddressesAssigned,
+        Conflicted,
+        InsecureFrontendValidationMode,
+        OverlappingTLSConfig,
+        PartiallyInvalid,
+        Programmed,
+        ResolvedRefs,
+        SupportedVersion,
+    }
+}
+
+/// The conditions of one object, all of one generation.
+pub(crate) struct Conditions {
+    generation: i64,
+    list: Vec<Condition>,
+}
+
+impl Conditions {
+    /// Conditions that speak of this object.
+    ///
+    /// The API server numbers generations from 1, so an object from a file, which has none, is at its first.
+    pub(crate) fn new(metadata: &ObjectMeta) -> Self {
+        // Most are those of routes, which have two.
+        Self { generation: metadata.generation.unwrap_or(1), list: Vec::with_capacity(2) }
+    }
+
+    /// Adds a condition that is True.
+    pub(crate) fn yes(self, kind: ConditionType, reason: Reason, message: impl Into<String>) -> Self {
+        self.add(kind, ConditionStatus::True, reason, sentence(message.into()))
+    }
+
+    /// Adds a condition that is False.
+    pub(crate) fn no(self, kind: ConditionType, refusal: &Refusal) -> Self {
+        self.add(kind, ConditionStatus::False, refusal.reason, refusal.message.clone())
+    }
+
+    /// Adds a condition that is Unknown.
+    pub(crate) fn unknown(self, kind: ConditionType, refusal: &Refusal) -> Self {
+        self.add(kind, ConditionStatus::Unknown, refusal.reason, refusal.message.clone())
+    }
+
+    /// Adds a condition that is True unless there is a refusal.
+    pub(crate) fn unless(
+        self,
+        refusal: Option<&Refusal>,
+        kind: ConditionType,
+        reason: Reason,
+        message: impl Into<String>,
+    ) -> Self {
+        match refusal {
+            Some(refusal) => self.no(kind, refusal),
+            None => self.yes(kind, reason, message),
+        }
+    }
+
+    fn add(mut self, kind: ConditionType, status: ConditionStatus, reason: Reason, message: String) -> Self {
+        self.list.push(Condition {
+            kind: kind.as_str().into(),
+            status,
+            reason: reason.as_str().into(),
+            message,
+            observed_generation: Some(self.generation),
+            last_transition_time: None,
+        });
+        self
+    }
+
+    /// Returns the conditions in the order of their types.
+    pub(crate) fn sorted(mut self) -> Vec<Condition> {
+        self.list.sort_by(|a, b| a.kind.cmp(&b.kind));
+        self.list
+    }
+}

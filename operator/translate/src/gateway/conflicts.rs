@@ -1,0 +1,259 @@
+//! Listeners of one Gateway that cannot be told apart, and those whose TLS settings overlap.
+//!
+//! The listeners of a Gateway and of its ListenerSets are one list, which may be long: nothing here compares all with all.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_api::types::{GatewaySpec, Kind, ProtocolType};
+use postern_config::Hostname;
+
+use super::listeners::OurListener;
+use crate::inputs::parents::{Exposure, ParentKey};
+use crate::refusal::{Reason, Refusal, quoted};
+
+/// Maximum number of ports of one Gateway. Each takes sockets in all of its data planes, and all are in one Service.
+const MAX_PORTS: usize = 256;
+
+/// What shares a port only with its like.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+enum Layer {
+    /// HTTP in cleartext, told apart by Host.
+    Http,
+    /// TLS, told apart by SNI, wherever it ends.
+    Tls,
+    /// Plain TCP, which nothing tells apart.
+    Tcp,
+    /// UDP, whose ports are not those of TCP.
+    Udp,
+}
+
+/// Returns the listeners of objects as they are beside each other. The objects are in the order of precedence: the Gateway, then
+/// its ListenerSets.
+pub(crate) fn settle(objects: &[&[Arc<OurListener>]]) -> Vec<Vec<Arc<OurListener>>> {
+    let mut claims = Claims::default();
+    let mut settled: Vec<_> = objects.iter().map(|listeners| claims.settle(listeners)).collect();
+    let overlaps = Overlaps::new(settled.iter().flatten().filter(|listener| is_tls(listener)));
+    let mut overlapping = Vec::new();
+    for (object, listeners) in settled.iter().enumerate() {
+        let tls: Vec<&OurListener> = listeners.iter().map(|it| &**it).filter(|it| is_tls(it)).collect();
+        for (index, listener) in listeners.iter().enumerate().filter(|(_, listener)| is_tls(listener)) {
+            let overlap = overlaps.of(listener, &tls);
+            overlapping.extend(overlap.map(|overlap| (object, index, overlap)));
+        }
+    }
+    for (object, index, overlap) in overlapping {
+        Arc::make_mut(&mut settled[object][index]).overlap = Some(overlap);
+    }
+    settled
+}
+
+/// What the objects so far claim of each port, UDP apart from TCP.
+#[derive(Default)]
+struct Claims<'a>(BTreeMap<(bool, u16), BTreeMap<Layer, Hosts<'a>>>);
+
+/// Claimed hosts, each with the object that has it; `None` is all hosts.
+type Hosts<'a> = BTreeMap<Option<&'a Hostname>, &'a ParentKey>;
+
+impl<'a> Claims<'a> {
+    /// Judges the listeners of the next object, and adds what they claim.
+    ///
+    /// An earlier object wins ("the first Listener in the precedence list MUST be accepted", GEP-1713). Within one object none of
+    /// the indistinct listeners does, since the order of a list should not decide who is served.
+    fn settle(&mut self, listeners: &'a [Arc<OurListener>]) -> Vec<Arc<OurListener>> {
+        let lost: Vec<Option<Refusal>> = listeners.iter().map(|listener| self.conflict(listener)).collect();
+        let others = listeners.iter().zip(&lost).filter(|(_, lost)| lost.is_none());
+        let others: Vec<&OurListener> = others.map(|(listener, _)| &**listener).collect();
+        let are_distinct = are_distinct(&others);
+        let within = |listener| if are_distinct { None } else { conflict_within(listener, &others) };
+        let conflicts = listeners.iter().zip(lost).map(|(it, lost)| lost.or_else(|| within(it)));
+        let settled: Vec<Arc<OurListener>> = listeners
+            .iter()
+            .zip(conflicts)
+            .map(|(listener, conflict)| match conflict {
+                Some(conflict) => Arc::new(listener.displaced(conflict)),
+                None => listener.clone(),
+            })
+            .collect();
+        for (listener, settled) in listeners.iter().zip(&settled) {
+            // A mistake of the Gateway's owner must not hand a port or a host to a ListenerSet. One in a ListenerSet takes nothing
+            // from others.
+            let is_of_gateway = listener.offer.key.parent.kind == GatewaySpec::KIND;
+            if let Some((port, layer)) = place(listener)
+                && (is_of_gateway || settled.offer.exposure != Exposure::None)
+            {
+                let hosts = self.0.entry(port).or_default().entry(layer).or_default();
+                hosts.entry(listener.offer.hostname.as_ref()).or_insert(&listener.offer.key.parent);
+            }
+        }
+        settled
+    }
+
+    /// Returns the conflict of a listener with those of earlier objects.
+    fn conflict(&self, listener: &OurListener) -> Option<Refusal> {
+        let (port, layer) = place(listener)?;
+        let Some(layers) = self.0.get(&port) else {
+            let message = format!("the Gateway has {MAX_PORTS} ports already: use one of them");
+            return (self.0.len() >= MAX_PORTS).then(|| Reason::TooManyListeners.because(message));
+        };
+        let reader = &listener.offer.key.parent;
+        let mut unlike =
+            layers.iter().filter(|(other, _)| **other != layer).flat_map(|(_, hosts)| hosts.values());
+        if let Some(parent) = unlike.next() {
+            return Some(protocol_conflict(listener, &whose(parent, reader)));
+        }
+        let parent = layers.get(&layer)?.get(&listener.offer.hostname.as_ref())?;
+        Some(hostname_conflict(listener, &whose(parent, reader)))
+    }
+}
+
+/// Says whose a listener is to the author of another object, who may not know what is in other namespaces.
+fn whose(parent: &ParentKey, reader: &ParentKey) -> String {
+    if parent.kind == GatewaySpec::KIND || parent.key.namespace == reader.key.namespace {
+        format!("a listener of {parent}")
+    } else {
+        "a listener of an earlier ListenerSet in another namespace".into()
+    }
+}
+
+/// Returns whether no two listeners of an object are in conflict. Most are not, and then nobody has to be named.
+fn are_distinct(listeners: &[&OurListener]) -> bool {
+    let (mut layers, mut hosts) = (BTreeMap::new(), BTreeSet::new());
+    let mut claims = listeners.iter().filter_map(|it| Some((place(it)?, it.offer.hostname.as_ref())));
+    claims.all(|((port, layer), hostname)| {
+        *layers.entry(port).or_insert(layer) == layer && hosts.insert((port, hostname))
+    })
+}
+
+/// Returns the conflict of a listener with others of its object.
+fn conflict_within(listener: &OurListener, others: &[&OurListener]) -> Option<Refusal> {
+    let (port, layer) = place(listener)?;
+    let others = others.iter().filter(|other| other.offer.key.name != listener.offer.key.name);
+    let of_port =
+        others.filter_map(|other| place(other).filter(|(it, _)| *it == port).map(|(_, it)| (it, *other)));
+    let (like, unlike): (Vec<_>, Vec<_>) = of_port.partition(|(other, _)| *other == layer);
+    let named = |listeners: &[(Layer, &OurListener)]| {
+        format!("listener {}", quoted(listeners.iter().map(|(_, other)| &other.offer.key.name)))
+    };
+    if !unlike.is_empty() {
+        return Some(protocol_conflict(listener, &named(&unlike)));
+    }
+    let same: Vec<_> =
+        like.into_iter().filter(|(_, other)| other.offer.hostname == listener.offer.hostname).collect();
+    (!same.is_empty()).then(|| hostname_conflict(listener, &named(&same)))
+}
+
+fn protocol_conflict(listener: &OurListener, others: &str) -> Refusal {
+    Reason::ProtocolConflict.because(format!(
+        "port {} cannot speak {} here and another protocol on {others}: use another port",
+        listener.offer.port, listener.protocol,
+    ))
+}
+
+fn hostname_conflict(listener: &OurListener, others: &str) -> Refusal {
+    let hostname = listener.offer.hostname.as_ref();
+    Reason::HostnameConflict.because(format!(
+        "port {} has {} on {others} too: give each its own hostname or port",
+        listener.offer.port,
+        hostname.map_or_else(|| "all hostnames".into(), |host| format!("hostname `{host}`")),
+    ))
+}
+
+/// Returns the port that a listener claims, UDP apart from TCP, and how it is told apart there.
+fn place(listener: &OurListener) -> Option<((bool, u16), Layer)> {
+    let layer = match listener.protocol {
+        ProtocolType::Http => Layer::Http,
+        ProtocolType::Https | ProtocolType::Tls => Layer::Tls,
+        ProtocolType::Tcp => Layer::Tcp,
+        ProtocolType::Udp => Layer::Udp,
+        ProtocolType::Unknown(_) => return None,
+    };
+    listener.has_valid_hostname.then_some(((layer == Layer::Udp, listener.offer.port), layer))
+}
+
+fn is_tls(listener: &OurListener) -> bool {
+    listener.protocol == ProtocolType::Https && listener.has_valid_hostname && !listener.conflicted
+}
+
+/// The hosts of HTTPS listeners by port and suffix: `.example.com`, or nothing for all hosts.
+struct Overlaps<'a> {
+    /// The objects that claim all hosts with the suffix.
+    claimed: BTreeMap<(u16, &'a str), Parents<'a>>,
+    /// The objects that claim some of them.
+    below: BTreeMap<(u16, &'a str), Parents<'a>>,
+}
+
+/// One object, and whether there are more.
+struct Parents<'a>(&'a ParentKey, bool);
+
+impl<'a> Overlaps<'a> {
+    fn new(listeners: impl Iterator<Item = &'a Arc<OurListener>>) -> Self {
+        let mut overlaps = Self { claimed: BTreeMap::new(), below: BTreeMap::new() };
+        let add = |parents: &mut BTreeMap<(u16, &'a str), Parents<'a>>, place, parent: &'a ParentKey| {
+            let known = parents.entry(place).or_insert(Parents(parent, false));
+            known.1 |= known.0 != parent;
+        };
+        for listener in listeners {
+            let offer = &listener.offer;
+            for suffix in covering(offer.hostname.as_ref()) {
+                add(&mut overlaps.below, (offer.port, suffix), &offer.key.parent);
+            }
+            if let Some(suffix) = covered(offer.hostname.as_ref()) {
+                add(&mut overlaps.claimed, (offer.port, suffix), &offer.key.parent);
+            }
+        }
+        overlaps
+    }
+
+    /// Names those whose hosts overlap with a listener's; `own` are the HTTPS listeners of its object.
+    fn of(&self, listener: &OurListener, own: &[&OurListener]) -> Option<String> {
+        let offer = &listener.offer;
+        let hostname = offer.hostname.as_ref();
+        let above = covering(hostname).filter_map(|suffix| self.claimed.get(&(offer.port, suffix)));
+        let below = covered(hostname).and_then(|suffix| self.below.get(&(offer.port, suffix)));
+        let others: Vec<&Parents<'_>> = above.chain(below).collect();
+        if others.is_empty() {
+            return None;
+        }
+        let elsewhere = others.iter().any(|Parents(first, more)| *more || **first != offer.key.parent);
+        let own = own.iter().filter(|other| {
+            other.offer.key.name != offer.key.name
+                && other.offer.port == offer.port
+                && meet(hostname, other.offer.hostname.as_ref())
+        });
+        let names: Vec<&String> = own.map(|other| &other.offer.key.name).collect();
+        match (names.is_empty(), elsewhere) {
+            (true, false) => None,
+            (true, true) => Some("a listener of another object of the Gateway".into()),
+            (false, false) => Some(format!("listener {}", quoted(names))),
+            (false, true) => Some(format!("listener {} and of other objects of the Gateway", quoted(names))),
+        }
+    }
+}
+
+/// Returns the suffix of which a hostname has all hosts.
+fn covered(hostname: Option<&Hostname>) -> Option<&str> {
+    match hostname {
+        None => Some(""),
+        Some(Hostname::Wildcard(suffix)) => Some(suffix),
+        Some(Hostname::Exact(_)) => None,
+    }
+}
+
+/// Returns the suffixes that have all hosts of a hostname and others, too.
+fn covering(hostname: Option<&Hostname>) -> impl Iterator<Item = &str> {
+    let (name, own) = match hostname {
+        None => ("", 0),
+        Some(Hostname::Exact(name)) => (name.as_str(), 0),
+        Some(Hostname::Wildcard(suffix)) => (suffix.as_str(), 1),
+    };
+    let suffixes = name.match_indices('.').skip(own).map(|(at, _)| &name[at..]);
+    suffixes.chain(hostname.map(|_| ""))
+}
+
+fn meet(one: Option<&Hostname>, other: Option<&Hostname>) -> bool {
+    match (one, other) {
+        (Some(one), Some(other)) => one.intersect(other).is_some(),
+        (None, _) | (_, None) => true,
+    }
+}

@@ -1,0 +1,157 @@
+//! ListenerSets: whether their Gateway takes them, and what each of their listeners is by itself (GEP-1713).
+
+use std::sync::Arc;
+
+use postern_api::types::{Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Namespace};
+use postern_config::ObjectKey;
+
+use super::listeners::OurListener;
+use super::{classes, conflicts, listeners, unsupported};
+use crate::inputs::namespaces::AllowedNamespaces;
+use crate::inputs::parents::ParentKey;
+use crate::inputs::{Inputs, Memo};
+use crate::notes::Note;
+use crate::refusal::{Reason, Refusal};
+
+/// All ListenerSets by name.
+pub(crate) type ListenerSets = Memo<ObjectKey, ListenerSetResult>;
+
+/// What follows from a ListenerSet and its Gateway, whatever else is attached to that.
+#[derive(Debug)]
+pub(crate) struct ListenerSetResult {
+    /// The object.
+    pub(crate) object: Arc<ListenerSet>,
+    /// Why its Gateway takes nothing of it.
+    pub(crate) refusal: Option<Refusal>,
+    /// Its listeners; none where the Gateway does not take it, or is not ours.
+    pub(crate) listeners: Vec<Arc<OurListener>>,
+    /// Remarks that have no place in a status.
+    pub(crate) notes: Vec<Note>,
+}
+
+/// A ListenerSet of a Gateway of ours, beside the others.
+#[derive(Debug)]
+pub(crate) struct OurListenerSet {
+    /// Namespace and name.
+    pub(crate) key: ObjectKey,
+    /// The object.
+    pub(crate) object: Arc<ListenerSet>,
+    /// Why it is not accepted.
+    pub(crate) refusal: Option<Refusal>,
+    /// Its listeners, in the order of the object, each name once; none where the Gateway does not take it.
+    pub(crate) listeners: Vec<Arc<OurListener>>,
+}
+
+/// Judges a ListenerSet by itself.
+pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> ListenerSetResult {
+    let spec = &object.spec;
+    let mut result =
+        ListenerSetResult { object: object.clone(), refusal: None, listeners: Vec::new(), notes: Vec::new() };
+    let found = find(inputs, key, spec);
+    let (gateway, gateway_spec) = match found {
+        Ok(gateway) => gateway,
+        Err(message) => {
+            result.notes.push(Note { kind: ListenerSetSpec::KIND, object: key.clone(), message });
+            return result;
+        }
+    };
+    if !classes::claim(inputs, &gateway, gateway_spec) {
+        return result;
+    }
+    if let Err(refusal) = admit(inputs, key, spec, &gateway, gateway_spec) {
+        result.refusal = Some(refusal);
+        return result;
+    }
+    let parent = ParentKey::listener_set(key.clone());
+    result.notes.extend(unsupported::ignored_options(&parent, &spec.listeners));
+    result.listeners = listeners::resolve(inputs, &parent, &gateway, gateway_spec, &spec.listeners);
+    result
+}
+
+/// Finds the Gateway that a ListenerSet names. Fails with a remark: no controller writes a status for such a ListenerSet.
+fn find<'a>(
+    inputs: &Inputs<'a>,
+    key: &ObjectKey,
+    spec: &ListenerSetSpec,
+) -> Result<(ObjectKey, &'a GatewaySpec), String> {
+    let Some(gateway) = spec.parent_ref.gateway(&key.namespace) else {
+        let kind = &spec.parent_ref.kind;
+        return Err(format!("its parentRef names a {kind}, which cannot have ListenerSets: name a Gateway"));
+    };
+    inputs.get::<Gateway>(&gateway).map(|spec| (gateway.clone(), spec)).ok_or_else(|| {
+        let hint = inputs.nearest::<Gateway>(&gateway);
+        format!(
+            "Gateway `{gateway}` of its parentRef does not exist, so no controller will write a status for it{hint}"
+        )
+    })
+}
+
+/// Refuses a ListenerSet that its Gateway does not let attach.
+fn admit(
+    inputs: &Inputs<'_>,
+    key: &ObjectKey,
+    spec: &ListenerSetSpec,
+    gateway: &ObjectKey,
+    gateway_spec: &GatewaySpec,
+) -> Result<(), Refusal> {
+    if let Some(field) = spec.unknown.keys().chain(spec.parent_ref.unknown.keys()).next() {
+        return Err(Reason::Invalid.because(format!("the field `{field}` is not known: remove it")));
+    }
+    let allowed = gateway_spec.allowed_listeners.as_ref();
+    let namespaces = allowed.and_then(|allowed| allowed.namespaces.as_ref()).map(|it| &it.unknown);
+    let mut unknown = allowed.map(|allowed| &allowed.unknown).into_iter().chain(namespaces).flatten();
+    if let Some((field, _)) = unknown.next() {
+        return Err(Reason::NotAllowed.because(format!(
+            "the field `{field}` in `allowedListeners` of Gateway `{gateway}` is not known, and may keep ListenerSets away: remove it"
+        )));
+    }
+    let refuse = |why: &str| Reason::NotAllowed.because(format!("Gateway `{gateway}` {why}"));
+    let namespaces = AllowedNamespaces::of_listener_sets(allowed, &gateway.namespace)
+        .map_err(|refusal| refuse(&format!("takes no ListenerSets: {}", refusal.message)))?;
+    let namespace = key.namespace.as_str();
+    let labels = || inputs.get::<Namespace>(&ObjectKey::new("", namespace))?.as_ref();
+    if namespaces.contain(namespace, labels) {
+        return Ok(());
+    }
+    Err(refuse(&match namespaces {
+        AllowedNamespaces::None => "takes no ListenerSets: set its `allowedListeners`".to_owned(),
+        _ => format!("takes no ListenerSets of namespace `{namespace}`: see its `allowedListeners`"),
+    }))
+}
+
+/// Puts the listeners of a Gateway and those of its ListenerSets beside each other. Data planes get none of them unless the Gateway
+/// `is_served`.
+pub(crate) fn merge(
+    own: &[Arc<OurListener>],
+    sets: &[(&ObjectKey, &ListenerSetResult)],
+    is_served: bool,
+    refusal: Option<&Refusal>,
+) -> (Vec<Arc<OurListener>>, Vec<OurListenerSet>) {
+    let objects = std::iter::once(own).chain(sets.iter().map(|(_, set)| set.listeners.as_slice()));
+    let mut settled = conflicts::settle(&objects.collect::<Vec<_>>());
+    if !is_served {
+        settled.iter_mut().flatten().for_each(|listener| *listener = Arc::new(listener.withdrawn()));
+    }
+    let mut settled = settled.into_iter();
+    let own = settled.next().unwrap_or_default();
+    let sets = sets.iter().zip(settled).map(|((key, set), listeners)| OurListenerSet {
+        key: ObjectKey::clone(key),
+        object: set.object.clone(),
+        refusal: set.refusal.clone().or_else(|| refuse(refusal, &listeners)),
+        listeners,
+    });
+    (own, sets.collect())
+}
+
+/// Refuses a ListenerSet with its Gateway, or where none of its listeners can serve anything.
+///
+/// Invalid listeners of the Gateway do not count: a mistake in one object is not held against another.
+fn refuse(gateway: Option<&Refusal>, listeners: &[Arc<OurListener>]) -> Option<Refusal> {
+    if let Some(refusal) = gateway {
+        let reason =
+            if refusal.reason == Reason::Pending { Reason::Pending } else { Reason::ParentNotAccepted };
+        return Some(reason.because("the Gateway is not accepted: see its condition Accepted"));
+    }
+    let message = "no listener can serve anything: see the conditions of the listeners";
+    (!listeners.iter().any(|it| it.is_valid())).then(|| Reason::ListenersNotValid.because(message))
+}

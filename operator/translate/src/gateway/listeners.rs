@@ -1,0 +1,238 @@
+//! The listeners of Gateways and ListenerSets: what each can carry, and why it cannot.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use postern_api::kinds::routes_over;
+use postern_api::types::{CertificateMode, GROUP, GatewaySpec, Listener, ProtocolType};
+use postern_config::{
+    self as config, Authority, AuthorityKey, CertificateKey, ClientValidation, Filter, Hostname, ObjectKey,
+    Port, Protocol, RouteKind,
+};
+
+use super::{clients, unsupported};
+use crate::filters::PreRoutingFilters;
+use crate::inputs::Inputs;
+use crate::inputs::grants::Referrer;
+use crate::inputs::namespaces::AllowedNamespaces;
+use crate::inputs::parents::{Exposure, ListenerKey, ParentKey, ParentListener};
+use crate::refusal::{Reason, Refusal, one_of};
+use crate::tls::certificates;
+use crate::tls::certificates::{Certificates, Pair};
+use crate::{backend, filters};
+
+/// A listener of a Gateway of ours, or of a ListenerSet of such a Gateway.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub(crate) struct OurListener {
+    /// What it offers to routes.
+    pub(crate) offer: Arc<ParentListener>,
+    /// As the user wrote it.
+    pub(crate) protocol: ProtocolType,
+    /// Whether backends terminate the TLS of its connections.
+    pub(crate) is_passthrough: bool,
+    /// Whether its hostname is one, or is left out.
+    pub(crate) has_valid_hostname: bool,
+    /// Why it is not accepted; a conflict among other reasons.
+    pub(crate) refusal: Option<Refusal>,
+    /// Whether `refusal` is a conflict with other listeners.
+    pub(crate) conflicted: bool,
+    /// Why a reference of it cannot be followed, or a kind of route not be carried.
+    pub(crate) unresolved: Option<Refusal>,
+    /// The certificates that could be resolved, in the order of the object.
+    pub(crate) certificates: Vec<(CertificateKey, Pair)>,
+    /// How its clients are validated; `None` asks them for no certificate.
+    pub(crate) client_validation: Option<ClientValidation>,
+    /// The authorities that may have issued the certificates of clients.
+    pub(crate) authorities: Vec<(AuthorityKey, Arc<Authority>)>,
+    /// What requests pass before a route is selected.
+    pub(crate) filters: Vec<Filter>,
+    /// Whose hostnames overlap with this one's on the same port, under TLS: "listener `a`".
+    pub(crate) overlap: Option<String>,
+}
+
+/// Judges the listeners of a Gateway, or of a ListenerSet that it takes: each by itself, in the order of the object and each
+/// name once.
+pub(crate) fn resolve(
+    inputs: &Inputs<'_>,
+    parent: &ParentKey,
+    key: &ObjectKey,
+    gateway: &GatewaySpec,
+    specs: &[Listener],
+) -> Vec<Arc<OurListener>> {
+    let mut names = BTreeSet::new();
+    let specs: Vec<&Listener> = specs.iter().filter(|spec| names.insert(&spec.name)).collect();
+    let from = Referrer { kind: parent.kind, namespace: &parent.key.namespace };
+    let https = specs.iter().filter(|spec| spec.protocol == ProtocolType::Https).map(|spec| spec.port);
+    let clients = clients::resolve(inputs, parent, key, gateway, https.collect());
+    let listeners = specs.into_iter().enumerate().map(|(place, spec)| {
+        let (hostname, bad_hostname) = split(hostname(spec), None);
+        let has_valid_hostname = bad_hostname.is_none();
+        let unserved = unsupported::protocol(&spec.protocol)
+            .or_else(|| unsupported::port(inputs.settings, spec.port))
+            .or(bad_hostname)
+            .or_else(|| inputs.admit(parent.kind, &parent.key, place).err());
+        let (kinds, unknown_kinds) = kinds(spec);
+        let namespaces = AllowedNamespaces::of_routes(spec.allowed_routes.as_ref(), &parent.key.namespace);
+        let (namespaces, bad_namespaces) = split(namespaces, AllowedNamespaces::None);
+        let clients = clients.get(&spec.port).filter(|_| spec.protocol == ProtocolType::Https);
+        let untrusted = clients.and_then(|clients| clients.validation.as_ref().err()).cloned();
+        let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter } =
+            filters::of_listener(spec, &|reference| backend::resolve(inputs, from, reference));
+        let insecure = unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter);
+        let exposure = match (&unserved, &insecure) {
+            (Some(_), _) => Exposure::None,
+            (None, None) if !kinds.is_empty() => Exposure::Full,
+            (None, _) => Exposure::Claim,
+        };
+        let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
+        let is_passthrough =
+            spec.protocol == ProtocolType::Tls && mode == Some(&CertificateMode::Passthrough);
+        let Certificates { found, refusal: no_certificate } = match spec.protocol {
+            ProtocolType::Https | ProtocolType::Tls if !is_passthrough => {
+                certificates::resolve(inputs, from, spec.tls.as_ref())
+            }
+            _ => Certificates::default(),
+        };
+        let offer = ParentListener {
+            key: ListenerKey { parent: parent.clone(), name: spec.name.clone() },
+            gateway: key.clone(),
+            port: spec.port,
+            hostname,
+            kinds,
+            namespaces,
+            exposure,
+        };
+        Arc::new(OurListener {
+            offer: Arc::new(offer),
+            protocol: spec.protocol.clone(),
+            is_passthrough,
+            has_valid_hostname,
+            refusal: unserved.or(insecure),
+            conflicted: false,
+            unresolved: no_certificate
+                .or_else(|| clients?.authorities.refusal.clone())
+                .or(unresolved_filter)
+                .or(unknown_kinds),
+            certificates: found,
+            client_validation: clients.and_then(|clients| clients.validation.clone().ok()),
+            authorities: clients.map(|clients| clients.authorities.found.clone()).unwrap_or_default(),
+            filters,
+            overlap: None,
+        })
+    });
+    listeners.collect()
+}
+
+impl OurListener {
+    /// Returns the listener as data planes get it; `None` where they get nothing of it.
+    pub(crate) fn config(&self) -> Option<config::Listener> {
+        let ParentListener { port, hostname, exposure, .. } = &*self.offer;
+        let protocol = match (&self.protocol, exposure) {
+            (_, Exposure::None) => return None,
+            (ProtocolType::Http, _) => Protocol::Http,
+            (ProtocolType::Https, Exposure::Claim) => {
+                Protocol::Https { certificates: Vec::new(), client_validation: None }
+            }
+            (ProtocolType::Https, Exposure::Full) => Protocol::Https {
+                certificates: self.certificates.iter().map(|(key, _)| key.clone()).collect(),
+                client_validation: self.client_validation.clone(),
+            },
+            (ProtocolType::Tls, Exposure::Claim) => Protocol::Tls { certificates: Vec::new() },
+            (ProtocolType::Tls, Exposure::Full) if self.is_passthrough => Protocol::TlsPassthrough,
+            (ProtocolType::Tls, Exposure::Full) => {
+                Protocol::Tls { certificates: self.certificates.iter().map(|(key, _)| key.clone()).collect() }
+            }
+            (ProtocolType::Tcp, Exposure::Full) => Protocol::Tcp,
+            (ProtocolType::Udp, Exposure::Full) => Protocol::Udp,
+            // A port that stays closed takes nothing for anybody else.
+            (ProtocolType::Tcp | ProtocolType::Udp, Exposure::Claim) | (ProtocolType::Unknown(_), _) => {
+                return None;
+            }
+        };
+        let filters = if *exposure == Exposure::Full { self.filters.clone() } else { Vec::new() };
+        let port = if protocol == Protocol::Udp { Port::udp(*port) } else { Port::from(*port) };
+        Some(config::Listener { port, protocol, hostname: hostname.clone(), filters })
+    }
+
+    /// Returns why data planes serve nothing on it, though it is accepted.
+    pub(crate) fn idle(&self) -> Option<&'static str> {
+        if self.offer.kinds.is_empty() {
+            return Some(
+                "the listener can carry no kind of route that it allows: see the condition ResolvedRefs",
+            );
+        }
+        if self.filters.iter().any(|filter| matches!(filter, Filter::Fail(_))) {
+            return Some(
+                "a filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs",
+            );
+        }
+        let needs_certificate = match self.protocol {
+            ProtocolType::Https => true,
+            ProtocolType::Tls => !self.is_passthrough,
+            _ => false,
+        };
+        (needs_certificate && self.certificates.is_empty()).then_some(
+            "the listener has no certificate, so it refuses every connection: see the condition ResolvedRefs",
+        )
+    }
+
+    /// Returns whether it is accepted and can serve something.
+    pub(crate) fn is_valid(&self) -> bool {
+        self.refusal.is_none() && self.idle().is_none()
+    }
+
+    /// Returns the listener as it is beside others that leave it no place.
+    pub(crate) fn displaced(&self, refusal: Refusal) -> Self {
+        let conflicted = refusal.reason != Reason::TooManyListeners;
+        Self { refusal: Some(refusal), conflicted, ..self.withdrawn() }
+    }
+
+    /// Returns the listener without anything that data planes would get of it.
+    pub(crate) fn withdrawn(&self) -> Self {
+        let offer = ParentListener { exposure: Exposure::None, ..ParentListener::clone(&self.offer) };
+        Self { offer: Arc::new(offer), ..self.clone() }
+    }
+}
+
+/// Splits a result into what to go on with and why that is not what the user wanted.
+fn split<T>(result: Result<T, Refusal>, otherwise: T) -> (T, Option<Refusal>) {
+    match result {
+        Ok(value) => (value, None),
+        Err(refusal) => (otherwise, Some(refusal)),
+    }
+}
+
+/// Reads the hosts of a listener; absent and empty are all.
+fn hostname(spec: &Listener) -> Result<Option<Hostname>, Refusal> {
+    match spec.hostname.as_deref() {
+        None | Some("") => Ok(None),
+        Some(text) => text.parse().map(Some).map_err(|e| Reason::UnsupportedValue.because(format!("{e}"))),
+    }
+}
+
+/// Returns the kinds of routes that a listener carries, and the refusal of those that its protocol cannot.
+fn kinds(spec: &Listener) -> (BTreeSet<RouteKind>, Option<Refusal>) {
+    let carried = routes_over(&spec.protocol);
+    let wanted = spec.allowed_routes.as_ref().map(|allowed| allowed.kinds.as_slice()).unwrap_or_default();
+    if wanted.is_empty() {
+        return (carried, None);
+    }
+    let mut kinds = BTreeSet::new();
+    let mut unknown = Vec::new();
+    for wanted in wanted {
+        let is_ours = wanted.group.as_deref().is_none_or(|group| group == GROUP);
+        match wanted.kind.parse() {
+            Ok(kind) if is_ours && carried.contains(&kind) => _ = kinds.insert(kind),
+            _ => unknown.push(wanted.kind.as_str()),
+        }
+    }
+    let refusal = (!unknown.is_empty()).then(|| {
+        let hint = if carried.is_empty() { String::new() } else { format!(": use {}", one_of(carried)) };
+        Reason::InvalidRouteKinds.because(format!(
+            "a listener of protocol {} cannot carry routes of kind {}{hint}",
+            spec.protocol,
+            unknown.join(", "),
+        ))
+    });
+    (kinds, refusal)
+}

@@ -1,0 +1,214 @@
+//! Translates Gateways: their classes, listeners and ListenerSets, and the configuration that each has before any route attaches.
+
+pub(crate) mod classes;
+pub(crate) mod clients;
+mod conflicts;
+pub(crate) mod listener_sets;
+pub(crate) mod listeners;
+pub(crate) mod releases;
+mod unsupported;
+
+use std::sync::Arc;
+
+use postern_api::types::{Gateway, GatewaySpec, ParametersReference, ProtocolType};
+use postern_config::{CertificateKey, Config, ObjectKey};
+
+use self::listener_sets::{ListenerSets, OurListenerSet};
+use self::listeners::OurListener;
+use crate::inputs::parents::{Exposure, ParentKey, Parents};
+use crate::inputs::{Inputs, Memo, Refreshed};
+use crate::notes::Note;
+use crate::parameters::{Found, GatewayParameters};
+use crate::refusal::{Reason, Refusal};
+use crate::tls::certificates;
+use crate::tls::certificates::Pair;
+use crate::translation::Plan;
+use crate::{parameters, telemetry, workload};
+
+/// All Gateways by name, with what follows from those that are ours.
+pub(crate) type Gateways = Memo<ObjectKey, Option<OurGateway>>;
+
+/// What a refresh has changed of them.
+pub(crate) type RefreshedGateways = Refreshed<ObjectKey, Option<OurGateway>>;
+
+/// A Gateway of ours.
+#[derive(Debug)]
+pub(crate) struct OurGateway {
+    /// The object.
+    pub(crate) object: Arc<Gateway>,
+    /// Why nothing of it is taken.
+    pub(crate) refusal: Option<Refusal>,
+    /// Why a reference outside of its listeners cannot be followed.
+    pub(crate) unresolved: Option<Refusal>,
+    /// The certificate that it presents to backends.
+    pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
+    /// Its listeners, in the order of the object, each name once.
+    pub(crate) listeners: Vec<Arc<OurListener>>,
+    /// The ListenerSets that name it as their parent, in the order of precedence.
+    pub(crate) listener_sets: Vec<OurListenerSet>,
+    /// What becomes of the XTelemetryPolicies that target it.
+    pub(crate) telemetry_policies: Vec<telemetry::Verdict>,
+    /// What to run for it, but for routes and backends.
+    pub(crate) plan: Plan,
+    /// Remarks that have no place in a status.
+    pub(crate) notes: Vec<Note>,
+}
+
+impl OurGateway {
+    /// Returns the listeners of the Gateway and of its ListenerSets.
+    pub(crate) fn all_listeners(&self) -> impl Iterator<Item = &Arc<OurListener>> {
+        self.listeners.iter().chain(self.listener_sets.iter().flat_map(|set| &set.listeners))
+    }
+
+    /// Returns the Gateway, whose name is `key`, and its ListenerSets, each with its listeners.
+    fn parents(&self, key: &ObjectKey) -> impl Iterator<Item = (ParentKey, &Vec<Arc<OurListener>>)> {
+        let sets =
+            self.listener_sets.iter().map(|set| (ParentKey::listener_set(set.key.clone()), &set.listeners));
+        std::iter::once((ParentKey::gateway(key.clone()), &self.listeners)).chain(sets)
+    }
+}
+
+/// Returns the Gateways that are ours.
+pub(crate) fn ours(gateways: &Gateways) -> impl Iterator<Item = (&ObjectKey, &OurGateway)> {
+    gateways.iter().filter_map(|(key, gateway)| Some((key, gateway.as_ref()?)))
+}
+
+/// Returns the parents that routes can attach to after a refresh, given those before it.
+pub(crate) fn parents(before: &Parents, refreshed: &RefreshedGateways, gateways: &Gateways) -> Parents {
+    let mut parents = before.clone();
+    for (key, gateway) in &refreshed.outdated {
+        gateway.iter().flat_map(|it| it.parents(key)).for_each(|(parent, _)| _ = parents.remove(&parent));
+    }
+    for (key, gateway) in refreshed.results(gateways) {
+        for (parent, listeners) in gateway.iter().flat_map(|it| it.parents(key)) {
+            parents.insert(parent, listeners.iter().map(|it| it.offer.clone()).collect());
+        }
+    }
+    parents
+}
+
+/// The listeners of all Gateways, each judged by itself; none of those that are not ours.
+pub(crate) type GatewayListeners = Memo<ObjectKey, Vec<Arc<OurListener>>>;
+
+/// Judges the listeners of a Gateway, if it is ours.
+pub(crate) fn listeners(inputs: &Inputs<'_>, key: &ObjectKey, spec: &GatewaySpec) -> Vec<Arc<OurListener>> {
+    if !classes::claim(inputs, key, spec) {
+        return Vec::new();
+    }
+    listeners::resolve(inputs, &ParentKey::gateway(key.clone()), key, spec, &spec.listeners)
+}
+
+/// Returns what follows from a Gateway with its ListenerSets, if it is ours.
+pub(crate) fn resolve(
+    inputs: &Inputs<'_>,
+    listeners: &GatewayListeners,
+    sets: &ListenerSets,
+    key: &ObjectKey,
+    object: &Arc<Gateway>,
+) -> Option<OurGateway> {
+    let spec = &object.spec;
+    if !classes::claim(inputs, key, spec) {
+        return None;
+    }
+    let class = classes::parameters(inputs, key, spec);
+    let (parameters, invalid) = match class.clone().and_then(|class| parameters(inputs, key, spec, class)) {
+        Ok(parameters) => (parameters, None),
+        Err(refusal) => (GatewayParameters::fallback(class.clone()), Some(refusal)),
+    };
+    // A Gateway that already runs is left as it is while its parameters are invalid: nobody loses requests by them.
+    let keeps_on = invalid.is_some() && inputs.settings.infrastructure.is_some();
+    let unsupported = unsupported::gateway(spec);
+    let is_served = unsupported.is_none() && (invalid.is_none() || keeps_on);
+    let refusal = invalid.or(unsupported);
+    let mut notes = unsupported::ignored_fields(key, spec);
+    notes.extend(
+        reference(spec)
+            .filter(|_| refusal.is_none())
+            .and_then(|reference| parameters::without_effect(inputs, &key.namespace, &reference.name)),
+    );
+    // Without it, backends that ask for one refuse the Gateway by themselves.
+    let (client_certificate, unresolved) = match certificates::of_client(inputs, key, spec) {
+        Ok(certificate) => (certificate, None),
+        Err(refusal) => (None, Some(refusal)),
+    };
+    notes.extend(unsupported::ignored_options(&ParentKey::gateway(key.clone()), &spec.listeners));
+    let own = listeners.get(inputs, key).map_or(&[][..], Vec::as_slice);
+    let sets = inputs.listener_sets(key).iter().filter_map(|set| Some((*set, sets.get(inputs, set)?)));
+    let (listeners, listener_sets) =
+        listener_sets::merge(own, &sets.collect::<Vec<_>>(), is_served, refusal.as_ref());
+    let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
+    let (no_collector, telemetry_policies) = telemetry::add_to(&mut config, inputs, key, &parameters);
+    let unresolved =
+        unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
+    let infrastructure = inputs.settings.infrastructure.as_ref().filter(|_| refusal.is_none());
+    let workload = infrastructure.map(|given| {
+        let class = class.ok().flatten().map(|found| found.spec);
+        Arc::new(workload::of(inputs.settings, given, object, class, &parameters.spec, &config))
+    });
+    Some(OurGateway {
+        object: object.clone(),
+        refusal,
+        unresolved,
+        client_certificate,
+        listeners,
+        listener_sets,
+        telemetry_policies,
+        plan: Plan { config: Arc::new(config), workload },
+        notes,
+    })
+}
+
+/// Returns why clients of the ports that only ListenerSets have cannot be validated: nobody but the Gateway's owner can mend it.
+fn unresolved_clients(
+    inputs: &Inputs<'_>,
+    key: &ObjectKey,
+    spec: &GatewaySpec,
+    sets: &[OurListenerSet],
+) -> Option<Refusal> {
+    let is_own =
+        |port: &u16| spec.listeners.iter().any(|it| it.port == *port && it.protocol == ProtocolType::Https);
+    let https = sets.iter().flat_map(|set| &set.listeners).filter(|it| it.protocol == ProtocolType::Https);
+    let ports = https.map(|listener| listener.offer.port).filter(|port| !is_own(port)).collect();
+    let clients = clients::resolve(inputs, &ParentKey::gateway(key.clone()), key, spec, ports);
+    let refusal = clients.into_values().find_map(|clients| clients.authorities.refusal)?;
+    Some(Reason::ListenersNotResolved.because(refusal.message))
+}
+
+/// Merges the parameters of the class and of the Gateway itself. Fails where what runs for the Gateway has to stay as it is.
+fn parameters(
+    inputs: &Inputs<'_>,
+    key: &ObjectKey,
+    gateway: &GatewaySpec,
+    class: Option<Found<'_>>,
+) -> Result<GatewayParameters, Refusal> {
+    if let Some((field, reserved)) = gateway.infrastructure.as_ref().and_then(workload::reserved_key) {
+        return Err(Reason::Invalid.because(format!(
+            "`infrastructure.{field}` sets `{reserved}`, which is reserved for controllers: remove it"
+        )));
+    }
+    let own = reference(gateway)
+        .map(|reference| parameters::of_gateway(inputs, &key.namespace, reference))
+        .transpose()?;
+    parameters::merged(class, own)
+}
+
+fn reference(gateway: &GatewaySpec) -> Option<&ParametersReference> {
+    gateway.infrastructure.as_ref()?.parameters_ref.as_ref()
+}
+
+/// Puts together what data planes get of the listeners.
+fn config<'a>(listeners: impl Iterator<Item = &'a Arc<OurListener>>) -> Config {
+    let mut config = Config::default();
+    for listener in listeners {
+        let Some(served) = listener.config() else { continue };
+        if listener.offer.exposure == Exposure::Full {
+            let certificates = listener.certificates.iter();
+            config
+                .certificates
+                .extend(certificates.map(|(key, pair)| (key.clone(), pair.certificate.clone())));
+            config.authorities.extend(listener.authorities.iter().cloned());
+        }
+        config.listeners.insert(listener.offer.key.config_name(), Arc::new(served));
+    }
+    config
+}

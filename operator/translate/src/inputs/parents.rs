@@ -1,0 +1,105 @@
+//! Parents as routes see them: the listeners that a `parentRef` can lead to.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::sync::Arc;
+
+use postern_api::types::{GROUP, GatewaySpec, Kind, ListenerSetSpec, ParentReference, SectionName};
+use postern_config::{Hostname, ListenerName, ObjectKey, RouteKind, SharedMap};
+
+use super::namespaces::AllowedNamespaces;
+
+/// The listeners of our parents, in the order of their objects.
+pub(crate) type Parents = SharedMap<ParentKey, Arc<[Arc<ParentListener>]>>;
+
+/// How many routes are attached to each listener that has any.
+pub(crate) type AttachedRoutes = SharedMap<ListenerKey, i32>;
+
+/// Kind, namespace and name of an object that has listeners.
+#[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
+pub(crate) struct ParentKey {
+    pub(crate) kind: &'static str,
+    pub(crate) key: ObjectKey,
+}
+
+impl ParentKey {
+    /// Returns the key of a Gateway.
+    pub(crate) fn gateway(key: ObjectKey) -> Self {
+        Self { kind: GatewaySpec::KIND, key }
+    }
+
+    /// Returns the key of a ListenerSet.
+    pub(crate) fn listener_set(key: ObjectKey) -> Self {
+        Self { kind: ListenerSetSpec::KIND, key }
+    }
+
+    /// Returns the parent that a reference of a route in `namespace` names; `None` where its kind is not one with listeners.
+    pub(crate) fn named(reference: &ParentReference, namespace: &str) -> Option<Self> {
+        let namespace = reference.namespace.as_deref().unwrap_or(namespace);
+        let kinds = [GatewaySpec::KIND, ListenerSetSpec::KIND];
+        let kind = kinds.into_iter().find(|kind| reference.group == GROUP && reference.kind == *kind)?;
+        Some(Self { kind, key: ObjectKey::new(namespace, &*reference.name) })
+    }
+}
+
+impl fmt::Display for ParentKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} `{}`", self.kind, self.key)
+    }
+}
+
+/// The identity of a listener: its name is unique in its parent only.
+#[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
+pub(crate) struct ListenerKey {
+    pub(crate) parent: ParentKey,
+    pub(crate) name: SectionName,
+}
+
+impl ListenerKey {
+    /// Returns the listener's name in the configuration of its Gateway, where the names of all parents are together. That of a
+    /// ListenerSet's listener is `NAMESPACE/LISTENERSET/NAME`; no section name has a slash.
+    pub(crate) fn config_name(&self) -> ListenerName {
+        if self.parent.kind == GatewaySpec::KIND {
+            self.name.clone()
+        } else {
+            format!("{}/{}", self.parent.key, self.name)
+        }
+    }
+}
+
+/// Returns the ListenerSet that a listener of a configuration is from, or `None` for one of the Gateway itself.
+pub fn listener_set_of(listener: &ListenerName) -> Option<ObjectKey> {
+    listener.rsplit_once('/')?.0.parse().ok()
+}
+
+/// A listener as routes see it. A route depends on nothing else of its parents, and is translated again when one of these
+/// fields changes.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub(crate) struct ParentListener {
+    /// The listener.
+    pub(crate) key: ListenerKey,
+    /// The Gateway whose data planes serve it.
+    pub(crate) gateway: ObjectKey,
+    /// The port, which a parentRef may name.
+    pub(crate) port: u16,
+    /// The hosts that it claims; `None` is all.
+    pub(crate) hostname: Option<Hostname>,
+    /// The kinds of routes that it can carry and that the user lets attach.
+    pub(crate) kinds: BTreeSet<RouteKind>,
+    /// The namespaces that it takes routes from.
+    pub(crate) namespaces: AllowedNamespaces,
+    /// How much of it the data plane gets.
+    pub(crate) exposure: Exposure,
+}
+
+/// How much of a listener the data plane gets.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum Exposure {
+    /// The listener with its routes.
+    Full,
+    /// The listener without routes and certificates. It claims its hostname and serves nothing there: requests for a host
+    /// whose security settings cannot be honored must not reach a less specific listener that does without them.
+    Claim,
+    /// Nothing.
+    None,
+}

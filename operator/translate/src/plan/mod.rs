@@ -1,0 +1,102 @@
+//! Assembles the plan of each Gateway: its listeners, the routes that are attached to them, and the backends of those routes.
+
+mod assembly;
+pub(crate) mod backends;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_config::{BackendKey, ObjectKey, SharedMap};
+
+use self::assembly::Assembly;
+use crate::gateway::Gateways;
+use crate::inputs::{Changes, Inputs};
+use crate::plan::backends::{Policies, ServedBackend, ServedBackends};
+use crate::route::owners::Owners;
+use crate::route::{RouteResults, Touched};
+use crate::translation::Plan;
+
+/// The plans of our Gateways. What changes in one is exchanged, and the rest is kept.
+#[derive(Debug, Default)]
+pub(crate) struct Plans {
+    of_gateways: SharedMap<ObjectKey, Plan>,
+    assemblies: BTreeMap<ObjectKey, Assembly>,
+    backends: ServedBackends,
+    /// The Gateways that forward to each backend.
+    users: BTreeMap<BackendKey, Vec<ObjectKey>>,
+}
+
+impl Plans {
+    /// Follows the Gateways that `changed`, the routes that are `touched`, and the backends that the changes concern.
+    pub(crate) fn refresh(
+        &mut self,
+        inputs: &Inputs<'_>,
+        changes: &Changes,
+        (gateways, routes, owners): (&Gateways, &RouteResults, &Owners),
+        policies: &Policies<'_>,
+        (changed, touched): (&BTreeSet<&ObjectKey>, &Touched),
+    ) {
+        let gateway = |key: &ObjectKey| gateways.peek(key)?.as_ref();
+        for key in changed {
+            self.assembly(key).set_base(gateway(key).map(|it| it.plan.config.clone()).unwrap_or_default());
+        }
+        for (key, names) in touched {
+            let assembly = self.assembly(key);
+            names.iter().for_each(|name| assembly.set_route(name, owners.rest(key, name, routes)));
+        }
+        let mut outdated: BTreeSet<ObjectKey> =
+            changed.iter().copied().chain(touched.keys()).cloned().collect();
+        let needed = Vec::from_iter(outdated.iter().flat_map(|key| self.update_users(key))).into_iter();
+        let refreshed =
+            self.backends.refresh(inputs, changes, needed, |key| ServedBackend::new(inputs, key, policies));
+        for backend in refreshed.keys() {
+            for user in self.users.get(backend).cloned().unwrap_or_default() {
+                self.assembly(&user).touch_backend(backend);
+                outdated.insert(user);
+            }
+        }
+        for key in outdated {
+            let former = self.of_gateways.remove(&key);
+            let Some((gateway, assembly)) = gateway(&key).zip(self.assemblies.get_mut(&key)) else {
+                self.assemblies.remove(&key);
+                continue;
+            };
+            let config = Arc::new(assembly.finish(gateway, routes, &self.backends));
+            // Nobody has to compare the workload with the cluster again when it is as it was.
+            let same = former.map(|former| former.workload).filter(|former| *former == gateway.plan.workload);
+            let workload = same.unwrap_or_else(|| gateway.plan.workload.clone());
+            self.of_gateways.insert(key, Plan { config, workload });
+        }
+    }
+
+    fn assembly(&mut self, gateway: &ObjectKey) -> &mut Assembly {
+        self.assemblies.entry(gateway.clone()).or_default()
+    }
+
+    /// Records which backends a Gateway needs now, and prunes those that nobody needs. Returns those that may be new.
+    fn update_users(&mut self, gateway: &ObjectKey) -> Vec<BackendKey> {
+        let mut needed = Vec::new();
+        for (key, is_needed) in self.assemblies[gateway].outdated_backends() {
+            let users = self.users.entry(key.clone()).or_insert_with(|| Vec::with_capacity(1));
+            users.retain(|user| user != gateway);
+            if is_needed {
+                users.push(gateway.clone());
+                needed.push(key.clone());
+            } else if users.is_empty() {
+                self.users.remove(key);
+                self.backends.remove(key);
+            }
+        }
+        needed
+    }
+
+    /// Returns whether a refresh would change any plan, whose Gateway and routes are the same.
+    pub(crate) fn is_outdated(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.backends.is_outdated(inputs, changes)
+    }
+
+    /// Returns the plans by Gateway.
+    pub(crate) fn all(&self) -> &SharedMap<ObjectKey, Plan> {
+        &self.of_gateways
+    }
+}

@@ -1,0 +1,81 @@
+//! BackendTLSPolicy: how to speak TLS with the backends of a Service, and whom to trust.
+
+use postern_api::types::{BackendTlsPolicy, BackendTlsPolicySpec, Kind, Service};
+use postern_config::{BackendKey, BackendTls, ObjectKey};
+
+use super::Attached;
+use crate::backend;
+use crate::inputs::grants::Referrer;
+use crate::inputs::{Inputs, Memo};
+use crate::notes::Note;
+use crate::refusal::{Reason, Refusal};
+use crate::tls::authorities;
+use crate::tls::authorities::Authorities;
+
+/// What all BackendTLSPolicies ask for.
+pub(crate) type TlsSettings = Memo<ObjectKey, TlsSetting>;
+
+/// What a BackendTLSPolicy asks for, wherever it is attached.
+#[derive(Debug)]
+pub(crate) struct TlsSetting {
+    /// How to speak TLS. Where it cannot be honored, backends get no requests at all, and never clear text.
+    pub(crate) tls: Result<BackendTls, Refusal>,
+    /// The authorities that it names.
+    pub(crate) authorities: Authorities,
+    /// Remarks that have no place in a status.
+    pub(crate) notes: Vec<Note>,
+}
+
+/// The BackendTLSPolicies of all Service ports.
+pub(crate) struct BackendTlsPolicies<'a> {
+    /// Those that decide.
+    pub(crate) attached: Attached<'a>,
+    /// What they ask for.
+    pub(crate) settings: &'a TlsSettings,
+}
+
+impl<'a> BackendTlsPolicies<'a> {
+    /// Returns what the policy asks for that decides for a Service port.
+    pub(crate) fn of(&self, inputs: &Inputs<'_>, backend: &BackendKey) -> Option<&'a TlsSetting> {
+        self.settings.get(inputs, self.attached.deciding(inputs, backend)?)
+    }
+}
+
+/// Resolves what a policy asks for.
+pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> TlsSetting {
+    let from = Referrer { kind: BackendTlsPolicySpec::KIND, namespace: &key.namespace };
+    let references = &policy.spec.validation.ca_certificate_refs;
+    let authorities = authorities::resolve(inputs, from, references, Reason::InvalidKind);
+    let tls = match unknown(&policy.spec) {
+        Some(field) => Err(Reason::Invalid.because(format!("the field `{field}` is not known: remove it"))),
+        None => backend::tls::settings(&policy.spec.validation, &authorities),
+    };
+    TlsSetting { tls, authorities, notes: notes(inputs, key, &policy.spec) }
+}
+
+/// Returns the first field that we do not know: it may narrow what is trusted, or where.
+fn unknown(spec: &BackendTlsPolicySpec) -> Option<&String> {
+    let targets = spec.target_refs.iter().map(|target| &target.unknown);
+    std::iter::once(&spec.unknown).chain(targets).find_map(|fields| fields.keys().next())
+}
+
+/// Notes what has no effect. No status can say it: a policy without an effect on any Gateway has none.
+fn notes(inputs: &Inputs<'_>, key: &ObjectKey, spec: &BackendTlsPolicySpec) -> Vec<Note> {
+    let targets = spec.target_refs.iter().filter_map(|target| {
+        let Some(name) = target.service() else {
+            let (group, kind) = (&target.group, &target.kind);
+            return Some(format!(
+                "the target {kind} of group `{group}` has no effect: only core Services do"
+            ));
+        };
+        let service = ObjectKey::new(&*key.namespace, name);
+        inputs.get::<Service>(&service).is_none().then(|| {
+            let hint = inputs.nearest::<Service>(&service);
+            format!("the target Service `{service}` does not exist, so it has no effect{hint}")
+        })
+    });
+    let options: Vec<&str> = spec.options.keys().map(String::as_str).collect();
+    let options = (!options.is_empty()).then(|| format!("`options` have no effect: {}", options.join(", ")));
+    let note = |message| Note { kind: BackendTlsPolicySpec::KIND, object: key.clone(), message };
+    targets.chain(options).map(note).collect()
+}

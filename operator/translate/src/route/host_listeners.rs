@@ -1,0 +1,150 @@
+//! Listeners for single hosts of Ingresses. Such a listener has the host's own certificate, and keeps its requests from other routes.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use postern_config::{
+    Attachment, CertificateKey, Config, Hostname, Listener, ListenerName, Port, Protocol, Resource, Route,
+};
+
+use crate::inputs::parents::ParentListener;
+use crate::tls::certificates::Pair;
+
+/// Lets the attachments of an Ingress lead to the listeners that its hosts have to themselves. Without a hostname, they are for what
+/// the paths of `hosts` leave, and for hosts that no listener names: those that one names may be anybody's.
+pub(crate) fn attach(
+    attachments: &mut Vec<Attachment>,
+    listeners: &[Arc<ParentListener>],
+    hosts: &[Hostname],
+) {
+    let own = |listener: &ListenerName, host: &Hostname| {
+        let found = listeners.iter().find(|it| it.key.name == *listener)?;
+        match &found.hostname {
+            Some(all) if all == host => Some(listener.clone()),
+            Some(all) if !all.is_wildcard() || all.intersect(host).is_none() => None,
+            _ => Some(format!("{listener}:{host}")),
+        }
+    };
+    let mut further = Vec::new();
+    for attachment in attachments.iter_mut() {
+        match attachment.hostnames.as_slice() {
+            [] => further.extend(hosts.iter().filter_map(|host| {
+                Some(Attachment { listener: own(&attachment.listener, host)?, hostnames: Vec::new() })
+            })),
+            [host @ Hostname::Exact(_)] => {
+                if let Some(name) = own(&attachment.listener, host) {
+                    attachment.listener = name;
+                }
+            }
+            _ => {}
+        }
+    }
+    let is_for_all =
+        |name: &ListenerName| listeners.iter().any(|it| it.key.name == *name && it.hostname.is_none());
+    attachments.retain(|attachment| !attachment.hostnames.is_empty() || is_for_all(&attachment.listener));
+    attachments.extend(further);
+    attachments.sort_by(|a, b| a.listener.cmp(&b.listener));
+}
+
+/// Returns the listeners of single hosts that a route is attached to.
+pub(crate) fn of_route(route: &Route) -> impl Iterator<Item = &ListenerName> {
+    route.attachments.iter().map(|attachment| &attachment.listener).filter(|name| split(name).1.is_some())
+}
+
+/// Returns the listener of a host, made from those of its Gateway, and those of the `offered` certificates that it adds.
+pub(crate) fn listener<'a>(
+    gateway: &Config,
+    name: &ListenerName,
+    offered: impl Iterator<Item = &'a (CertificateKey, Pair)>,
+) -> Option<(Arc<Listener>, Vec<Resource>)> {
+    let (all, hostname) = split(name);
+    let mut listener = Listener { hostname, ..Listener::clone(gateway.listeners.get(all)?) };
+    let mut added = Vec::new();
+    for (key, pair) in offered {
+        if let Protocol::Https { certificates, .. } = &mut listener.protocol
+            && !certificates.contains(key)
+        {
+            certificates.insert(0, key.clone());
+            added.push(Resource::Certificate(key.clone(), pair.certificate.clone()));
+        }
+    }
+    Some((Arc::new(listener), added))
+}
+
+/// Splits the name of a listener that a host has to itself.
+fn split(name: &str) -> (&str, Option<Hostname>) {
+    name.split_once(':').map_or((name, None), |(listener, host)| (listener, host.parse().ok()))
+}
+
+/// The listeners of a configuration that has none for single hosts yet.
+pub(crate) struct Listeners<'a> {
+    config: &'a Config,
+    /// Their names by what tells them apart.
+    names: BTreeMap<(Port, Option<&'a Hostname>), &'a ListenerName>,
+}
+
+/// Where a route wants to get requests.
+#[derive(Debug, Eq, PartialEq)]
+pub(crate) struct Place {
+    /// The port.
+    pub(crate) port: Port,
+    /// The hosts; `None` is all.
+    pub(crate) hosts: Option<Hostname>,
+}
+
+impl<'a> Listeners<'a> {
+    /// Returns the listeners of a configuration.
+    pub(crate) fn new(config: &'a Config) -> Self {
+        let mut names = BTreeMap::new();
+        for (name, listener) in &config.listeners {
+            names.entry((listener.port, listener.hostname.as_ref())).or_insert(name);
+        }
+        Self { config, names }
+    }
+
+    /// Returns where a route wants to get requests by one of its hostnames on a listener, and whether that listener gets them. If not,
+    /// one with a more specific hostname does.
+    pub(crate) fn place(&self, listener: &str, hostname: Option<&Hostname>) -> Option<(Place, bool)> {
+        let (name, own) = split(listener);
+        let found = self.config.listeners.get(name)?;
+        let hosts = own.or_else(|| match (hostname, &found.hostname) {
+            (Some(hostname), Some(of_listener)) => hostname.intersect(of_listener),
+            (hostname, of_listener) => hostname.or(of_listener.as_ref()).cloned(),
+        });
+        let is_reached = self.taker(found.port, hosts.as_ref()).is_some_and(|taker| taker == name);
+        Some((Place { port: found.port, hosts }, is_reached))
+    }
+
+    /// Returns the listener that requests for all of these hosts reach: the one with the most specific hostname.
+    fn taker(&self, port: Port, hosts: Option<&Hostname>) -> Option<&'a ListenerName> {
+        let named = |hostname: Option<&Hostname>| self.names.get(&(port, hostname)).copied();
+        let above =
+            || hosts.into_iter().flat_map(wildcards_above).find_map(|wildcard| named(Some(&wildcard)));
+        named(hosts).or_else(above).or_else(|| named(None))
+    }
+}
+
+/// Returns the wildcards that cover all hosts of a hostname, from the most specific one on.
+pub(crate) fn wildcards_above(hostname: &Hostname) -> impl Iterator<Item = Hostname> {
+    let name = match hostname {
+        Hostname::Exact(name) => name.as_str(),
+        Hostname::Wildcard(suffix) => suffix.trim_start_matches('.'),
+    };
+    name.match_indices('.').map(|(dot, _)| Hostname::Wildcard(name[dot..].into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wildcards_above_a_hostname_cover_it() {
+        let above = |hostname: &str| {
+            let hostname: Hostname = hostname.parse().expect("a hostname");
+            wildcards_above(&hostname).map(|it| it.to_string()).collect::<Vec<_>>()
+        };
+        assert_eq!(above("a.b.example"), ["*.b.example", "*.example"]);
+        assert_eq!(above("*.b.example"), ["*.example"]);
+        assert_eq!(above("localhost"), [""; 0]);
+    }
+}

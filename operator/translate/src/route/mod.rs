@@ -1,0 +1,117 @@
+//! Translates routes: the status of each, and how each Gateway serves it.
+
+mod attach;
+pub(crate) mod host_listeners;
+pub(crate) mod owners;
+pub(crate) mod rules;
+pub(crate) mod status;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_api::kinds::{AnyRoute, RouteObject};
+use postern_api::types::RouteStatus;
+use postern_config::{CertificateKey, ObjectKey, RouteName};
+
+use self::rules::ServedRoute;
+use crate::ingress::live::{Ingresses, ingress_of};
+use crate::inputs::parents::{ParentKey, ParentListener};
+use crate::inputs::{Inputs, Memo, Refreshed};
+use crate::notes::Note;
+use crate::tls::certificates::Pair;
+
+/// The results of all routes.
+pub(crate) type RouteResults = Memo<RouteName, RouteResult>;
+
+/// The routes that Gateways may serve otherwise than in the last translation, by Gateway.
+pub(crate) type Touched = BTreeMap<ObjectKey, BTreeSet<RouteName>>;
+
+/// Returns the routes that a refresh has changed, with the Gateways that serve them, or did.
+pub(crate) fn touched(refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) -> Touched {
+    let before = refreshed.outdated.iter().map(|(name, result)| (name, result));
+    let mut touched = Touched::new();
+    for (name, result) in before.chain(refreshed.results(routes)) {
+        for (gateway, _) in &result.served {
+            touched.entry(gateway.clone()).or_default().insert(name.clone());
+        }
+    }
+    touched
+}
+
+/// What follows from one route.
+#[derive(Debug, Default)]
+pub(crate) struct RouteResult {
+    /// `None` where it names no parent of ours.
+    pub(crate) status: Option<Arc<RouteStatus>>,
+    /// The route as each Gateway serves it.
+    pub(crate) served: Vec<(ObjectKey, ServedRoute)>,
+    /// The certificate that its host has beside those of listeners. Only an Ingress has one.
+    pub(crate) certificate: Option<(CertificateKey, Pair)>,
+    /// Whether other Ingresses of its namespace may not serve its host, either: what it demands of all requests cannot be done.
+    pub(crate) refuses_hosts: bool,
+    /// The listeners that count it among their `attachedRoutes`.
+    pub(crate) attached_listeners: Vec<Arc<ParentListener>>,
+    /// Remarks that have no place in a status.
+    pub(crate) notes: Vec<Note>,
+}
+
+impl RouteResult {
+    /// Translates a route.
+    pub(crate) fn new(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> Self {
+        let (parents, notes) = attach::parents(inputs, route);
+        if parents.is_empty() {
+            return Self { notes, ..Self::default() };
+        }
+        let controller = &inputs.settings.controller_name;
+        if let Err(refusal) = inputs.admit(route.kind.as_str(), route.key, 0) {
+            let status = Some(Arc::new(status::unserved(controller, route, &parents, &refusal)));
+            return Self { status, notes, ..Self::default() };
+        }
+        let rules = rules::translate(inputs, route);
+        let status = status::status(controller, route, &parents, &rules);
+        let is_accepted = rules.refusal().is_none();
+        let created = route.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
+        let attachments = attach::attachments(&parents);
+        // Keep clones, whose vectors have no spare room. There may be tens of thousands.
+        let mut served = Vec::with_capacity(attachments.len());
+        served.extend(attachments.iter().map(|(gateway, attachments)| {
+            (ObjectKey::clone(gateway), rules.served.clone().route(created, attachments.clone()))
+        }));
+        Self {
+            status: Some(Arc::new(status)),
+            served,
+            certificate: None,
+            refuses_hosts: false,
+            attached_listeners: if is_accepted { attach::attached_listeners(&parents) } else { Vec::new() },
+            notes,
+        }
+    }
+
+    /// Returns the route as it wants to be served by a Gateway.
+    pub(crate) fn at(&self, gateway: &ObjectKey) -> Option<&ServedRoute> {
+        self.served.iter().find(|(other, _)| other == gateway).map(|(_, route)| route)
+    }
+
+    /// Translates the route of a host of an Ingress; `None` if the Ingress has it no more.
+    pub(crate) fn of_ingress(inputs: &Inputs<'_>, ingresses: &Ingresses, name: &RouteName) -> Option<Self> {
+        let key = ingress_of(&name.key)?;
+        inputs.depend_on_ingress(&key);
+        let ingress = ingresses.peek(&key)?.as_ref()?;
+        let host = ingress.hosts.get(&name.key)?;
+        let route = AnyRoute::new(&name.key, &host.route, RouteObject::HttpRoute(&host.route));
+        let Self { status, mut served, .. } = Self::new(inputs, &route);
+        // The other hosts concern only what is for all of them.
+        let is_for_all = host.route.spec.hostnames.is_empty();
+        let hosts = if is_for_all { ingress.exact_hosts() } else { Vec::new() };
+        served.retain_mut(|(gateway, route)| {
+            let ServedRoute::Http(route) = route else { return false };
+            let listeners = inputs.parent(&ParentKey::gateway(gateway.clone())).unwrap_or_default();
+            let attachments = &mut Arc::make_mut(route).attachments;
+            host_listeners::attach(attachments, listeners, &hosts);
+            !attachments.is_empty()
+        });
+        // What else there is to say of a route is for those who write them.
+        let (certificate, refuses_hosts) = (host.certificate.clone(), ingress.refuses_hosts);
+        Some(Self { status, served, certificate, refuses_hosts, ..Self::default() })
+    }
+}

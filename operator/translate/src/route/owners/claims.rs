@@ -1,0 +1,243 @@
+//! Claims of hosts, and which of them lose.
+//!
+//! A namespace claims a host with its oldest Ingress for it, and with its oldest route. Hostnames are compared as they are written, but
+//! for one rule: what is below an older wildcard of another namespace is refused.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::sync::Arc;
+
+use postern_config::{Attachment, Hostname, Route, RouteName};
+
+use crate::ingress::live::ingress_of;
+use crate::refusal::{Reason, Refusal};
+use crate::route::host_listeners::{Listeners, wildcards_above};
+use crate::route::rules::ServedRoute;
+use crate::snapshot::Hosts;
+
+/// What a route does not get at a Gateway.
+#[derive(Debug)]
+pub(crate) struct Loss {
+    /// Why, for each host.
+    pub(crate) refusals: Vec<Refusal>,
+    /// What is left of the route, if anything.
+    pub(super) rest: Option<ServedRoute>,
+}
+
+impl Loss {
+    /// Returns whether a Gateway serves nothing of the route.
+    pub(crate) fn is_total(&self) -> bool {
+        self.rest.is_none()
+    }
+}
+
+pub(super) fn is_route(name: &RouteName) -> bool {
+    ingress_of(&name.key).is_none()
+}
+
+/// Whose claims stand together: the routes of a namespace, or its Ingresses.
+type Claimant<'a> = (bool, &'a str);
+
+/// A claim of a host. The first one in this order wins, so that an Ingress comes before a route of its age.
+#[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
+struct Claim<'a> {
+    created: i64,
+    is_route: bool,
+    name: &'a RouteName,
+}
+
+/// The oldest claim of each claimant, by host. `None` is all hosts that nobody names.
+type Claims<'a> = BTreeMap<Option<Hostname>, BTreeMap<Claimant<'a>, Claim<'a>>>;
+
+/// The Ingresses that demand something of all requests for a host that cannot be done, by host and claimant.
+type Protected<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Claim<'a>>;
+
+/// The claims that lose, with why.
+type Lost<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Refusal>;
+
+impl<'a> Claim<'a> {
+    fn new(name: &'a RouteName, route: &Route) -> Self {
+        Self { created: route.created, is_route: is_route(name), name }
+    }
+
+    fn claimant(&self) -> Claimant<'a> {
+        (self.is_route, self.name.key.namespace.as_str())
+    }
+
+    /// Returns whether another claim for the same host is excluded. Their rules of precedence differ, so Ingresses and routes never
+    /// share a host.
+    fn excludes(&self, other: &Self, hosts: Hosts) -> bool {
+        self.is_route != other.is_route || self.is_strange_to(other, hosts)
+    }
+
+    /// Returns whether a claim is of another namespace, with which nothing is shared.
+    fn is_strange_to(&self, other: &Self, hosts: Hosts) -> bool {
+        let have_owners = !self.is_route || hosts.have_owners;
+        let is_apart = self.is_route != other.is_route || have_owners && !hosts.cross_namespace_paths;
+        is_apart && self.name.key.namespace != other.name.key.namespace
+    }
+
+    /// Refuses a host that has an owner.
+    fn refuse(&self, host: Option<&Hostname>, owner: &Self) -> Refusal {
+        let host = host.map_or_else(|| "what no other hostname is for".into(), |host| format!("`{host}`"));
+        let reason = if self.is_route { Reason::HostnameConflict } else { Reason::PathConflict };
+        reason.because(format!("{host} belongs to {owner}, which is older: remove it there or here"))
+    }
+
+    /// Refuses a host of which another Ingress of the namespace protects all paths.
+    fn refuse_open(&self, host: Option<&Hostname>, protective: &Self) -> Option<Refusal> {
+        let is_other = ingress_of(&self.name.key) != ingress_of(&protective.name.key);
+        let host = host.filter(|_| is_other)?;
+        Some(Reason::UnsupportedValue.because(format!(
+            "`{host}` is not served, since nobody should get past an annotation of {protective} for all of its paths, which is not supported: remove it there"
+        )))
+    }
+
+    /// Refuses a host below a wildcard that has an owner.
+    fn refuse_below(&self, host: &Hostname, wildcard: &Hostname, owner: &Self) -> Refusal {
+        let reason = if self.is_route { Reason::NotAllowedByListeners } else { Reason::PathConflict };
+        reason.because(format!(
+            "`{host}` is below `{wildcard}`, which belongs to {owner} of another namespace and is older: use another host"
+        ))
+    }
+}
+
+impl fmt::Display for Claim<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match ingress_of(&self.name.key) {
+            Some(ingress) => write!(f, "Ingress `{ingress}`"),
+            None => write!(f, "{} `{}`", self.name.kind, self.name.key),
+        }
+    }
+}
+
+/// Returns what the routes of a Gateway do not get.
+pub(super) fn losses(
+    hosts: Hosts,
+    listeners: &Listeners<'_>,
+    routes: &[(&RouteName, &Arc<Route>)],
+    is_protective: impl Fn(&RouteName) -> bool,
+) -> BTreeMap<RouteName, Loss> {
+    let (mut claims, mut protected) = (Claims::new(), Protected::new());
+    for (name, route) in routes {
+        let claim = Claim::new(name, route);
+        for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
+            // Who cannot be reached at a host keeps it from nobody.
+            if let Some((place, true)) = listeners.place(&attachment.listener, hostname) {
+                if is_protective(name) {
+                    protected.entry((place.hosts.clone(), claim.claimant())).or_insert(claim);
+                }
+                let oldest = claims.entry(place.hosts).or_default().entry(claim.claimant()).or_insert(claim);
+                *oldest = claim.min(*oldest);
+            }
+        }
+    }
+    let lost = settle(hosts, &claims);
+    let losses = routes.iter().filter_map(|(name, route)| {
+        let loss = loss(&Claim::new(name, route), route, listeners, (&lost, &protected))?;
+        Some(((*name).clone(), loss))
+    });
+    losses.collect()
+}
+
+/// Returns what a route does not get, if anything.
+fn loss(
+    claim: &Claim<'_>,
+    route: &Route,
+    listeners: &Listeners<'_>,
+    (lost, protected): (&Lost<'_>, &Protected<'_>),
+) -> Option<Loss> {
+    let refusal = |hosts: &Option<Hostname>| {
+        let place = (hosts.clone(), claim.claimant());
+        let open = || claim.refuse_open(hosts.as_ref(), protected.get(&place)?);
+        lost.get(&place).cloned().or_else(open)
+    };
+    let wanted = route.attachments.iter().flat_map(hostnames);
+    let wanted = wanted.filter_map(|(attachment, hostname)| {
+        let (place, is_reached) = listeners.place(&attachment.listener, hostname)?;
+        Some((attachment, hostname, place, is_reached))
+    });
+    let wanted: Vec<_> = wanted.collect();
+    let (mut refusals, mut attachments) = (Vec::new(), Vec::<Attachment>::new());
+    for (attachment, hostname, place, is_reached) in &wanted {
+        if *is_reached && let Some(refusal) = refusal(&place.hosts) {
+            refusals.push(refusal);
+        } else if *is_reached || claim.is_route {
+            match attachments.last_mut().filter(|last| last.listener == attachment.listener) {
+                Some(last) => last.hostnames.extend(hostname.cloned()),
+                None => attachments.push(Attachment {
+                    listener: attachment.listener.clone(),
+                    hostnames: hostname.cloned().into_iter().collect(),
+                }),
+            }
+        } else if !wanted.iter().any(|(_, _, other, is_reached)| *is_reached && other == place) {
+            refusals.push(out_of_reach(place.hosts.as_ref()));
+        }
+    }
+    if attachments == route.attachments {
+        return None;
+    }
+    refusals.sort_by(|a, b| a.message.cmp(&b.message));
+    refusals.dedup();
+    let rest = (!attachments.is_empty())
+        .then(|| ServedRoute::Http(Arc::new(Route { attachments, ..Route::clone(route) })));
+    Some(Loss { refusals, rest })
+}
+
+/// Returns the hostnames of an attachment; a single `None` stands for all hosts of the listener.
+fn hostnames(attachment: &Attachment) -> impl Iterator<Item = (&Attachment, Option<&Hostname>)> {
+    let all = attachment.hostnames.is_empty().then_some(None);
+    attachment.hostnames.iter().map(Some).chain(all).map(move |hostname| (attachment, hostname))
+}
+
+/// Refuses a host of an Ingress that a listener has which does not take it.
+fn out_of_reach(host: Option<&Hostname>) -> Refusal {
+    let host = host.map_or_else(|| "all hosts".into(), |host| format!("`{host}`"));
+    Reason::NotAllowedByListeners.because(format!(
+        "a listener of the Gateway has a more specific hostname for {host}, and takes no HTTPRoutes of this namespace: see its allowedRoutes"
+    ))
+}
+
+/// Returns the claims that lose, with why.
+fn settle<'a>(hosts: Hosts, claims: &Claims<'a>) -> Lost<'a> {
+    let mut lost = Lost::new();
+    let mut owners: BTreeMap<Hostname, Claim<'a>> = BTreeMap::new();
+    // A wildcard comes before what is below it.
+    let mut sorted: Vec<_> = claims.iter().collect();
+    sorted.sort_by_key(|(host, _)| host.as_ref().map(|host| (host.characters(), !host.is_wildcard())));
+    for (host, claims) in sorted {
+        let above: Vec<(Hostname, Claim<'a>)> = host
+            .iter()
+            .flat_map(wildcards_above)
+            .filter_map(|wildcard| owners.get(&wildcard).copied().map(|owner| (wildcard, owner)))
+            .collect();
+        let mut owner: Option<Claim<'a>> = None;
+        for claim in BTreeSet::from_iter(claims.values().copied()) {
+            let is_below =
+                |(_, owner): &&(Hostname, Claim<'a>)| *owner < claim && owner.is_strange_to(&claim, hosts);
+            let refusal = match (host, above.iter().find(is_below), owner) {
+                (Some(host), Some((wildcard, owner)), _) => Some(claim.refuse_below(host, wildcard, owner)),
+                (_, _, Some(owner)) if owner.excludes(&claim, hosts) => {
+                    Some(claim.refuse(host.as_ref(), &owner))
+                }
+                _ => None,
+            };
+            match refusal {
+                Some(refusal) => _ = lost.insert((host.clone(), claim.claimant()), refusal),
+                None => _ = owner.get_or_insert(claim),
+            }
+        }
+        owners.extend(host.clone().zip(owner));
+    }
+    lost
+}
+
+/// Returns the hosts that a route claims, and its hostnames as they are written. `None` is all hosts that nobody names.
+pub(super) fn hosts(route: &Route, listeners: &Listeners<'_>) -> Vec<Option<Hostname>> {
+    let mut all = BTreeSet::new();
+    for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
+        all.insert(hostname.cloned());
+        all.extend(listeners.place(&attachment.listener, hostname).map(|(place, _)| place.hosts));
+    }
+    all.into_iter().collect()
+}

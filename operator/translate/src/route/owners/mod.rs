@@ -1,0 +1,150 @@
+//! Decides who owns a host of a Gateway: Ingresses or routes, and of which namespace. The oldest claim wins.
+//!
+//! A route can lose only to routes with one of its hosts, or a wildcard above one. So a change is settled among these alone.
+
+mod claims;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::{Hostname, ObjectKey, RouteName};
+
+use self::claims::{Loss, is_route};
+use crate::gateway::Gateways;
+use crate::route::host_listeners::{Listeners, wildcards_above};
+use crate::route::rules::ServedRoute;
+use crate::route::{RouteResults, Touched};
+use crate::snapshot::Hosts;
+
+/// The owners of hosts, by Gateway. Empty where hosts have none.
+#[derive(Debug, Default)]
+pub(crate) struct Owners(BTreeMap<ObjectKey, OfGateway>);
+
+#[derive(Debug, Default)]
+struct OfGateway {
+    /// The hosts of each route.
+    hosts: BTreeMap<RouteName, Vec<Option<Hostname>>>,
+    /// The routes of each host. No entry is without a route, which is where those of a host begin.
+    routes: BTreeSet<(Option<Hostname>, Option<RouteName>)>,
+    /// How many of the routes are made from Ingresses.
+    ingresses: usize,
+    /// What routes do not get. Those that get everything are not here.
+    losses: BTreeMap<RouteName, Loss>,
+}
+
+impl Owners {
+    /// Follows the Gateways that `changed` and the routes that are `touched`, and adds to these the routes that may get more or less
+    /// because of them.
+    pub(crate) fn refresh(
+        &mut self,
+        hosts: Hosts,
+        (gateways, routes): (&Gateways, &RouteResults),
+        changed: &BTreeSet<&ObjectKey>,
+        touched: &mut Touched,
+    ) {
+        // With other listeners, the same routes claim other hosts.
+        for (key, former) in changed.iter().filter_map(|key| self.0.remove_entry(*key)) {
+            touched.entry(key).or_default().extend(former.hosts.into_keys());
+        }
+        for (key, names) in touched.iter_mut().filter(|_| hosts.ingresses || hosts.have_owners) {
+            if let Some(Some(gateway)) = gateways.peek(key) {
+                let listeners = Listeners::new(&gateway.plan.config);
+                self.0.entry(key.clone()).or_default().refresh(hosts, (key, &listeners), routes, names);
+            }
+        }
+    }
+
+    /// Returns what a route does not get at a Gateway, if anything.
+    pub(crate) fn loss(&self, gateway: &ObjectKey, route: &RouteName) -> Option<&Loss> {
+        self.0.get(gateway)?.losses.get(route)
+    }
+
+    /// Returns what a Gateway serves of a route.
+    pub(crate) fn rest<'a>(
+        &'a self,
+        gateway: &ObjectKey,
+        route: &RouteName,
+        routes: &'a RouteResults,
+    ) -> Option<&'a ServedRoute> {
+        self.loss(gateway, route).map_or_else(|| routes.peek(route)?.at(gateway), |loss| loss.rest.as_ref())
+    }
+
+    /// Returns everything that routes do not get.
+    pub(crate) fn losses(&self) -> impl Iterator<Item = (&ObjectKey, &RouteName, &Loss)> {
+        self.0
+            .iter()
+            .flat_map(|(gateway, of)| of.losses.iter().map(move |(name, loss)| (gateway, name, loss)))
+    }
+
+    /// Returns the routes of Ingresses that have a host in common with any of these routes, each with its Gateway.
+    pub(crate) fn neighboring_ingresses(&self, routes: &Touched) -> Vec<(&ObjectKey, &RouteName)> {
+        let mut all = Vec::new();
+        for (gateway, names) in routes {
+            if let Some((gateway, of)) = self.0.get_key_value(gateway).filter(|(_, of)| of.ingresses > 0) {
+                let neighbors = of.routes_of(of.hosts_of(names)).into_iter();
+                all.extend(neighbors.filter(|name| !is_route(name)).map(|name| (gateway, name)));
+            }
+        }
+        all
+    }
+}
+
+impl OfGateway {
+    fn refresh(
+        &mut self,
+        hosts: Hosts,
+        (gateway, listeners): (&ObjectKey, &Listeners<'_>),
+        routes: &RouteResults,
+        touched: &mut BTreeSet<RouteName>,
+    ) {
+        let route = |name: &RouteName| routes.peek(name)?.at(gateway)?.http();
+        // Where there are routes alone, they may share all hosts.
+        let is_shared = |of: &Self| !hosts.have_owners && of.ingresses == 0;
+        let (was_shared, mut changed) = (is_shared(self), self.hosts_of(touched));
+        for name in &*touched {
+            self.set(name, route(name).map(|route| claims::hosts(route, listeners)));
+        }
+        if is_shared(self) {
+            return touched.extend(std::mem::take(&mut self.losses).into_keys());
+        }
+        changed.extend(self.hosts_of(touched));
+        if was_shared || changed.iter().flatten().any(Hostname::is_wildcard) {
+            touched.extend(self.hosts.keys().cloned());
+        } else {
+            touched.extend(self.routes_of(changed).into_iter().cloned());
+        }
+        let mut contested = self.hosts_of(touched);
+        contested.extend(Vec::from_iter(contested.iter().flatten().flat_map(wildcards_above).map(Some)));
+        let rivals = self.routes_of(contested).into_iter().filter_map(|name| Some((name, route(name)?)));
+        let is_protective = |name: &RouteName| routes.peek(name).is_some_and(|result| result.refuses_hosts);
+        // Only those that are touched have met all of their rivals.
+        let mut losses = claims::losses(hosts, listeners, &Vec::from_iter(rivals), is_protective);
+        for name in &*touched {
+            self.losses.remove(name);
+            self.losses.extend(losses.remove_entry(name));
+        }
+    }
+
+    /// Replaces the hosts of a route; `None` removes it.
+    fn set(&mut self, name: &RouteName, hosts: Option<Vec<Option<Hostname>>>) {
+        if let Some(before) = self.hosts.remove(name) {
+            self.ingresses -= usize::from(!is_route(name));
+            before.into_iter().for_each(|host| _ = self.routes.remove(&(host, Some(name.clone()))));
+        }
+        if let Some(hosts) = hosts {
+            self.ingresses += usize::from(!is_route(name));
+            self.routes.extend(hosts.iter().map(|host| (host.clone(), Some(name.clone()))));
+            self.hosts.insert(name.clone(), hosts);
+        }
+    }
+
+    fn hosts_of(&self, routes: &BTreeSet<RouteName>) -> BTreeSet<Option<Hostname>> {
+        routes.iter().filter_map(|name| self.hosts.get(name)).flatten().cloned().collect()
+    }
+
+    fn routes_of(&self, hosts: BTreeSet<Option<Hostname>>) -> BTreeSet<&RouteName> {
+        let entries = hosts.into_iter().flat_map(|host| {
+            self.routes.range((host.clone(), None)..).take_while(move |(other, _)| *other == host)
+        });
+        entries.filter_map(|(_, name)| name.as_ref()).collect()
+    }
+}

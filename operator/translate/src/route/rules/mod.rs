@@ -1,0 +1,222 @@
+//! Translates the rules of a route: their matches, their actions, and why a rule is rejected.
+
+mod grpc;
+mod http;
+mod layer4;
+
+use std::sync::Arc;
+
+use postern_api::kinds::{AnyRoute, RouteObject};
+use postern_api::types::{HttpBackendRef, HttpFilter, ObjectReference, SessionPersistence};
+use postern_config::{
+    self as config, AppProtocol, Attachment, BackendKey, BackendRef, Fault, Filter, Layer4Route, Retry,
+    Route, RouteKind, RouteMatch, RouteRule, RuleAction, Target, Timeouts, WeightedTarget,
+};
+
+use crate::backend::session_persistence;
+use crate::filters::{Context, Position};
+use crate::inputs::Inputs;
+use crate::inputs::grants::Referrer;
+use crate::refusal::{Reason, Refusal};
+use crate::{backend, filters};
+
+/// The rules of one route.
+pub(crate) struct Rules {
+    /// What data planes get of them.
+    pub(crate) served: ServedRules,
+    /// Those that cannot be honored, by index. They are served all the same, and answer 500.
+    pub(crate) rejected: Vec<(usize, Refusal)>,
+    /// References that cannot or may not be followed, by index of the rule.
+    pub(crate) unresolved: Vec<(usize, Refusal)>,
+}
+
+/// Rules as data planes get them, in the order of the object.
+#[derive(Clone)]
+pub(crate) enum ServedRules {
+    /// Those of a route that carries HTTP.
+    Http(Vec<RouteRule>),
+    /// The backends of the only rule of a route that forwards connections.
+    Layer4(Vec<WeightedTarget>),
+}
+
+/// A route as data planes get it.
+#[derive(Clone, Debug)]
+pub(crate) enum ServedRoute {
+    Http(Arc<Route>),
+    Layer4(Arc<Layer4Route>),
+}
+
+impl ServedRoute {
+    /// Returns the backends that it needs. Some may be there twice.
+    pub(crate) fn backends(&self) -> Vec<&BackendKey> {
+        match self {
+            Self::Http(route) => route.rules.iter().flat_map(RouteRule::backends).collect(),
+            Self::Layer4(route) => route.backends().collect(),
+        }
+    }
+
+    /// Returns the route if it carries HTTP.
+    pub(crate) fn http(&self) -> Option<&Arc<Route>> {
+        match self {
+            Self::Http(route) => Some(route),
+            Self::Layer4(_) => None,
+        }
+    }
+}
+
+impl ServedRules {
+    /// Returns the route that has these rules.
+    pub(crate) fn route(self, created: i64, attachments: Vec<Attachment>) -> ServedRoute {
+        match self {
+            Self::Http(rules) => ServedRoute::Http(Arc::new(Route { created, attachments, rules })),
+            Self::Layer4(backends) => {
+                ServedRoute::Layer4(Arc::new(Layer4Route { created, attachments, backends }))
+            }
+        }
+    }
+
+    fn len(&self) -> usize {
+        match self {
+            Self::Http(rules) => rules.len(),
+            Self::Layer4(_) => 1,
+        }
+    }
+}
+
+impl Rules {
+    fn new(served: ServedRules) -> Self {
+        Self { served, rejected: Vec::new(), unresolved: Vec::new() }
+    }
+
+    /// Returns why no parent accepts the route, if all of its rules are rejected.
+    pub(crate) fn refusal(&self) -> Option<Refusal> {
+        let (_, first) = self.rejected.first()?;
+        let all = self.rejected.len() == self.served.len();
+        all.then(|| first.reason.because(format!("no rule can be served: {}", numbered(&self.rejected))))
+    }
+}
+
+/// Lists refusals for a message, with the numbers of their rules. Only the first few: a message is for reading.
+pub(crate) fn numbered(refusals: &[(usize, Refusal)]) -> String {
+    const FEW: usize = 8;
+    let few = refusals.iter().take(FEW).map(|(index, refusal)| format!("rule {index}: {}", refusal.message));
+    let more =
+        refusals.len().checked_sub(FEW).filter(|more| *more > 0).map(|more| format!("and {more} more"));
+    few.chain(more).collect::<Vec<_>>().join("; ")
+}
+
+/// Translates the rules of a route. They are the same for every parent.
+pub(crate) fn translate(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> Rules {
+    let drafts = match route.object {
+        RouteObject::GrpcRoute(route) => grpc::drafts(inputs, &route.spec),
+        RouteObject::HttpRoute(route) => http::drafts(inputs, &route.spec),
+        RouteObject::TcpRoute(object) => {
+            return layer4::translate(inputs, route, &object.spec.rules, &object.spec.unknown);
+        }
+        RouteObject::TlsRoute(object) => {
+            return layer4::translate(inputs, route, &object.spec.rules, &object.spec.unknown);
+        }
+        RouteObject::UdpRoute(object) => {
+            return layer4::translate(inputs, route, &object.spec.rules, &object.spec.unknown);
+        }
+    };
+    let mut rules = Rules::new(ServedRules::Http(Vec::new()));
+    let served = drafts.into_iter().map(|draft| draft.resolve(inputs, route, &mut rules)).collect();
+    Rules { served: ServedRules::Http(served), ..rules }
+}
+
+/// A rule of a route that carries HTTP, with its matches parsed and the rest as the user wrote it.
+struct RuleDraft<'a> {
+    index: usize,
+    name: Option<&'a String>,
+    /// What the rule takes; everything, if there is none. Where `refusals` has an entry, it takes at least what the user meant.
+    matches: Vec<RouteMatch>,
+    filters: &'a [HttpFilter],
+    backends: &'a [HttpBackendRef],
+    timeouts: Timeouts,
+    retry: Option<Retry>,
+    session_persistence: Option<&'a SessionPersistence>,
+    /// Why the rule cannot be honored, as far as it is known.
+    refusals: Vec<Refusal>,
+}
+
+impl RuleDraft<'_> {
+    fn session_persistence(&mut self, route: &AnyRoute<'_>) -> Option<config::SessionPersistence> {
+        // The name of a rule stays the same when another one is put before it.
+        let rule = self.name.cloned().unwrap_or_else(|| self.index.to_string());
+        let rule = format!("{}/{}/{rule}", route.kind, route.key);
+        let translated = session_persistence::translate(self.session_persistence?, &rule);
+        translated.map_err(|refusal| self.refusals.push(refusal)).ok()
+    }
+
+    /// Resolves filters and backends. Adds what is wrong with the rule to `rules`.
+    fn resolve(mut self, inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules) -> RouteRule {
+        if self.matches.is_empty() {
+            self.matches.push(RouteMatch::default());
+        }
+        let backend = |reference: &ObjectReference| backend(inputs, route, reference);
+        let mut unresolved = Vec::new();
+        let mut filters = |draft: &mut Self, filters: &[HttpFilter], position| {
+            let context = Context { position, route: route.kind, matches: &draft.matches, backend: &backend };
+            let translated = filters::translate(filters, &context);
+            draft.refusals.extend(translated.refusals);
+            unresolved.extend(translated.unresolved);
+            translated.filters
+        };
+        let (wanted_filters, wanted_backends) = (self.filters, self.backends);
+        let rule_filters = filters(&mut self, wanted_filters, Position::Rule);
+        if rule_filters.iter().any(|filter| matches!(filter, Filter::RequestRedirect(_)))
+            && !self.backends.is_empty()
+        {
+            let message = "a RequestRedirect cannot have backendRefs: remove one of the two";
+            self.refusals.push(Reason::UnsupportedValue.because(message));
+        }
+        let session_persistence = self.session_persistence(route);
+        let mut backends = Vec::with_capacity(wanted_backends.len());
+        for wanted in wanted_backends {
+            http::unknown(&mut self.refusals, &wanted.unknown);
+            let filters = filters(&mut self, &wanted.filters, Position::Backend);
+            let (target, protocol) = match backend(&wanted.reference) {
+                Ok((key, protocol)) => (Target::Backend(key), protocol),
+                Err(refusal) => {
+                    let fault = Fault::from(&refusal);
+                    rules.unresolved.push((self.index, refusal));
+                    (Target::Invalid(fault), AppProtocol::default())
+                }
+            };
+            backends.push(BackendRef {
+                target,
+                protocol,
+                weight: wanted.weight.unwrap_or(1),
+                filters,
+                session_persistence: session_persistence.clone(),
+            });
+        }
+        let action = match self.refusals.first() {
+            Some(refusal) => RuleAction::Fail(refusal.into()),
+            None => RuleAction::Forward {
+                filters: rule_filters,
+                backends,
+                timeouts: self.timeouts,
+                retry: self.retry,
+            },
+        };
+        let (references, own): (Vec<_>, Vec<_>) =
+            self.refusals.into_iter().partition(|refusal| refusal.reason.is_of_a_reference());
+        rules
+            .unresolved
+            .extend(references.into_iter().chain(unresolved).map(|refusal| (self.index, refusal)));
+        rules.rejected.extend(own.into_iter().next().map(|refusal| (self.index, refusal)));
+        RouteRule { index: self.index, name: self.name.cloned(), matches: self.matches, action }
+    }
+}
+
+fn backend(
+    inputs: &Inputs<'_>,
+    route: &AnyRoute<'_>,
+    reference: &ObjectReference,
+) -> Result<(BackendKey, AppProtocol), Refusal> {
+    let from = Referrer { kind: route.kind.as_str(), namespace: &route.key.namespace };
+    let (key, protocol) = backend::resolve(inputs, from, reference)?;
+    Ok((key, if route.kind == RouteKind::Grpc { AppProtocol::H2c } else { protocol }))
+}

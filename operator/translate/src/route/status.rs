@@ -1,0 +1,135 @@
+//! The status of a route: one entry for each parentRef to a Gateway or a ListenerSet of ours.
+
+use postern_api::kinds::AnyRoute;
+use postern_api::types::{Condition, ConditionStatus, ParentStatus, RouteStatus};
+
+use super::attach::ParentResult;
+use super::rules::{Rules, numbered};
+use crate::conditions::{ConditionType, Conditions};
+use crate::inputs::parents::ParentKey;
+use crate::refusal::{Reason, Refusal, sentence};
+
+/// The most hosts that a message is about.
+const FEW_HOSTS: usize = 8;
+
+/// Returns the entries for our parents, in the order of the parentRefs.
+pub(crate) fn status(
+    controller: &str,
+    route: &AnyRoute<'_>,
+    parents: &[ParentResult],
+    rules: &Rules,
+) -> RouteStatus {
+    RouteStatus { parents: parents.iter().map(|parent| entry(controller, route, parent, rules)).collect() }
+}
+
+/// Returns the same of a route that no parent takes, and at which nobody looked any further.
+pub(crate) fn unserved(
+    controller: &str,
+    route: &AnyRoute<'_>,
+    parents: &[ParentResult],
+    refusal: &Refusal,
+) -> RouteStatus {
+    let entry = |parent: &ParentResult| ParentStatus {
+        parent_ref: parent.reference.clone(),
+        controller_name: controller.into(),
+        conditions: Conditions::new(route.metadata).no(ConditionType::Accepted, refusal).sorted(),
+    };
+    RouteStatus { parents: parents.iter().map(entry).collect() }
+}
+
+fn entry(controller: &str, route: &AnyRoute<'_>, parent: &ParentResult, rules: &Rules) -> ParentStatus {
+    let conditions = Conditions::new(route.metadata);
+    let refusal = parent.listeners.as_ref().err().cloned().or_else(|| rules.refusal());
+    let accepted = refusal.is_none();
+    let conditions = conditions.unless(
+        refusal.as_ref(),
+        ConditionType::Accepted,
+        Reason::Accepted,
+        "the route is attached",
+    );
+    // "This condition MUST NOT be set if a Route is fully valid, fully invalid, or not accepted."
+    let conditions = if accepted && !rules.rejected.is_empty() {
+        let (one, it) = if let [_] = rules.rejected.as_slice() { ("", "it") } else { ("s", "them") };
+        let which = rules.rejected.iter().map(|(index, _)| index.to_string()).collect::<Vec<_>>().join(", ");
+        let why = numbered(&rules.rejected);
+        let message = format!("Dropped Rule{one} {which}, and requests for {it} answer 500: {why}");
+        conditions.yes(ConditionType::PartiallyInvalid, Reason::UnsupportedValue, message)
+    } else {
+        conditions
+    };
+    let unresolved =
+        rules.unresolved.first().map(|(_, first)| first.reason.because(numbered(&rules.unresolved)));
+    let message = "all references are resolved";
+    let conditions =
+        conditions.unless(unresolved.as_ref(), ConditionType::ResolvedRefs, Reason::ResolvedRefs, message);
+    ParentStatus {
+        parent_ref: parent.reference.clone(),
+        controller_name: controller.into(),
+        conditions: conditions.sorted(),
+    }
+}
+
+/// Adds a condition to the entries of those parents whose data planes refuse a part of the route.
+///
+/// The specification has none for it: Accepted is about the route alone, which is valid.
+pub(crate) fn refuse(
+    status: &mut RouteStatus,
+    route: &AnyRoute<'_>,
+    why: &str,
+    is_concerned: impl Fn(&ParentKey) -> bool,
+) {
+    let message = format!("data planes refuse {why}; requests for it are answered with an error");
+    let refusal = Reason::RefusedByDataPlane.because(message);
+    let is_concerned = |parent: &&mut ParentStatus| {
+        let parent = ParentKey::named(&parent.parent_ref, &route.key.namespace);
+        parent.is_some_and(|parent| is_concerned(&parent))
+    };
+    for parent in status.parents.iter_mut().filter(is_concerned) {
+        let refused = Conditions::new(route.metadata).no(ConditionType::Programmed, &refusal);
+        parent.conditions.extend(refused.sorted());
+        parent.conditions.sort_by(|a, b| a.kind.cmp(&b.kind));
+    }
+}
+
+/// Says of which hosts an owner was found that is not the route, at those parents that are concerned. A route that is left with none is
+/// not accepted there.
+pub(crate) fn take_hosts(
+    status: &mut RouteStatus,
+    route: &AnyRoute<'_>,
+    refusals: &[Refusal],
+    is_total: bool,
+    is_concerned: impl Fn(&ParentKey) -> bool,
+) {
+    let mut reasons = refusals.iter().map(|refusal| refusal.reason);
+    let is_below = is_total && reasons.all(|reason| reason == Reason::NotAllowedByListeners);
+    let reason = if is_below { Reason::NotAllowedByListeners } else { Reason::HostnameConflict };
+    let few = refusals.iter().take(FEW_HOSTS).map(|refusal| refusal.message.as_str());
+    let refusal = reason.because(few.collect::<Vec<_>>().join("; "));
+    let is_concerned = |parent: &&mut ParentStatus| {
+        let parent = ParentKey::named(&parent.parent_ref, &route.key.namespace);
+        parent.is_some_and(|parent| is_concerned(&parent))
+    };
+    for parent in status.parents.iter_mut().filter(is_concerned) {
+        let is = |it: &Condition, kind: ConditionType| it.kind == kind.as_str();
+        let accepted = parent.conditions.iter().find(|it| is(it, ConditionType::Accepted));
+        // Another refusal comes first.
+        if accepted.is_none_or(|accepted| accepted.status != ConditionStatus::True) {
+            continue;
+        }
+        let mut conditions = Conditions::new(route.metadata);
+        if is_total {
+            let is_outdated =
+                |it: &Condition| is(it, ConditionType::Accepted) || is(it, ConditionType::PartiallyInvalid);
+            parent.conditions.retain(|it| !is_outdated(it));
+            conditions = conditions.no(ConditionType::Accepted, &refusal);
+        } else if let Some(invalid) =
+            parent.conditions.iter_mut().find(|it| is(it, ConditionType::PartiallyInvalid))
+        {
+            invalid.message = sentence(format!("{}; {}", invalid.message, refusal.message));
+        } else {
+            conditions = conditions.yes(ConditionType::PartiallyInvalid, reason, &*refusal.message);
+        }
+        parent.conditions.extend(conditions.sorted());
+        parent.conditions.sort_by(|a, b| a.kind.cmp(&b.kind));
+    }
+}

@@ -1,0 +1,62 @@
+//! The expiry times of the certificates that are presented to clients and backends.
+
+use std::collections::BTreeMap;
+
+use postern_config::{CertificateKey, ObjectKey, SharedMap};
+
+use crate::backend::x_backends::Destination;
+use crate::gateway::{Gateways, RefreshedGateways};
+use crate::ingress::live::{Ingresses, OurIngress};
+use crate::inputs::Refreshed;
+use crate::inputs::parents::Exposure;
+use crate::tls::certificates::Pair;
+
+/// The certificates of Gateways and Ingresses.
+#[derive(Debug, Default)]
+pub(crate) struct Expiries {
+    until: SharedMap<CertificateKey, i64>,
+    users: BTreeMap<CertificateKey, i32>,
+}
+
+impl Expiries {
+    /// Follows a refresh of the Gateways and one of the Ingresses.
+    pub(crate) fn refresh(
+        &mut self,
+        (gateways, of_gateways): (&Gateways, &RefreshedGateways),
+        (ingresses, of_ingresses): (&Ingresses, &Refreshed<ObjectKey, Option<OurIngress>>),
+    ) {
+        for (gateway, more) in of_gateways.balance(gateways) {
+            let Some(gateway) = gateway else { continue };
+            let served = gateway.all_listeners().filter(|it| it.offer.exposure == Exposure::Full);
+            self.count(served.flat_map(|it| &it.certificates).chain(&gateway.client_certificate), more);
+        }
+        for (ingress, more) in of_ingresses.balance(ingresses) {
+            let hosts = ingress.iter().flat_map(|it| it.hosts.values());
+            self.count(hosts.flat_map(|host| &host.certificate), more);
+        }
+    }
+
+    fn count<'a>(&mut self, certificates: impl Iterator<Item = &'a (CertificateKey, Pair)>, more: i32) {
+        for (key, pair) in certificates {
+            let users = self.users.entry(key.clone()).or_default();
+            *users += more;
+            if *users == 0 {
+                self.users.remove(key);
+                self.until.remove(key);
+            } else if more > 0 {
+                self.until.set(key, Some(pair.until.as_second()));
+            }
+        }
+    }
+
+    /// Returns the times in seconds since 1970, with those of the certificates that are presented to some XBackends.
+    pub(crate) fn with<'a>(
+        &self,
+        destinations: impl Iterator<Item = &'a Destination>,
+    ) -> SharedMap<CertificateKey, i64> {
+        let mut all = self.until.clone();
+        let certificates = destinations.flat_map(|it| &it.client_certificate);
+        all.extend(certificates.map(|(key, pair)| (key.clone(), pair.until.as_second())));
+        all
+    }
+}

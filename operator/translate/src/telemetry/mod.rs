@@ -1,0 +1,154 @@
+//! Translates the telemetry settings of a Gateway, from its parameters and its XTelemetryPolicy.
+
+mod policy;
+mod provider;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use postern_api::types;
+use postern_api::types::{
+    AccessLogFormat, AccessLogParameters, Fraction, MetricsParameters, ParentBasedSampling,
+    ParentBasedSamplingMode, TracePropagation, TracingMode, TracingParameters,
+};
+use postern_config::{
+    AccessLogSettings, BackendKey, Config, LogExport, LogLevel, MetricsSettings, ObjectKey, Otlp,
+    SamplingRate, TraceFormat, Tracing,
+};
+
+pub(crate) use self::policy::Verdict;
+pub use self::provider::HEADERS_ENTRY;
+use crate::inputs::Inputs;
+use crate::parameters::GatewayParameters;
+use crate::refusal::{Reason, Refusal};
+
+/// Adds the settings to the configuration of a Gateway. Returns why it is served without a collector that its parameters name, and
+/// what becomes of each policy.
+pub(crate) fn add_to(
+    config: &mut Config,
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    parameters: &GatewayParameters,
+) -> (Option<Refusal>, Vec<Verdict>) {
+    let wanted = parameters.spec.telemetry.clone().unwrap_or_default();
+    config.log_level.extend(wanted.log_level.map(|level| ("data-plane".into(), Arc::new(log_level(level)))));
+    config.metrics.extend(wanted.metrics.map(|wanted| ("data-plane".into(), Arc::new(metrics(&wanted)))));
+    let of_parameters = wanted.tracing.unwrap_or_default();
+    let mut verdicts = policy::judge(inputs, gateway, parameters);
+    let tracing = match verdicts.first_mut().filter(|first| first.decides()) {
+        Some(first) => Ok(first.tracing(inputs, gateway, &of_parameters)),
+        None => tracing(inputs, gateway, &parameters.tracing_namespace, &of_parameters),
+    };
+    let without =
+        |what: &str, refusal: &Refusal| refusal.reason.because(format!("{what}: {}", refusal.message));
+    let mut unresolved = tracing.as_ref().err().map(|refusal| without("requests are not traced", refusal));
+    config.tracing.extend(tracing.ok().flatten().map(|tracing| ("requests".into(), Arc::new(tracing))));
+    if let Some(wanted) = wanted.access_log {
+        let found = wanted
+            .provider
+            .as_ref()
+            .map(|it| provider::resolve(inputs, gateway, &parameters.log_namespace, it))
+            .transpose();
+        unresolved = unresolved
+            .or(found.as_ref().err().map(|refusal| without("no collector gets the access log", refusal)));
+        let export = found.ok().flatten().map(|(collector, otlp)| LogExport {
+            gateway: gateway.clone(),
+            collector,
+            otlp,
+        });
+        config.access_log.insert("requests".into(), Arc::new(access_log(wanted, export)));
+    }
+    (unresolved, verdicts)
+}
+
+/// Returns how parameters of a namespace have the requests to a Gateway traced, if they do.
+///
+/// Fails if there is nobody who can get the spans.
+fn tracing(
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    namespace: &str,
+    wanted: &TracingParameters,
+) -> Result<Option<Tracing>, Refusal> {
+    match (wanted.mode, &wanted.provider) {
+        (Some(TracingMode::Disabled), _) | (None, None) => Ok(None),
+        (Some(TracingMode::Enabled), None) => {
+            Err(Reason::InvalidParameters.because("`telemetry.tracing` has no `provider`: add one"))
+        }
+        (_, Some(named)) => {
+            Ok(Some(settings(gateway, provider::resolve(inputs, gateway, namespace, named)?, wanted)))
+        }
+    }
+}
+
+fn log_level(level: types::LogLevel) -> LogLevel {
+    match level {
+        types::LogLevel::Error => LogLevel::Error,
+        types::LogLevel::Warn => LogLevel::Warn,
+        types::LogLevel::Info => LogLevel::Info,
+        types::LogLevel::Debug => LogLevel::Debug,
+    }
+}
+
+fn metrics(wanted: &MetricsParameters) -> MetricsSettings {
+    MetricsSettings {
+        native_histograms: wanted.native_histograms.unwrap_or_default(),
+        exemplars: wanted.exemplars.unwrap_or_default(),
+        max_series: wanted.max_series.and_then(|max| max.try_into().ok()),
+    }
+}
+
+fn access_log(wanted: AccessLogParameters, export: Option<LogExport>) -> AccessLogSettings {
+    let filter = wanted.filter.unwrap_or_default();
+    let range =
+        |status: &String| status.replace('x', "0").parse().ok().zip(status.replace('x', "9").parse().ok());
+    AccessLogSettings {
+        is_text: wanted.format == Some(AccessLogFormat::Text),
+        fields: wanted.fields.unwrap_or_default(),
+        request_headers: wanted.request_headers.into_iter().flatten().collect(),
+        statuses: filter.statuses.iter().flatten().filter_map(range).collect(),
+        min_milliseconds: filter.min_milliseconds.and_then(|min| min.try_into().ok()).unwrap_or_default(),
+        routes: filter.routes.into_iter().flatten().collect(),
+        successes: wanted.sampling_rate.map(rate),
+        export,
+    }
+}
+
+fn rate(Fraction { numerator, denominator }: Fraction) -> SamplingRate {
+    SamplingRate { numerator, denominator: denominator.unwrap_or(100) }
+}
+
+fn settings(
+    gateway: &ObjectKey,
+    (collector, otlp): (BackendKey, Otlp),
+    wanted: &TracingParameters,
+) -> Tracing {
+    let all = Fraction { numerator: 100, denominator: None };
+    let SamplingRate { numerator, denominator } = rate(wanted.sampling_rate.unwrap_or(all));
+    let ParentBasedSampling { mode } = wanted.parent_based_sampling.unwrap_or_default();
+    let formats = wanted.propagation.as_deref().unwrap_or(&[TracePropagation::W3c]);
+    let routes = wanted.routes.iter().flatten();
+    Tracing {
+        gateway: gateway.clone(),
+        collector,
+        otlp,
+        numerator,
+        denominator,
+        ignores_parent: mode == Some(ParentBasedSamplingMode::Disabled),
+        propagation: formats.iter().map(format).collect(),
+        routes: routes.filter_map(|it| Some((it.route.parse().ok()?, rate(it.sampling_rate)))).collect(),
+        of_sampled_parents: None,
+        service_name: None,
+        span_name: None,
+        attributes: BTreeMap::new(),
+    }
+}
+
+fn format(wanted: &TracePropagation) -> TraceFormat {
+    match wanted {
+        TracePropagation::W3c => TraceFormat::W3c,
+        TracePropagation::B3 => TraceFormat::B3,
+        TracePropagation::B3Multi => TraceFormat::B3Multi,
+        TracePropagation::Jaeger => TraceFormat::Jaeger,
+    }
+}

@@ -1,0 +1,148 @@
+//! Resolves references to CA certificates in ConfigMaps and ClusterTrustBundles.
+
+use std::sync::Arc;
+
+use postern_api::types::{AuthorityReference, ClusterTrustBundle, ClusterTrustBundleSpec, ConfigMap, Kind};
+use postern_config::{Authority, AuthorityKey, ObjectKey};
+use rustls::RootCertStore;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+
+use crate::inputs::Inputs;
+use crate::inputs::grants::{CONFIG_MAP, Referrer};
+use crate::refusal::{Reason, Refusal};
+use crate::snapshot::Absence;
+use crate::tls::certificates::to_pem;
+
+/// The entry of a ConfigMap that holds the certificates.
+pub const AUTHORITY_ENTRY: &str = "ca.crt";
+/// The longest of these entries, in bytes: all authorities that browsers trust have about 220 KiB.
+pub const MAX_AUTHORITY_ENTRY: usize = 256 * 1024;
+/// The longest `spec.trustBundle` of a ClusterTrustBundle that the API server takes, in bytes.
+const MAX_TRUST_BUNDLE: usize = 1024 * 1024;
+
+/// An authority under its name in configurations.
+pub(crate) type Found = (AuthorityKey, Arc<Authority>);
+
+/// The authorities that a list of references leads to.
+#[derive(Debug, Default)]
+pub(crate) struct Authorities {
+    /// Those that can be used, in the order of the object.
+    pub(crate) found: Vec<Found>,
+    /// Why some cannot; the reason is that of the first.
+    pub(crate) refusal: Option<Refusal>,
+}
+
+impl Authorities {
+    /// Returns the names of those that can be used.
+    pub(crate) fn keys(&self) -> Vec<AuthorityKey> {
+        self.found.iter().map(|(key, _)| key.clone()).collect()
+    }
+
+    /// Refuses what would trust nobody. This is the reason of the condition Accepted; ResolvedRefs has that of the reference.
+    pub(crate) fn require_one(&self) -> Result<(), Refusal> {
+        if !self.found.is_empty() {
+            return Ok(());
+        }
+        let why = self.refusal.as_ref().map_or("`caCertificateRefs` is empty", |refusal| &refusal.message);
+        Err(Reason::NoValidCACertificate.because(format!("no authority can be trusted: {why}")))
+    }
+}
+
+/// Follows caCertificateRefs. `other_kind` is the reason to refuse a kind that holds no authorities, or that the cluster does not have.
+pub(crate) fn resolve(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    references: &[AuthorityReference],
+    other_kind: Reason,
+) -> Authorities {
+    let mut authorities = Authorities::default();
+    let mut refusals: Vec<Refusal> = Vec::new();
+    for reference in references {
+        match follow(inputs, from, reference, other_kind) {
+            Ok(found) => authorities.found.push(found),
+            Err(refusal) => refusals.push(refusal),
+        }
+    }
+    authorities.refusal = refusals.first().map(|first| {
+        let all: Vec<&str> = refusals.iter().map(|refusal| refusal.message.as_str()).collect();
+        first.reason.because(all.join("; "))
+    });
+    authorities
+}
+
+fn follow(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    reference: &AuthorityReference,
+    other_kind: Reason,
+) -> Result<Found, Refusal> {
+    let AuthorityReference { group, kind, name, namespace } = reference;
+    if (group.as_str(), kind.as_str()) == (ClusterTrustBundleSpec::GROUP, ClusterTrustBundleSpec::KIND) {
+        return trust_bundle(inputs, reference, other_kind);
+    }
+    if (group.as_str(), kind.as_str()) != (CONFIG_MAP.group, CONFIG_MAP.kind) {
+        let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
+        return Err(other_kind.because(format!(
+            "{kind} `{name}`{group} cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+        )));
+    }
+    let key = ObjectKey::new(namespace.as_deref().unwrap_or(from.namespace), name.as_str());
+    inputs.permit(from, CONFIG_MAP, &key)?;
+    let parsed = inputs.parsed::<ConfigMap, _>(&key, |map| {
+        let pem = map.data.as_ref().and_then(|data| data.get(AUTHORITY_ENTRY)).map_or("", String::as_str);
+        parse(pem, AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY)
+    });
+    let problem = match parsed.as_deref() {
+        Some(Ok(authority)) => return Ok((format!("{}/{key}", CONFIG_MAP.kind), authority.clone())),
+        Some(Err(problem)) => problem,
+        None => "does not exist: create it",
+    };
+    Err(Reason::InvalidCACertificateRef.because(format!("ConfigMap `{key}` {problem}")))
+}
+
+/// Follows a reference to a ClusterTrustBundle. It is in no namespace, and everybody may read it: no ReferenceGrant is needed
+/// (GEP-5075).
+fn trust_bundle(
+    inputs: &Inputs<'_>,
+    AuthorityReference { name, namespace, .. }: &AuthorityReference,
+    other_kind: Reason,
+) -> Result<Found, Refusal> {
+    const KIND: &str = ClusterTrustBundleSpec::KIND;
+    let absence = inputs.absent_kinds.get(KIND);
+    if absence == Some(&Absence::NotInstalled) {
+        return Err(other_kind.because(format!(
+            "{KIND} `{name}` cannot be read, since the cluster does not serve this kind: enable it, or use a core ConfigMap"
+        )));
+    }
+    let refuse =
+        |problem: &str| Err(Reason::InvalidCACertificateRef.because(format!("{KIND} `{name}` {problem}")));
+    if namespace.is_some() {
+        return refuse("is in no namespace: remove `namespace` from the reference");
+    }
+    let parsed = inputs.parsed::<ClusterTrustBundle, _>(&ObjectKey::new("", name.as_str()), |bundle| {
+        parse(&bundle.spec.trust_bundle, "spec.trustBundle", MAX_TRUST_BUNDLE)
+    });
+    match (parsed.as_deref(), absence) {
+        (Some(Ok(authority)), _) => Ok((format!("{KIND}/{name}"), authority.clone())),
+        (Some(Err(problem)), _) => refuse(problem),
+        (None, Some(absence)) => refuse(absence.why()),
+        (None, None) => refuse("does not exist: create it"),
+    }
+}
+
+/// Parses the certificates of authorities. Fails with what is wrong with the object that holds them in `field`.
+fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
+    if pem.len() > max {
+        return Err(format!("holds more than {} KiB in {field}: leave out what is not needed", max / 1024));
+    }
+    let certificates: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(pem.as_bytes())
+        .collect::<Result<_, _>>()
+        .map_err(|e| format!("holds malformed PEM in {field}: {e}"))?;
+    let authority = Authority { certificates: to_pem(&certificates) };
+    let (usable, _) = RootCertStore::empty().add_parsable_certificates(certificates);
+    if usable == 0 {
+        return Err(format!("has no certificate in {field}: add that of the authority in PEM"));
+    }
+    Ok(Arc::new(authority))
+}

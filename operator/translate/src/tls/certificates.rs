@@ -1,0 +1,185 @@
+//! Resolves a reference to a Secret into a certificate chain and its private key.
+
+use std::sync::Arc;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use jiff::Timestamp;
+use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerTls, Secret, SecretObjectReference};
+use postern_config::{Certificate, CertificateKey, ObjectKey, PrivateKey};
+use rustls::crypto::ring::sign::any_supported_type;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::sign::CertifiedKey;
+use x509_parser::prelude::{FromDer, X509Certificate};
+
+use crate::inputs::grants::{Referrer, SECRET};
+use crate::inputs::{Input, Inputs};
+use crate::refusal::{Reason, Refusal};
+
+/// The entries of a Secret that hold a certificate, its key, and the authorities to trust.
+pub const CERTIFICATE_ENTRIES: [&str; 3] = ["tls.crt", "tls.key", "ca.crt"];
+/// The longest of these entries, in bytes: a chain has a few thousand.
+pub const MAX_CERTIFICATE_ENTRY: usize = 64 * 1024;
+
+/// A certificate with its key.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub(crate) struct Pair {
+    /// Chain and key.
+    pub(crate) certificate: Arc<Certificate>,
+    /// Until when it is valid. Translation has no clock, so it states the time and people compare. An expired certificate is
+    /// served: a client that minds says so itself.
+    pub(crate) until: Timestamp,
+}
+
+/// The certificates of one listener.
+#[derive(Default)]
+pub(crate) struct Certificates {
+    /// Those that could be resolved, in the order of the object.
+    pub(crate) found: Vec<(CertificateKey, Pair)>,
+    /// Why one could not be resolved; the first.
+    pub(crate) refusal: Option<Refusal>,
+}
+
+/// Follows the certificateRefs of a listener that terminates TLS, and that an object such as `from` has.
+pub(crate) fn resolve(inputs: &Inputs<'_>, from: Referrer<'_>, tls: Option<&ListenerTls>) -> Certificates {
+    let references = tls.map(|tls| tls.certificate_refs.as_slice()).unwrap_or_default();
+    let mut certificates = Certificates::default();
+    if references.is_empty() {
+        let message = "protocol HTTPS needs a certificate: name a Secret in `tls.certificateRefs`";
+        certificates.refusal = Some(Reason::InvalidCertificateRef.because(message));
+    }
+    for reference in references {
+        match follow(inputs, from, reference) {
+            Ok(found) => certificates.found.push(found),
+            Err(refusal) => {
+                certificates.refusal.get_or_insert(refusal);
+            }
+        }
+    }
+    certificates
+}
+
+/// Follows the reference of a Gateway to the certificate that it presents to backends.
+pub(crate) fn of_client(
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    spec: &GatewaySpec,
+) -> Result<Option<(CertificateKey, Pair)>, Refusal> {
+    let backend = spec.tls.as_ref().and_then(|tls| tls.backend.as_ref());
+    let Some(reference) = backend.and_then(|backend| backend.client_certificate_ref.as_ref()) else {
+        return Ok(None);
+    };
+    let from = Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace };
+    for_backends(inputs, from, reference).map(Some)
+}
+
+/// Follows a reference to a certificate that is presented to backends.
+pub(crate) fn for_backends(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    reference: &SecretObjectReference,
+) -> Result<(CertificateKey, Pair), Refusal> {
+    follow(inputs, from, reference).map_err(|refusal| match refusal.reason {
+        Reason::InvalidCertificateRef => {
+            Refusal { reason: Reason::InvalidClientCertificateRef, message: refusal.message }
+        }
+        _ => refusal,
+    })
+}
+
+/// Returns the certificate in a Secret that an Ingress of the same namespace names.
+pub(crate) fn of_ingress(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    name: &str,
+) -> Result<(CertificateKey, Pair), Refusal> {
+    let (group, kind) = (SECRET.group.into(), SECRET.kind.into());
+    let reference = SecretObjectReference { group, kind, name: name.into(), namespace: None };
+    follow(inputs, Referrer { kind: <Ingress as Input>::KIND, namespace }, &reference)
+}
+
+fn follow(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    reference: &SecretObjectReference,
+) -> Result<(CertificateKey, Pair), Refusal> {
+    if (reference.group.as_str(), reference.kind.as_str()) != (SECRET.group, SECRET.kind) {
+        let SecretObjectReference { group, kind, name, .. } = reference;
+        let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
+        return Err(refuse(format!("{kind} `{name}`{group} cannot hold a certificate: use a core Secret")));
+    }
+    let namespace = reference.namespace.as_deref().unwrap_or(from.namespace);
+    let key = ObjectKey::new(namespace, &*reference.name);
+    inputs.permit(from, SECRET, &key)?;
+    match inputs.parsed::<Secret, _>(&key, parse).as_deref() {
+        Some(Ok(pair)) => Ok((key, pair.clone())),
+        Some(Err(problem)) => Err(refuse(format!("Secret `{key}` {problem}"))),
+        None => Err(refuse(format!("Secret `{key}` {}", inputs.settings.why_no_secret(&key)))),
+    }
+}
+
+fn refuse(message: String) -> Refusal {
+    Reason::InvalidCertificateRef.because(message)
+}
+
+/// Parses the certificate in a Secret. Fails with what is wrong with the Secret.
+fn parse(secret: &Secret) -> Result<Pair, String> {
+    match secret.type_.as_deref() {
+        None | Some("kubernetes.io/tls" | "Opaque") => {}
+        Some(other) => return Err(format!("is of type `{other}`: use kubernetes.io/tls")),
+    }
+    let (chain, key) = (entry(secret, "tls.crt")?, entry(secret, "tls.key")?);
+    let certificates: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(chain.as_bytes())
+        .collect::<Result<_, _>>()
+        .map_err(|e| format!("holds no PEM certificates in tls.crt: {e}"))?;
+    let Some(leaf) = certificates.first().cloned() else {
+        return Err("holds no PEM certificate in tls.crt".into());
+    };
+    let chain = to_pem(&certificates);
+    let parsed_key = PrivateKeyDer::from_pem_slice(key.as_bytes())
+        .map_err(|_| "holds no PEM private key in tls.key".to_owned())?;
+    let signing = any_supported_type(&parsed_key)
+        .map_err(|_| "holds a private key of a kind that is not supported: use RSA of 2048 bits or more, ECDSA or Ed25519".to_owned())?;
+    CertifiedKey::new(certificates, signing).keys_match().map_err(|e| match e {
+        rustls::Error::InconsistentKeys(_) => {
+            "holds a key that is not the certificate's: tls.key and tls.crt must belong together".to_owned()
+        }
+        other => format!("holds no usable certificate in tls.crt: {other}"),
+    })?;
+    let (_, x509) = X509Certificate::from_der(&leaf)
+        .map_err(|e| format!("holds no usable certificate in tls.crt: {e}"))?;
+    // A time that is later than can be written stands for never.
+    let until = Timestamp::from_second(x509.validity().not_after.timestamp()).unwrap_or(Timestamp::MAX);
+    Ok(Pair { certificate: Arc::new(Certificate { chain, key: PrivateKey::new(key) }), until })
+}
+
+/// Writes certificates in PEM (RFC 7468 section 5). Data planes treat them as public, so they get this in place of the original
+/// text, which may hold a private key as well.
+pub(crate) fn to_pem(certificates: &[CertificateDer<'_>]) -> String {
+    /// Makes 64 characters.
+    const BYTES_PER_LINE: usize = 48;
+    let mut pem = String::new();
+    for certificate in certificates {
+        pem.push_str("-----BEGIN CERTIFICATE-----\n");
+        for line in certificate.chunks(BYTES_PER_LINE) {
+            STANDARD.encode_string(line, &mut pem);
+            pem.push('\n');
+        }
+        pem.push_str("-----END CERTIFICATE-----\n");
+    }
+    pem.shrink_to_fit();
+    pem
+}
+
+/// Returns an entry of a Secret as text. Files may have it in `stringData`, which the API server would have folded into `data`.
+pub(crate) fn entry(secret: &Secret, name: &str) -> Result<String, String> {
+    let text = secret.string_data.as_ref().and_then(|data| data.get(name)).map(String::as_bytes);
+    let data = || secret.data.as_ref()?.get(name).map(|bytes| bytes.0.as_slice());
+    let bytes = text.or_else(data).ok_or_else(|| format!("has no entry {name}: add it"))?;
+    if bytes.len() > MAX_CERTIFICATE_ENTRY {
+        let max = MAX_CERTIFICATE_ENTRY / 1024;
+        return Err(format!("holds more than {max} KiB in {name}: leave out what is not needed"));
+    }
+    String::from_utf8(bytes.to_vec()).map_err(|_| format!("holds no PEM in {name}"))
+}

@@ -1,0 +1,4 @@
+//! Certificates and CAs, read from the Secrets, ConfigMaps and ClusterTrustBundles that objects refer to.
+
+pub(crate) mod authorities;
+pub(crate) mod certificates;

@@ -1,0 +1,208 @@
+//! The Services that give a Gateway its addresses: its own Service, and one more for each requested cluster address that its own
+//! Service does not provide.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use k8s_openapi::api::core::v1::{Service, ServiceSpec};
+use postern_api::kinds::ObjectSet;
+use postern_api::types::{Gateway, GatewayAddress, GatewayStatusAddress};
+use postern_config::ObjectKey;
+
+use super::addresses::{CLUSTER, HOSTNAME, Wanted};
+use super::{LONGEST, hashed, is_of};
+use crate::snapshot::ServiceType;
+
+/// What the Services of a Gateway have to be.
+#[derive(Debug, Eq, PartialEq)]
+pub(super) struct Services {
+    /// The type of its own Service.
+    pub(super) kind: ServiceType,
+    /// The address that its load balancer has to have.
+    pub(super) balanced: Option<String>,
+    /// The addresses that the others have to have, by their names; `None` is any of the cluster.
+    pub(super) others: BTreeMap<String, Option<String>>,
+}
+
+impl Services {
+    /// Returns the Services for these requests, where the own one has a name, and a type unless the requests exclude it.
+    pub(super) fn new(own: &str, kind: ServiceType, requests: &[GatewayAddress]) -> Self {
+        let wanted = || requests.iter().map(Wanted::new);
+        let has_default = requests.is_empty() || wanted().any(Wanted::is_default);
+        // Whoever asks for addresses of the cluster alone gets no public one, and no port of a node.
+        let kind = if has_default { kind } else { ServiceType::ClusterIp };
+        let is_balanced = kind == ServiceType::LoadBalancer;
+        let mut services = Self { kind, balanced: None, others: BTreeMap::new() };
+        // The own Service has an address of the cluster as well, which may be the one that the Gateway has by default.
+        let mut has_spare = is_balanced || !has_default;
+        for (index, wanted) in wanted().enumerate() {
+            match wanted {
+                Wanted::Hostname | Wanted::Default(None) | Wanted::Unsupported => {}
+                Wanted::Default(Some(address)) if is_balanced => {
+                    services.balanced.get_or_insert_with(|| address.into());
+                }
+                Wanted::Cluster(None) if has_spare => has_spare = false,
+                Wanted::Default(Some(_)) | Wanted::Cluster(_) => {
+                    services.others.insert(other_name(own, requests, index), wanted.value().map(canonical));
+                }
+            }
+        }
+        services
+    }
+}
+
+/// Returns the name of the Service for the request at a place, if it has one. It depends on what is asked for and not on the place.
+fn other_name(own: &str, requests: &[GatewayAddress], index: usize) -> String {
+    let wanted = Wanted::new(&requests[index]);
+    let same = requests[..index].iter().filter(|request| Wanted::new(request) == wanted).count();
+    let value = match wanted {
+        Wanted::Cluster(None) => String::new(),
+        // What may be any address has no Service like this, and must not share the name of one.
+        _ => wanted.value().map_or_else(|| "-".into(), canonical),
+    };
+    hashed(own, &format!("{own}/{value}/{same}"), LONGEST)
+}
+
+/// Returns an address as the API server spells it.
+fn canonical(address: &str) -> String {
+    address.parse::<IpAddr>().map_or_else(|_| address.into(), |address| address.to_string())
+}
+
+/// Returns the Services that may exist for the requests of a Gateway besides its own, one for each request.
+pub fn other_services(own: &ObjectKey, gateway: &Gateway) -> Vec<ObjectKey> {
+    let requests = &gateway.spec.addresses;
+    let name = |index| ObjectKey::new(own.namespace.as_str(), other_name(&own.name, requests, index));
+    (0..requests.len()).map(name).collect()
+}
+
+/// Returns the addresses that a Gateway has by its own Service without asking, and those of the cluster that it has besides. Services
+/// that do not exist or are not ours have none.
+pub fn addresses(
+    objects: &ObjectSet,
+    own: &ObjectKey,
+    gateway: &Gateway,
+) -> (Vec<GatewayStatusAddress>, Vec<GatewayStatusAddress>) {
+    let find = |key: &ObjectKey| {
+        let service = objects.services.get(key).filter(|service| is_of(&service.metadata, gateway))?;
+        service.spec.as_ref().map(|spec| (&**service, spec))
+    };
+    let others = other_services(own, gateway);
+    let mut further =
+        Vec::from_iter(others.iter().filter_map(find).flat_map(|(_, spec)| cluster_addresses(spec)));
+    let Some((service, spec)) = find(own) else { return (Vec::new(), further) };
+    if spec.type_.as_deref() == Some("LoadBalancer") {
+        further.extend(cluster_addresses(spec));
+        return (balanced_addresses(service), further);
+    }
+    if spec.cluster_ip.as_deref() == Some("None") {
+        return (vec![host(format!("{}.{}.svc", own.name, own.namespace))], further);
+    }
+    let external = spec.external_ips.iter().flatten().map(GatewayStatusAddress::ip);
+    (cluster_addresses(spec).chain(external).collect(), further)
+}
+
+fn cluster_addresses(spec: &ServiceSpec) -> impl Iterator<Item = GatewayStatusAddress> {
+    let addresses =
+        spec.cluster_ips.iter().flatten().filter(|address| !["", "None"].contains(&address.as_str()));
+    addresses.map(|address| GatewayStatusAddress {
+        routability: Some(CLUSTER.into()),
+        ..GatewayStatusAddress::ip(address)
+    })
+}
+
+fn balanced_addresses(service: &Service) -> Vec<GatewayStatusAddress> {
+    let balancer = service.status.as_ref().and_then(|status| status.load_balancer.as_ref());
+    let ingress = balancer.and_then(|balancer| balancer.ingress.as_ref()).into_iter().flatten();
+    let given = ingress.filter_map(|ingress| match (&ingress.ip, &ingress.hostname) {
+        (Some(address), _) => Some(GatewayStatusAddress::ip(address)),
+        (None, Some(name)) => Some(host(name.clone())),
+        (None, None) => None,
+    });
+    given.collect()
+}
+
+fn host(name: String) -> GatewayStatusAddress {
+    GatewayStatusAddress { kind: Some(HOSTNAME.into()), ..GatewayStatusAddress::ip(name) }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use ServiceType::{ClusterIp, Headless, LoadBalancer, NodePort};
+
+    use super::*;
+
+    /// Requests as `VALUE ROUTABILITY`, `-` for any value, and `name` for a hostname.
+    fn requests(texts: &[&str]) -> Vec<GatewayAddress> {
+        let request = |text: &&str| {
+            let (value, routability) = text.split_once(' ').unwrap_or((text, ""));
+            GatewayAddress {
+                kind: (value == "name").then(|| HOSTNAME.into()),
+                value: Some(value.into()).filter(|_| !["-", "name"].contains(&value)),
+                routability: Some(routability.into()),
+            }
+        };
+        texts.iter().map(request).collect()
+    }
+
+    fn services(kind: ServiceType, texts: &[&str]) -> (ServiceType, Option<String>, Vec<Option<String>>) {
+        let Services { kind, balanced, others } = Services::new("web-postern", kind, &requests(texts));
+        let mut others = Vec::from_iter(others.into_values());
+        others.sort();
+        (kind, balanced, others)
+    }
+
+    #[test]
+    fn routability_cluster_alone_excludes_load_balancers_and_node_ports() {
+        for kind in [LoadBalancer, ClusterIp, NodePort, Headless] {
+            assert_eq!(services(kind, &["- Cluster"]), (ClusterIp, None, vec![]));
+            assert_eq!(services(kind, &["- example.com/corp-wan"]), (ClusterIp, None, vec![]));
+            assert_eq!(services(kind, &[]), (kind, None, vec![]));
+            assert_eq!(services(kind, &["-"]), (kind, None, vec![]));
+        }
+    }
+
+    #[test]
+    fn routability_cluster_beside_an_empty_one_needs_another_service_unless_there_is_a_load_balancer() {
+        assert_eq!(services(LoadBalancer, &["-", "- Cluster"]), (LoadBalancer, None, vec![]));
+        assert_eq!(services(LoadBalancer, &["name", "- Cluster"]), (LoadBalancer, None, vec![]));
+        assert_eq!(
+            services(LoadBalancer, &["-", "- Cluster", "- Cluster"]),
+            (LoadBalancer, None, vec![None])
+        );
+        for kind in [ClusterIp, NodePort, Headless] {
+            assert_eq!(services(kind, &["- Cluster", "-"]), (kind, None, vec![None]));
+        }
+    }
+
+    #[test]
+    fn static_address_is_that_of_the_load_balancer_or_of_another_service() {
+        let [balanced, inside] = ["192.0.2.1", "10.96.0.1"].map(|address| Some(address.to_owned()));
+        let both = ["192.0.2.1", "10.96.0.1 Cluster"];
+        assert_eq!(services(LoadBalancer, &both), (LoadBalancer, balanced, vec![inside.clone()]));
+        assert_eq!(services(LoadBalancer, &both[1..]), (ClusterIp, None, vec![inside.clone()]));
+        assert_eq!(services(ClusterIp, &["10.96.0.1"]), (ClusterIp, None, vec![inside]));
+    }
+
+    #[test]
+    fn requests_for_any_address_do_not_share_a_service() {
+        let spec = serde_json::json!({ "gatewayClassName": "postern", "listeners": [] });
+        let mut gateway: Gateway =
+            serde_json::from_value(serde_json::json!({ "spec": spec })).expect("valid");
+        gateway.spec.addresses = requests(&["-", "- Cluster", "- Cluster"]);
+        let services = other_services(&ObjectKey::new("shop", "web"), &gateway);
+        assert_eq!(BTreeSet::from_iter(&services).len(), 3, "{services:?}");
+    }
+
+    #[test]
+    fn names_of_other_services_do_not_depend_on_the_order_and_the_spelling_of_requests() {
+        let names = |texts: &[&str]| {
+            let services = Services::new("web-postern", ClusterIp, &requests(texts));
+            Vec::from_iter(services.others.into_keys())
+        };
+        let all = names(&["-", "fd00::1 Cluster", "- Cluster", "- Cluster"]);
+        assert_eq!(all.len(), 3);
+        assert_eq!(names(&["- Cluster", "- Cluster", "FD00:0::1 Cluster", "-"]), all);
+    }
+}
