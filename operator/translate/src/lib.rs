@@ -41,7 +41,7 @@ use crate::ingress::live;
 pub use crate::ingress::live::ingress_of;
 use crate::ingress::live::{Ingresses, OurIngress};
 pub use crate::inputs::parents::listener_set_of;
-use crate::inputs::{Changes, Former, Inputs, Question, Refreshed, grants};
+use crate::inputs::{Changes, Dependency, Inputs, Previous, Refreshed, grants};
 pub use crate::notes::{Note, Notes};
 use crate::plan::Plans;
 use crate::plan::backends::Policies;
@@ -68,7 +68,7 @@ pub fn translate(snapshot: &Snapshot) -> Translation {
 /// result is that of [`translate`], whatever was translated before.
 #[derive(Debug, Default)]
 pub struct Translator {
-    former: Former,
+    previous: Previous,
     listeners: GatewayListeners,
     listener_sets: ListenerSets,
     gateways: Gateways,
@@ -83,8 +83,8 @@ pub struct Translator {
     ingress_outcomes: IngressOutcomes,
     expiries: Expiries,
     notes: Notes,
-    /// What was asked for results that are not kept.
-    asked: Vec<Question>,
+    /// The dependencies of the results that are not cached.
+    dependencies: Vec<Dependency>,
 }
 
 /// What one translation has made anew.
@@ -100,10 +100,10 @@ impl Translator {
     /// concerned. Most changes of a cluster are of objects that nothing refers to, and this costs far less than to translate. What it
     /// finds is kept for [`translate`](Self::translate), which does not compare the objects again.
     pub fn is_affected(&mut self, snapshot: &Snapshot) -> bool {
-        let changes = self.former.compare(snapshot);
-        let inputs = Inputs::new(snapshot, &mut Former::default());
+        let changes = self.previous.compare(snapshot);
+        let inputs = Inputs::new(snapshot, &mut Previous::default());
         let is_affected = changes.matter_by_themselves()
-            || changes.invalidate(&self.asked, &inputs)
+            || changes.invalidate(&self.dependencies, &inputs)
             || self.listeners.is_outdated(&inputs, &changes)
             || self.listener_sets.is_outdated(&inputs, &changes)
             || self.gateways.is_outdated(&inputs, &changes)
@@ -113,7 +113,7 @@ impl Translator {
             || self.destinations.is_outdated(&inputs, &changes)
             || self.plans.is_outdated(&inputs, &changes);
         if is_affected {
-            self.former.keep(changes);
+            self.previous.keep(changes);
         }
         is_affected
     }
@@ -128,23 +128,23 @@ impl Translator {
     }
 
     fn run_stages(&mut self, snapshot: &Snapshot) -> Translation {
-        let changes = self.former.compare(snapshot);
-        let inputs = Inputs::new(snapshot, &mut self.former);
-        let (classes, asked) = inputs.record(|| classes::resolve(&inputs));
-        self.asked = asked;
+        let changes = self.previous.compare(snapshot);
+        let inputs = Inputs::new(snapshot, &mut self.previous);
+        let (classes, dependencies) = inputs.record(|| classes::resolve(&inputs));
+        self.dependencies = dependencies;
         let gateways = self.refresh_gateways(&inputs, &changes);
         let ingresses = self.ingresses.refresh(&inputs, &changes, changes.objects::<Ingress>(), |key| {
             inputs.object::<Ingress>(key).map(|ingress| live::resolve(&inputs, key, ingress))
         });
-        let inputs = inputs.with_parents(gateway::parents(&self.former.parents, &gateways, &self.gateways));
-        let changes = changes.with_parents(&self.former, &inputs).with_ingresses(&ingresses);
+        let inputs = inputs.with_parents(gateway::parents(&self.previous.parents, &gateways, &self.gateways));
+        let changes = changes.with_parents(&self.previous, &inputs).with_ingresses(&ingresses);
         let routes = self.refresh_routes(&inputs, &changes, &ingresses);
         let touched = route::touched(&routes, &self.routes);
         let mut fresh = Fresh { gateways, ingresses, routes, touched };
         let descendants = self.refresh_plans(&inputs, &changes, snapshot, &mut fresh);
         let statuses = Statuses { descendants, ..self.refresh_statuses(&inputs, snapshot, &classes, &fresh) };
         let notes = self.notes(&inputs, &classes);
-        self.former.take_over(inputs);
+        self.previous.take_over(inputs);
         self.expiries.refresh((&self.gateways, &fresh.gateways), (&self.ingresses, &fresh.ingresses));
         let expiries = self.expiries.with(used(&self.destinations, &statuses).map(|(_, it)| it));
         let used = used(&self.destinations, &statuses).filter(|_| snapshot.settings.infrastructure.is_some());
@@ -214,9 +214,9 @@ impl Translator {
             destinations,
         };
         plans.refresh(inputs, changes, (gateways, routes, owners), &policies, (&changed, &fresh.touched));
-        let (descendants, asked) =
+        let (descendants, dependencies) =
             inputs.record(|| descendants(inputs, gateways, &policies, plans.all(), &snapshot.obstacles));
-        self.asked.extend(asked);
+        self.dependencies.extend(dependencies);
         descendants
     }
 

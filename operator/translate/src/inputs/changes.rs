@@ -7,17 +7,17 @@ use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceG
 use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName};
 
+use super::dependency::{Subject, Topic};
 use super::parents::Parents;
 use super::parsed::Parsed;
-use super::question::{Subject, Topic};
 use super::quotas::Usage;
 use super::slices::Slices;
-use super::{Input, Inputs, Question, Refreshed};
+use super::{Dependency, Input, Inputs, Refreshed};
 use crate::snapshot::{Absence, Settings, Snapshot};
 
-/// What was read last, and what of it is still to be translated.
+/// The previous snapshot with its indexes, and the changes that are still to be translated.
 #[derive(Debug, Default)]
-pub(crate) struct Former {
+pub(crate) struct Previous {
     settings: Option<(Settings, BTreeMap<&'static str, Absence>)>,
     objects: ObjectSet,
     pub(crate) parents: Parents,
@@ -28,8 +28,8 @@ pub(crate) struct Former {
     changes: Changes,
 }
 
-impl Former {
-    /// Returns what is different in a snapshot. Its objects are the former ones from now on, so whoever finds changes that matter, and does
+impl Previous {
+    /// Returns what is different in a snapshot. Its objects are the previous ones from now on, so whoever finds changes that matter, and does
     /// not translate them, has to [keep](Self::keep) them.
     pub(crate) fn compare(&mut self, snapshot: &Snapshot) -> Changes {
         let mut changes = std::mem::take(&mut self.changes);
@@ -40,11 +40,11 @@ impl Former {
             changes.all = true;
             self.settings = Some((snapshot.settings.clone(), snapshot.absent_kinds.clone()));
         }
-        let former = std::mem::replace(&mut self.objects, snapshot.objects.clone());
-        changes.compare([&former, &self.objects]);
-        let services = self.slices.refresh([&former.endpoint_slices, &self.objects.endpoint_slices]);
+        let previous = std::mem::replace(&mut self.objects, snapshot.objects.clone());
+        changes.compare([&previous, &self.objects]);
+        let services = self.slices.refresh([&previous.endpoint_slices, &self.objects.endpoint_slices]);
         changes.note(services.iter().map(Subject::EndpointSlices));
-        self.usage.refresh(&snapshot.settings.quotas, [&former, &self.objects], &mut changes);
+        self.usage.refresh(&snapshot.settings.quotas, [&previous, &self.objects], &mut changes);
         changes
     }
 
@@ -60,7 +60,7 @@ impl Former {
 
     /// Returns what was parsed of objects that are still there.
     pub(super) fn take_parsed(&mut self) -> Parsed {
-        std::mem::take(&mut self.parsed).without_former()
+        std::mem::take(&mut self.parsed).without_removed()
     }
 
     /// Returns what the namespaces have.
@@ -69,7 +69,7 @@ impl Former {
     }
 }
 
-/// Answers that are not what they were.
+/// The subjects that have changed since the previous translation.
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
     /// The settings changed, on which everything depends.
@@ -90,7 +90,7 @@ impl Changes {
             states.into_iter().flatten().filter_map(|set| set.spec.parent_ref.gateway(&key.namespace))
         });
         let gateways: Vec<ObjectKey> = gateways.collect();
-        // Few ask for workloads, so their answers are checked each time.
+        // Few results depend on workloads, so those dependencies are checked each time.
         self.note(gateways.iter().map(Subject::ListenerSets).chain([Subject::Workloads]));
     }
 
@@ -99,8 +99,8 @@ impl Changes {
     }
 
     /// Compares the parents, too.
-    pub(crate) fn with_parents(mut self, former: &Former, inputs: &Inputs<'_>) -> Self {
-        self.note(former.parents.changed_keys(&inputs.parents).map(Subject::Parent));
+    pub(crate) fn with_parents(mut self, previous: &Previous, inputs: &Inputs<'_>) -> Self {
+        self.note(previous.parents.changed_keys(&inputs.parents).map(Subject::Parent));
         self
     }
 
@@ -129,15 +129,15 @@ impl Changes {
         }
     }
 
-    /// Returns whether the answer to any of these questions has changed.
-    pub(crate) fn invalidate(&self, asked: &[Question], inputs: &Inputs<'_>) -> bool {
-        let is_outdated = |question: &Question| match question {
-            _ if !self.topics.contains(&question.topic()) => false,
-            Question::About(_) => true,
-            Question::Grant(reference, answer) => inputs.is_granted(reference) != *answer,
-            Question::Workload(gateway, answer) => inputs.observes_workload(gateway) != *answer,
+    /// Returns whether any of these dependencies has changed.
+    pub(crate) fn invalidate(&self, dependencies: &[Dependency], inputs: &Inputs<'_>) -> bool {
+        let is_outdated = |dependency: &Dependency| match dependency {
+            _ if !self.topics.contains(&dependency.topic()) => false,
+            Dependency::About(_) => true,
+            Dependency::Grant(reference, answer) => inputs.is_granted(reference) != *answer,
+            Dependency::Workload(gateway, answer) => inputs.observes_workload(gateway) != *answer,
         };
-        self.all || asked.iter().any(is_outdated)
+        self.all || dependencies.iter().any(is_outdated)
     }
 
     /// Returns whether an object changed that matters by itself, or the settings. All others are read where something refers to them.

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::question::Topic;
-use super::{Changes, Inputs, Question};
+use super::dependency::Topic;
+use super::{Changes, Dependency, Inputs};
 
-/// Results by key, each kept until an answer changes that it is made of.
+/// Results by key, each cached until one of its dependencies changes.
 #[derive(Debug)]
 pub(crate) struct Memo<K, V> {
-    results: BTreeMap<Arc<K>, (Vec<Question>, V)>,
+    results: BTreeMap<Arc<K>, (Vec<Dependency>, V)>,
     /// The keys of results by what they depend on. No entry has `None`, which is where those of a topic begin.
     dependents: BTreeSet<(Topic, Option<Arc<K>>)>,
 }
@@ -63,12 +63,13 @@ impl<K: Clone + Ord, V> Memo<K, V> {
         let mut made = Vec::new();
         for key in outdated.iter().map(|(key, _)| key.clone()).chain(changed) {
             if !self.results.contains_key(&key)
-                && let (Some(result), asked) = inputs.record(|| make(&key))
+                && let (Some(result), dependencies) = inputs.record(|| make(&key))
             {
                 made.push(key.clone());
                 let key = Arc::new(key);
-                self.dependents.extend(asked.iter().map(|question| (question.topic(), Some(key.clone()))));
-                self.results.insert(key, (asked, result));
+                self.dependents
+                    .extend(dependencies.iter().map(|dependency| (dependency.topic(), Some(key.clone()))));
+                self.results.insert(key, (dependencies, result));
             }
         }
         Refreshed { outdated, made }
@@ -94,21 +95,21 @@ impl<K: Clone + Ord, V> Memo<K, V> {
 
     /// Removes a result.
     pub(crate) fn remove(&mut self, key: &K) -> Option<V> {
-        let (key, (asked, result)) = self.results.remove_entry(key)?;
-        for question in asked {
-            self.dependents.remove(&(question.topic(), Some(key.clone())));
+        let (key, (dependencies, result)) = self.results.remove_entry(key)?;
+        for dependency in dependencies {
+            self.dependents.remove(&(dependency.topic(), Some(key.clone())));
         }
         Some(result)
     }
 
-    /// Returns a result. What is being made of it depends on the same answers.
+    /// Returns a cached result, and adds its dependencies to those of the result that is being computed.
     pub(crate) fn get(&self, inputs: &Inputs<'_>, key: &K) -> Option<&V> {
-        let (asked, result) = self.results.get(key)?;
-        asked.iter().for_each(|question| inputs.ask(|| question.clone()));
+        let (dependencies, result) = self.results.get(key)?;
+        dependencies.iter().for_each(|dependency| inputs.depend(|| dependency.clone()));
         Some(result)
     }
 
-    /// Returns a result to those who look at all that a refresh has changed.
+    /// Returns a cached result without recording a dependency. The caller has to follow the changes that `refresh` reports.
     pub(crate) fn peek(&self, key: &K) -> Option<&V> {
         self.results.get(key).map(|(_, result)| result)
     }

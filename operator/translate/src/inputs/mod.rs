@@ -1,13 +1,13 @@
-//! The one way by which stages read. It records what they ask, so that a result can be kept from one translation to the next
-//! for exactly as long as every answer stays the same.
+//! The one way by which stages read. It records each read as a dependency, so that a result stays cached from one
+//! translation to the next until one of its dependencies changes.
 
 mod changes;
+mod dependency;
 pub(crate) mod grants;
 mod memo;
 pub(crate) mod namespaces;
 pub(crate) mod parents;
 mod parsed;
-mod question;
 mod quotas;
 mod slices;
 
@@ -15,7 +15,9 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-pub(crate) use changes::{Changes, Former};
+pub(crate) use changes::{Changes, Previous};
+pub(crate) use dependency::Dependency;
+use dependency::Subject;
 use k8s_openapi::api::core::v1::ServiceSpec;
 use k8s_openapi::api::networking::v1::{IngressClassSpec, IngressSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
@@ -26,8 +28,6 @@ use postern_api::nearest::nearest;
 use postern_api::types::{EndpointSlice, Kind, ListenerSet, Object};
 use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteName};
-pub(crate) use question::Question;
-use question::Subject;
 use quotas::Usage;
 use serde_json::Value;
 use slices::Slices;
@@ -51,13 +51,13 @@ pub(crate) struct Inputs<'a> {
     slices: Slices,
     parsed: Parsed,
     usage: Usage,
-    /// What was asked since the recording began, if one is under way.
-    asked: RefCell<Option<Vec<Question>>>,
+    /// The dependencies of the result that is being computed, if there is one.
+    dependencies: RefCell<Option<Vec<Dependency>>>,
 }
 
 impl<'a> Inputs<'a> {
     /// The inputs of the first stages, which find out what parents there are. What was parsed for the last translation is taken over.
-    pub(crate) fn new(snapshot: &'a Snapshot, former: &mut Former) -> Self {
+    pub(crate) fn new(snapshot: &'a Snapshot, previous: &mut Previous) -> Self {
         Self {
             settings: &snapshot.settings,
             absent_kinds: &snapshot.absent_kinds,
@@ -66,10 +66,10 @@ impl<'a> Inputs<'a> {
             parents: Parents::default(),
             grants: OnceCell::new(),
             listener_sets: OnceCell::new(),
-            slices: former.slices.clone(),
-            parsed: former.take_parsed(),
-            usage: former.take_usage(),
-            asked: RefCell::new(None),
+            slices: previous.slices.clone(),
+            parsed: previous.take_parsed(),
+            usage: previous.take_usage(),
+            dependencies: RefCell::new(None),
         }
     }
 
@@ -184,7 +184,7 @@ impl<'a> Inputs<'a> {
         let reference = Reference::new(from, kind, target);
         let is_granted = self.is_granted(&reference);
         let answer = if is_granted { Ok(()) } else { Err(reference.refusal()) };
-        self.ask(|| Question::Grant(Box::new(reference), is_granted));
+        self.depend(|| Dependency::Grant(Box::new(reference), is_granted));
         answer
     }
 
@@ -195,7 +195,7 @@ impl<'a> Inputs<'a> {
     /// Returns whether the workload of a Gateway exists on the cluster.
     pub(crate) fn has_workload(&self, gateway: &ObjectKey) -> bool {
         let has_workload = self.observes_workload(gateway);
-        self.ask(|| Question::Workload(Box::new(gateway.clone()), has_workload));
+        self.depend(|| Dependency::Workload(Box::new(gateway.clone()), has_workload));
         has_workload
     }
 
@@ -204,28 +204,28 @@ impl<'a> Inputs<'a> {
         gateways.get(gateway).is_some_and(|observed| observed.has_workload)
     }
 
-    /// Returns a result with all that was asked for it.
-    pub(crate) fn record<T>(&self, make: impl FnOnce() -> T) -> (T, Vec<Question>) {
-        let outer = self.asked.replace(Some(Vec::new()));
+    /// Computes a result, and returns it with its dependencies.
+    pub(crate) fn record<T>(&self, make: impl FnOnce() -> T) -> (T, Vec<Dependency>) {
+        let outer = self.dependencies.replace(Some(Vec::new()));
         let result = make();
-        let mut asked = self.asked.replace(outer).unwrap_or_default();
-        asked.sort_unstable();
-        asked.dedup();
+        let mut dependencies = self.dependencies.replace(outer).unwrap_or_default();
+        dependencies.sort_unstable();
+        dependencies.dedup();
         // A result that this one is for depends on the same.
-        if let Some(outer) = &mut *self.asked.borrow_mut() {
-            outer.extend_from_slice(&asked);
+        if let Some(outer) = &mut *self.dependencies.borrow_mut() {
+            outer.extend_from_slice(&dependencies);
         }
-        asked.shrink_to_fit();
-        (result, asked)
+        dependencies.shrink_to_fit();
+        (result, dependencies)
     }
 
     fn read(&self, subject: Subject<'_>) {
-        self.ask(|| Question::About(subject.topic()));
+        self.depend(|| Dependency::About(subject.topic()));
     }
 
-    fn ask(&self, question: impl FnOnce() -> Question) {
-        if let Some(asked) = &mut *self.asked.borrow_mut() {
-            asked.push(question());
+    fn depend(&self, dependency: impl FnOnce() -> Dependency) {
+        if let Some(dependencies) = &mut *self.dependencies.borrow_mut() {
+            dependencies.push(dependency());
         }
     }
 }

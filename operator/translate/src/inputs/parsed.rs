@@ -69,7 +69,7 @@ impl Parsed {
     }
 
     /// Drops what was made of objects that nobody else has any more.
-    pub(super) fn without_former(mut self) -> Self {
+    pub(super) fn without_removed(mut self) -> Self {
         self.objects.get_mut().retain(|_, (from, _)| Arc::strong_count(from) > 1);
         self
     }

@@ -23,7 +23,7 @@ pub(super) enum Subject<'a> {
     EndpointSlices(&'a ObjectKey),
     /// The listeners of a parent.
     Parent(&'a ParentKey),
-    /// What follows from an Ingress. Those who ask do not repeat everything that was asked for it: it may have thousands of hosts.
+    /// What follows from an Ingress. Its routes do not copy its dependencies: it may have thousands of hosts.
     Ingress(&'a ObjectKey),
     /// Which workloads exist.
     Workloads,
@@ -35,8 +35,8 @@ pub(crate) struct Topic(u64);
 
 /// Something that a result depends on.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub(crate) enum Question {
-    /// Anything about a subject: each change of it is another answer.
+pub(crate) enum Dependency {
+    /// A subject as a whole: each change of it invalidates the result.
     About(Topic),
     /// Whether ReferenceGrants permit a reference, and the answer.
     Grant(Box<Reference>, bool),
@@ -50,8 +50,8 @@ impl Subject<'_> {
     }
 }
 
-impl Question {
-    /// Returns what has to change before the answer can.
+impl Dependency {
+    /// Returns the topic that has to change before the dependency can.
     pub(super) fn topic(&self) -> Topic {
         match self {
             Self::About(topic) => *topic,
