@@ -1,6 +1,5 @@
 //! The `postern` program: one subcommand a line.
 
-mod cluster;
 mod cmd;
 mod input;
 mod output;
@@ -29,7 +28,7 @@ const EXIT_CODES: &str = "Exit codes: 0 success, 1 problems found, 2 usage error
 
 #[derive(Subcommand)]
 enum Command {
-    Operator(cluster::settings::Settings),
+    Operator(cmd::operator::Settings),
     Serve(cmd::serve::Args),
     Lint(cmd::lint::Args),
     Test(cmd::test::Args),

@@ -3,15 +3,6 @@
 mod operator;
 mod worlds;
 
-/// The API server of the operator's tests.
-#[path = "../../src/cluster"]
-mod cluster {
-    #[expect(dead_code, unused_imports, reason = "nothing fails here")]
-    pub mod fake;
-
-    pub const MANAGER: &str = "postern";
-}
-
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::Write;

@@ -12,8 +12,8 @@ use tokio::net::TcpListener;
 use tokio::time::{Instant, sleep};
 
 use crate::CHANGES;
-use crate::cluster::fake::Cluster;
 use crate::worlds::World;
+use postern_controller_support::Cluster;
 
 /// Between two changes. The status of one has been written and watched by then, unless the operator is still busy.
 const CALM: Duration = Duration::from_millis(60);

@@ -1,6 +1,7 @@
 //! Finds the conditions that report a problem.
 
-use postern_translate::api::{Condition, ConditionStatus, GatewaySpec, Kind, ParentReference};
+use postern_controller::status::conditions::is_healthy;
+use postern_translate::api::{Condition, GatewaySpec, Kind, ParentReference};
 use postern_translate::{Conditions, Part, Statuses};
 
 /// A condition that reports a problem.
@@ -35,20 +36,6 @@ pub fn subject(&Conditions { kind, namespace, name, part, .. }: &Conditions<'_>)
         Part::Whole => format!("{kind} {object}"),
         Part::Listener(listener) => format!("{kind} {object} listener {listener}"),
         Part::Parent(parent) => format!("{kind} {object} on {}", parent_name(parent, namespace)),
-    }
-}
-
-/// The condition types with negative polarity: healthy when `False`.
-const NEGATIVE_POLARITY: [&str; 4] =
-    ["Conflicted", "InsecureFrontendValidationMode", "OverlappingTLSConfig", "PartiallyInvalid"];
-
-/// Returns whether the condition reports the desired state; `None` if its status is `Unknown`.
-pub fn is_healthy(condition: &Condition) -> Option<bool> {
-    let is_negative = NEGATIVE_POLARITY.contains(&condition.kind.as_str());
-    match condition.status {
-        ConditionStatus::True => Some(!is_negative),
-        ConditionStatus::False => Some(is_negative),
-        ConditionStatus::Unknown => None,
     }
 }
 

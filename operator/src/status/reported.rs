@@ -11,7 +11,7 @@ use postern_translate::{Part, Statuses};
 
 use super::conditions::{Finding, subject, summary};
 use super::stamp::{self, is_ours};
-use crate::cluster::observe::{last_programmed_generation, listener_sets};
+use postern_controller::translate::observe::{last_programmed_generation, listener_sets};
 
 /// Conditions of what data planes, networks and the operator's release do, which does not follow from objects.
 const OBSERVED: [&str; 3] = ["AddressesAssigned", "Programmed", "SupportedVersion"];

@@ -2,26 +2,17 @@
 //! controllers.
 
 use std::sync::Arc;
-use std::time::{SystemTime, UNIX_EPOCH};
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::Timestamp;
 use postern_config::ObjectKey;
+pub use postern_controller::status::conditions::now;
+use postern_controller::status::conditions::set_transition_times;
 use postern_translate::Statuses;
 use postern_translate::api::{Condition, ListenerStatus, PolicyStatus, RouteStatus, StatusEntry};
 use postern_translate::kinds::{ObjectSet, Objects};
 use postern_translate::snapshot::CONTROLLER_NAME;
 use serde::Serialize;
 use serde_json::{Value, json};
-
-/// Returns the time to stamp conditions with: now, in whole seconds, or `SOURCE_DATE_EPOCH` for reproducible
-/// output.
-pub fn now() -> Timestamp {
-    let fixed = std::env::var("SOURCE_DATE_EPOCH").ok().and_then(|seconds| seconds.parse().ok());
-    let clock =
-        || SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs().cast_signed());
-    Timestamp::from_second(fixed.unwrap_or_else(clock)).unwrap_or_default()
-}
 
 /// Returns the statuses that the objects came with.
 pub fn present(objects: &ObjectSet) -> Statuses {
@@ -103,15 +94,6 @@ fn pair_entries<E: StatusEntry>(new: &mut [E], old: &[E], change: Change<'_>) {
         let old = old.iter().find(|old| is_ours(*old) && old.reference() == entry.reference());
         let old = old.map_or(&[][..], |old| old.conditions());
         change(entry.conditions_mut(), old);
-    }
-}
-
-/// Sets `lastTransitionTime`: `now`, unless the status of the condition is the same as in `old`.
-pub fn set_transition_times(conditions: &mut [Condition], old: &[Condition], now: Timestamp) {
-    for condition in conditions {
-        let same = |old: &&Condition| old.kind == condition.kind && old.status == condition.status;
-        let kept = old.iter().find(same).and_then(|old| old.last_transition_time.clone());
-        condition.last_transition_time = Some(kept.unwrap_or(Time(now)));
     }
 }
 

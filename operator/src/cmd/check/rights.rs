@@ -12,9 +12,9 @@ use postern_translate::snapshot::Scope;
 
 use super::installation::unread;
 use super::report::{Check, Problem};
-use crate::cluster::discover::{Discovered, discover};
-use crate::cluster::watch::MANAGED_KINDS;
 use crate::input::Input;
+use postern_controller::watch::MANAGED_KINDS;
+use postern_controller::watch::discover::{Discovered, discover};
 
 const NAME: &str = "operator's rights";
 /// Questions at a time.

@@ -24,11 +24,11 @@ use self::access::{Connection, unanswered};
 use self::list::{Limit, list};
 use self::references::{Crossing, Reference};
 use super::{Input, note_messages, slices};
-use crate::cluster::discover::discover;
-use crate::cluster::watch::WatchTarget;
 use crate::output;
 use crate::output::failure::Failure;
 use crate::status::reported;
+use postern_controller::watch::WatchTarget;
+use postern_controller::watch::discover::discover;
 
 /// Requests for single objects at a time.
 const MAX_CONCURRENT: usize = 16;

@@ -1,0 +1,89 @@
+//! Keeps GatewayClasses from being deleted while Gateways use them, by the finalizer that the specification has for it.
+
+use std::collections::BTreeSet;
+
+use kube::Api;
+use kube::api::{DynamicObject, Patch, PatchParams};
+use kube::core::discovery::ApiResource;
+use postern_config::ObjectKey;
+use postern_translate::api::GatewayClass;
+use serde_json::json;
+use tokio::time::timeout;
+
+use super::record::ApplyRecord;
+use super::{Applier, TIMEOUT};
+use crate::object::MANAGER;
+use crate::translate::DesiredState;
+
+/// "Whenever one or more Gateways are using a GatewayClass, implementations SHOULD add the [..] finalizer on the associated
+/// GatewayClass."
+const FINALIZER: &str = "gateway-exists-finalizer.gateway.networking.k8s.io";
+
+impl Applier {
+    /// Adds the finalizer to our GatewayClasses that Gateways use, and removes it from all others. Returns whether to retry.
+    pub(super) async fn sync_finalizers(&mut self, desired: &DesiredState) -> bool {
+        let (objects, resources) = (&desired.cluster.objects, &desired.cluster.resources);
+        // While the cluster does not serve Gateways, nobody knows which classes they use.
+        let Some(resource) = resources.get("GatewayClass").filter(|_| resources.contains_key("Gateway"))
+        else {
+            return false;
+        };
+        let gateways = objects.gateways.values();
+        let used: BTreeSet<&str> = gateways.map(|gateway| gateway.spec.gateway_class_name.as_str()).collect();
+        let mut retry = false;
+        for (key, class) in &objects.gateway_classes {
+            let is_used = used.contains(key.name.as_str());
+            if class.spec.controller_name != self.controller {
+                continue;
+            }
+            if needs_change(class, is_used) {
+                retry |= self.set_finalizer(resource, key, class, is_used).await;
+            }
+        }
+        retry
+    }
+
+    async fn set_finalizer(
+        &mut self,
+        resource: &ApiResource,
+        key: &ObjectKey,
+        class: &GatewayClass,
+        is_used: bool,
+    ) -> bool {
+        let (name, base) = (("GatewayClass", key.clone()), class.metadata.resource_version.clone());
+        let last = self.records.get(&name);
+        // Gateways that come and go are no other writer that undoes what we write.
+        let state = if is_used { "used" } else { "unused" };
+        if last.is_some_and(|last| last.must_wait(base.as_ref(), state)) {
+            return true;
+        }
+        let others = class.metadata.finalizers.iter().flatten().filter(|it| *it != FINALIZER);
+        let finalizers: Vec<&str> = others.map(String::as_str).chain(is_used.then_some(FINALIZER)).collect();
+        // The version keeps the finalizers that others add in the meantime.
+        let patch = json!({ "metadata": { "resourceVersion": base, "finalizers": finalizers } });
+        let api = Api::<DynamicObject>::all_with(self.client.clone(), resource);
+        let params = PatchParams { field_manager: Some(MANAGER.into()), ..PatchParams::default() };
+        let patch = Patch::Merge(&patch);
+        match timeout(TIMEOUT, api.patch(&key.name, &params, &patch)).await {
+            Ok(Ok(_)) => {
+                tracing::info!(class = %key.name, is_used, "updated the finalizer of the GatewayClass");
+                let record = ApplyRecord::new(last, base, state, &[], Vec::new());
+                self.remember(name, record);
+                true
+            }
+            // It has changed or is gone: the watch will say so.
+            Ok(Err(kube::Error::Api(status))) if matches!(status.code, 404 | 409) => false,
+            Ok(Err(error)) => {
+                tracing::warn!(class = %key.name, %error, "cannot update the finalizer of the GatewayClass, will retry");
+                true
+            }
+            Err(_) => true,
+        }
+    }
+}
+
+fn needs_change(class: &GatewayClass, is_used: bool) -> bool {
+    let has_finalizer = class.metadata.finalizers.iter().flatten().any(|it| it == FINALIZER);
+    // The API server takes no new finalizer for an object that is being deleted.
+    has_finalizer != is_used && (has_finalizer || class.metadata.deletion_timestamp.is_none())
+}

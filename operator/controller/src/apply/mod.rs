@@ -1,0 +1,328 @@
+//! Applies workloads: server-side apply of objects that drifted, by the leader only. Objects of others are never touched.
+
+mod drift;
+mod finalizer;
+mod jobs;
+mod object;
+mod prune;
+mod record;
+mod replicas;
+mod rollout;
+mod settled;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt;
+use jobs::Jobs;
+use kube::api::{DeleteParams, DynamicObject, Preconditions};
+use kube::core::discovery::ApiResource;
+use kube::{Api, Client};
+use object::{ApplyError, DesiredObject, Outcome, desired_object, objects};
+use postern_config::ObjectKey;
+use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
+use prune::Prunes;
+use record::ApplyRecord;
+use rollout::Queue;
+use serde_json::json;
+use settled::Settled;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until, timeout};
+
+use crate::object::ObjectRef;
+use crate::telemetry::{KindLabel, Telemetry, Write};
+use crate::translate::DesiredState;
+use crate::translate::observe::WorkloadErrors;
+use crate::watch::{ClusterState, MANAGED_KINDS, ManagedKind};
+
+/// Time limit for one object; the next round tries again.
+const TIMEOUT: Duration = Duration::from_secs(15);
+
+/// Creates, updates and prunes the objects of workloads.
+#[derive(Clone)]
+pub struct Applier {
+    client: Client,
+    controller: String,
+    /// How many Deployments may get a new revision at the same time.
+    concurrent_rollouts: usize,
+    telemetry: Telemetry,
+    records: Arc<BTreeMap<ObjectRef, ApplyRecord>>,
+    /// The Deployment whose rollout keeps others waiting.
+    failed_rollout: Option<ObjectKey>,
+}
+
+/// The objects of one owner with what came of each.
+type Results = Vec<(ObjectRef, Result<Outcome, ApplyError>)>;
+
+/// What is left of one round for the next.
+#[derive(Default)]
+struct Work {
+    /// By owner.
+    applies: Jobs<Results>,
+    prunes: Prunes,
+    /// The workloads that need nothing.
+    settled: Settled,
+}
+
+impl Applier {
+    /// Applies with this client, as the controller of this name. A new revision is rolled out to so many Gateways at the same time.
+    pub fn new(client: Client, controller: &str, concurrent_rollouts: usize, telemetry: Telemetry) -> Self {
+        Self {
+            client,
+            controller: controller.into(),
+            concurrent_rollouts,
+            telemetry,
+            records: Arc::default(),
+            failed_rollout: None,
+        }
+    }
+
+    /// Applies after every change while this replica leads. `ca` is the bundle that data planes trust.
+    pub async fn run(
+        mut self,
+        mut desired: watch::Receiver<Option<Arc<DesiredState>>>,
+        mut leads: watch::Receiver<bool>,
+        mut ca: watch::Receiver<Option<String>>,
+        errors: watch::Sender<WorkloadErrors>,
+    ) {
+        let (mut backoff, mut retry_at) = (None, None);
+        let (mut work, mut found) = (Work::default(), WorkloadErrors::default());
+        // The state of the last round, with its bundle.
+        let mut last: Option<(Arc<DesiredState>, Option<String>)> = None;
+        loop {
+            tokio::select! {
+                changed = desired.changed() => if changed.is_err() { return },
+                changed = leads.changed() => if changed.is_err() { return },
+                Ok(()) = ca.changed() => {}
+                () = sleep_until(retry_at.unwrap_or_else(Instant::now)), if retry_at.is_some() => {}
+                () = work.applies.ended_late() => retry_at = Some(Instant::now()),
+                () = work.prunes.jobs.ended_late() => retry_at = Some(Instant::now()),
+            }
+            let newest = desired.borrow_and_update().clone();
+            let Some(newest) = newest.filter(|_| *leads.borrow_and_update()) else {
+                self.records = Arc::default();
+                work = Work::default();
+                (backoff, retry_at, last) = (None, None, None);
+                continue;
+            };
+            let bundle = ca.borrow_and_update().clone();
+            let is_retry = retry_at.is_some_and(|at| at <= Instant::now());
+            let is_same =
+                last.as_ref().is_some_and(|(last, ca)| *ca == bundle && has_same_workloads(last, &newest));
+            if !is_retry && is_same {
+                self.count_contended();
+                // The older state would keep objects in memory that are gone.
+                last = Some((newest, bundle));
+                continue;
+            }
+            let retry = self.apply(&newest, bundle.as_deref(), &mut work, &leads, &mut found).await;
+            errors.send_if_modified(|known| {
+                let differs = *known != found;
+                known.clone_from(&found);
+                differs
+            });
+            backoff = retry.then(|| next_backoff(backoff, is_retry));
+            retry_at = backoff.map(|backoff| Instant::now() + backoff);
+            last = Some((newest, bundle));
+        }
+    }
+
+    /// Brings all workloads, and the Services that find pods, to the desired state. Renews the errors, which are by the object that
+    /// they are for, and returns whether to retry without a change.
+    async fn apply(
+        &mut self,
+        desired: &Arc<DesiredState>,
+        ca: Option<&str>,
+        work: &mut Work,
+        leads: &watch::Receiver<bool>,
+        errors: &mut WorkloadErrors,
+    ) -> bool {
+        let (pruned, mut retry) = self.prune(desired, &mut work.prunes, leads).await;
+        for name in pruned {
+            // When it is needed again, nobody has undone our last apply of it.
+            Arc::make_mut(&mut self.records).remove(&name);
+        }
+        let rollouts = Queue::new(desired, &self.records, errors, self.concurrent_rollouts);
+        self.report(&rollouts);
+        self.enqueue(desired, ca, &rollouts, work, leads);
+        errors.retain(|owner, _| work.applies.queue.contains(owner));
+        for (owner, results) in work.applies.results().await {
+            retry |= self.record(&owner, results, errors);
+        }
+        retry |= work.applies.is_busy();
+        let still_leads = *leads.borrow();
+        retry |= still_leads && self.sync_finalizers(desired).await;
+        let managed = &desired.cluster.managed;
+        Arc::make_mut(&mut self.records)
+            .retain(|name, record| !record.is_obsolete(managed.contains_key(name)));
+        self.count_contended();
+        retry
+    }
+
+    /// Queues the objects of each owner, unless they are known to be as desired.
+    fn enqueue(
+        &self,
+        desired: &Arc<DesiredState>,
+        ca: Option<&str>,
+        rollouts: &Queue,
+        work: &mut Work,
+        leads: &watch::Receiver<bool>,
+    ) {
+        // What waits was meant for an older state.
+        work.applies.queue.clear();
+        work.settled.follow(desired, ca);
+        let apply = |objects| {
+            let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
+            async move { this.objects(&desired.cluster, objects, &leads).await }.boxed()
+        };
+        for (key, plan) in &desired.translation.plans {
+            let Some(workload) = plan.workload.as_ref().filter(|it| !work.settled.contains(key, it)) else {
+                continue;
+            };
+            let (owner, mut objects) = ((GatewaySpec::KIND, key.clone()), objects(workload, ca));
+            // An earlier apply that is still under way must not have the last word.
+            if !work.applies.queue.contains(&owner)
+                && objects.iter().all(|it| self.is_in_sync(&desired.cluster, it))
+            {
+                work.settled.insert(key, workload);
+                continue;
+            }
+            objects.retain(|it| it.kind != "Deployment" || !rollouts.waiting.contains(&it.key));
+            work.applies.queue.push(owner, apply(objects));
+        }
+        for (key, service) in &desired.translation.pod_selectors {
+            let service = desired_object("Service", "v1", json!(service));
+            work.applies.queue.push((XBackendSpec::KIND, key.clone()), apply(vec![service]));
+        }
+    }
+
+    /// Records what came of the objects of an owner, and renews its errors. Returns whether to retry.
+    fn record(&mut self, owner: &ObjectRef, results: Results, errors: &mut WorkloadErrors) -> bool {
+        // Retry after an apply, too. An object that is deleted right afterwards never comes back: no event would start a round.
+        let retry = results.iter().any(|(_, result)| !matches!(result, Ok(Outcome::InSync)));
+        let mut found = BTreeMap::new();
+        for (name, result) in results {
+            let (kind, object) = &name;
+            let message = match result {
+                Ok(Outcome::InSync | Outcome::Waiting) => continue,
+                Ok(Outcome::Applied(record)) => {
+                    self.remember(name, record);
+                    continue;
+                }
+                Err(ApplyError::Foreign) => Some(format!(
+                    "{kind} `{object}` exists and does not belong to this {}: delete or rename it",
+                    owner.0
+                )),
+                Err(ApplyError::Rejected(why)) => {
+                    Some(format!("the API server rejects {kind} `{object}`: {why}"))
+                }
+                Err(ApplyError::Transient) => {
+                    tracing::warn!(kind, %object, "cannot apply, will retry");
+                    // No answer does not take back the last one.
+                    errors.get(owner).and_then(|before| before.get(&name)).cloned()
+                }
+            };
+            found.extend(message.map(|message| (name, message)));
+        }
+        errors.set(owner, Some(found).filter(|found| !found.is_empty()));
+        retry
+    }
+
+    /// Says how many Deployments wait for their new revision, and once which one has stopped them.
+    fn report(&mut self, rollouts: &Queue) {
+        let waiting = i64::try_from(rollouts.waiting.len()).unwrap_or(i64::MAX);
+        self.telemetry.waiting_rollouts.set(waiting);
+        if let Some(failed) =
+            rollouts.failed.as_ref().filter(|failed| self.failed_rollout.as_ref() != Some(*failed))
+        {
+            tracing::warn!(
+                deployment = %failed,
+                waiting,
+                "a rollout has failed, and others wait until it succeeds or something else is to be rolled out"
+            );
+        }
+        self.failed_rollout.clone_from(&rollouts.failed);
+    }
+
+    /// Applies the objects of one owner, as long as this replica `leads`.
+    async fn objects(
+        &self,
+        cluster: &ClusterState,
+        objects: Vec<DesiredObject>,
+        leads: &watch::Receiver<bool>,
+    ) -> Results {
+        let mut results = Vec::new();
+        for object in objects {
+            let may_write = *leads.borrow();
+            if !may_write {
+                break;
+            }
+            let applied = timeout(TIMEOUT, self.object(cluster, &object)).await;
+            let result = applied.unwrap_or(Err(ApplyError::Transient));
+            results.push(((object.kind, object.key), result));
+        }
+        results
+    }
+
+    fn remember(&mut self, name: ObjectRef, record: ApplyRecord) {
+        let was_contended = self.records.get(&name).is_some_and(ApplyRecord::is_contended);
+        if record.is_contended() && !was_contended {
+            let (kind, object) = &name;
+            tracing::warn!(kind, %object, fields = record.repaired(), "another writer keeps undoing our apply, backing off");
+        }
+        Arc::make_mut(&mut self.records).insert(name, record);
+    }
+
+    fn count_contended(&self) {
+        let contended = Vec::from_iter(self.records.iter().filter(|(_, record)| record.is_contended()));
+        for ManagedKind { kind, .. } in MANAGED_KINDS {
+            let records = contended.iter().filter(|((of, _), _)| *of == kind);
+            let count = i64::try_from(records.count()).unwrap_or(i64::MAX);
+            self.telemetry.contended.get_or_create(&KindLabel { kind }).set(count);
+        }
+    }
+
+    fn api(&self, resource: &ApiResource, namespace: &str) -> Api<DynamicObject> {
+        Api::namespaced_with(self.client.clone(), namespace, resource)
+    }
+
+    fn count(&self, kind: &'static str, result: &'static str) {
+        self.telemetry.workload_writes.get_or_create(&Write { kind, result }).inc();
+    }
+}
+
+/// Returns whether workloads and all that they are compared with are the same. Most changes are of routes.
+fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {
+    let (old, new) = (&before.cluster, &after.cluster);
+    let mut gateways = old.objects.gateways.changes(&new.objects.gateways);
+    let mut plans = before.translation.plans.changes(&after.translation.plans);
+    old.resources == new.resources
+        && old.managed.is_identical(&new.managed)
+        && old.objects.gateway_classes.is_identical(&new.objects.gateway_classes)
+        && is_same(&before.translation.pod_selectors, &after.translation.pod_selectors)
+        && !gateways.any(|change| change.differs_in(|it| (&it.metadata.uid, &it.spec.gateway_class_name)))
+        && !plans.any(|change| change.differs_in(|plan| &plan.workload))
+}
+
+fn is_same<K: PartialEq, V>(one: &BTreeMap<K, Arc<V>>, other: &BTreeMap<K, Arc<V>>) -> bool {
+    let mut pairs = one.iter().zip(other);
+    one.len() == other.len() && pairs.all(|((a, old), (b, new))| a == b && Arc::ptr_eq(old, new))
+}
+
+/// Deletes an object in the background, and only the one with this uid.
+fn delete_params(uid: Option<String>) -> DeleteParams {
+    DeleteParams::background().preconditions(Preconditions { uid, resource_version: None })
+}
+
+/// Returns how long to wait before failed writes are retried: exponentially longer after each retry that the timer
+/// started, and as long as before after one that a change started.
+fn next_backoff(last: Option<Duration>, timer_fired: bool) -> Duration {
+    const MIN: Duration = Duration::from_millis(250);
+    const MAX: Duration = Duration::from_secs(30);
+    match last {
+        Some(last) if timer_fired => (last * 2).min(MAX),
+        Some(last) => last,
+        None => MIN,
+    }
+}

@@ -1,0 +1,192 @@
+//! One object of a workload, or the Service of an XBackend: what it should be, and the apply that makes it so.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use kube::api::{Patch, PatchParams};
+use postern_config::ObjectKey;
+use postern_translate::workload::{CA_KEY, Workload};
+use serde_json::{Value, json};
+
+use super::drift::{Drift, drift};
+use super::record::ApplyRecord;
+use super::{Applier, delete_params, rollout};
+use crate::object::MANAGER;
+use crate::watch::ClusterState;
+
+/// The annotation with the hash of what was applied. It reveals fields that we have stopped setting.
+const APPLIED_HASH: &str = "postern.dev/applied";
+
+/// An object as it should be.
+pub struct DesiredObject {
+    /// As in `kind:`
+    pub kind: &'static str,
+    /// Its namespace and name.
+    pub key: ObjectKey,
+    /// The hash of all its fields.
+    hash: String,
+    value: Value,
+}
+
+impl DesiredObject {
+    /// Returns whether an object was made for the same owner, and not for one that had the same name before.
+    fn has_owner_of(&self, present: &ObjectMeta) -> bool {
+        let uid = &self.value["metadata"]["ownerReferences"][0]["uid"];
+        present.owner_references.iter().flatten().any(|owner| *uid == owner.uid.as_str())
+    }
+
+    /// Returns whether an apply would repair nothing of a drift.
+    fn tolerates(&self, drifted: &[Drift], last: Option<&ApplyRecord>) -> bool {
+        drifted.is_empty() || last.is_some_and(|record| record.explains(&self.hash, drifted))
+    }
+}
+
+/// The result for an object.
+pub enum Outcome {
+    /// Nothing: it is as desired, or the cluster does not serve the kind now.
+    InSync,
+    /// Nothing for now: the watch has not returned the last apply yet, or another writer keeps undoing it.
+    Waiting,
+    /// It was applied.
+    Applied(ApplyRecord),
+}
+
+/// Why an object is not as desired.
+pub enum ApplyError {
+    /// The object exists and belongs to somebody else.
+    Foreign,
+    /// The API server rejects the object.
+    Rejected(String),
+    /// A retry may succeed.
+    Transient,
+}
+
+impl Applier {
+    /// Returns whether an object exists and is as desired.
+    pub(super) fn is_in_sync(&self, cluster: &ClusterState, desired: &DesiredObject) -> bool {
+        let name = (desired.kind, desired.key.clone());
+        let present = cluster.managed.get(&name).filter(|present| desired.has_owner_of(&present.metadata));
+        present.is_some_and(|it| desired.tolerates(&drift(it, &desired.value), self.records.get(&name)))
+    }
+
+    /// Applies one object if it has drifted.
+    pub(super) async fn object(
+        &self,
+        cluster: &ClusterState,
+        desired: &DesiredObject,
+    ) -> Result<Outcome, ApplyError> {
+        let name = (desired.kind, desired.key.clone());
+        let Some(resource) = cluster.resources.get(desired.kind) else { return Ok(Outcome::InSync) };
+        if cluster.forbidden_kinds.contains(desired.kind) {
+            let why = "the operator may not list and watch the kind: permit it in a ClusterRole";
+            return Err(ApplyError::Rejected(why.into()));
+        }
+        let present = cluster.managed.get(&name);
+        let base = present.and_then(|present| present.metadata.resource_version.clone());
+        if present.is_some_and(|present| !desired.has_owner_of(&present.metadata)) {
+            return Err(ApplyError::Foreign);
+        }
+        let drifted = present.map(|present| drift(present, &desired.value)).unwrap_or_default();
+        let record = self.records.get(&name);
+        if present.is_some() && desired.tolerates(&drifted, record) {
+            return Ok(Outcome::InSync);
+        }
+        if record.is_some_and(|record| record.must_wait(base.as_ref(), &desired.hash)) {
+            return Ok(Outcome::Waiting);
+        }
+        let api = self.api(resource, &desired.key.namespace);
+        let mut uid = present.and_then(|present| present.metadata.uid.clone());
+        if present.is_none() {
+            // Objects without our label are not watched.
+            let unlabeled =
+                api.get_metadata_opt(&desired.key.name).await.map_err(|error| transient(desired, &error))?;
+            if unlabeled.as_ref().is_some_and(|object| !desired.has_owner_of(&object.metadata)) {
+                return Err(ApplyError::Foreign);
+            }
+            uid = unlabeled.and_then(|object| object.metadata.uid);
+        }
+        if present.is_some_and(|present| changes_cluster_ip(&present.data, &desired.value)) {
+            api.delete(&desired.key.name, &delete_params(uid.take()))
+                .await
+                .map_err(|error| transient(desired, &error))?;
+            tracing::info!(object = %desired.key, "recreating Service: clusterIP is immutable");
+        }
+        let mut value = desired.value.clone();
+        // With its uid, an object that replaced ours in the meantime is not adopted: the API server answers 409.
+        if let Some(uid) = uid {
+            value["metadata"]["uid"] = uid.into();
+        }
+        if let Some(present) = present.filter(|_| desired.kind == "Deployment") {
+            let kept = self.keep_replicas(&api, present, &value).await;
+            kept.map_err(|error| transient(desired, &error))?;
+            rollout::mark(present, &drifted, &mut value);
+        }
+        let params = PatchParams::apply(MANAGER).force();
+        match api.patch(&desired.key.name, &params, &Patch::Apply(&value)).await {
+            Ok(stored) => {
+                self.count(desired.kind, "written");
+                let rewritten = drift(&stored, &desired.value);
+                let record = ApplyRecord::new(record, base, &desired.hash, &drifted, rewritten);
+                tracing::info!(kind = desired.kind, object = %desired.key, fields = record.repaired(), "applied");
+                Ok(Outcome::Applied(record))
+            }
+            Err(error) => {
+                self.count(desired.kind, "failed");
+                Err(match error {
+                    kube::Error::Api(status) if matches!(status.code, 400 | 403 | 422) => {
+                        ApplyError::Rejected(status.message)
+                    }
+                    error => transient(desired, &error),
+                })
+            }
+        }
+    }
+}
+
+fn transient(desired: &DesiredObject, error: &kube::Error) -> ApplyError {
+    tracing::debug!(kind = desired.kind, object = %desired.key, %error, "API server did not answer the apply");
+    ApplyError::Transient
+}
+
+/// Returns the objects of a workload in the order in which they depend on each other.
+pub fn objects(workload: &Workload, ca: Option<&str>) -> Vec<DesiredObject> {
+    let mut objects = vec![desired_object("ServiceAccount", "v1", json!(workload.service_account))];
+    if let Some(bundle) = ca {
+        let mut map = json!(workload.ca);
+        map["data"] = json!({ CA_KEY: bundle });
+        objects.push(desired_object("ConfigMap", "v1", map));
+    }
+    let services = workload.service.iter().chain(workload.other_services.values().flatten());
+    objects.extend(services.map(|service| desired_object("Service", "v1", json!(service))));
+    let policy = workload.network_policy.as_ref();
+    objects.extend(policy.map(|it| desired_object("NetworkPolicy", "networking.k8s.io/v1", json!(it))));
+    // A pod whose ConfigMap is missing when it starts waits long for it.
+    if ca.is_some() {
+        objects.push(desired_object("Deployment", "apps/v1", json!(workload.deployment)));
+    }
+    let autoscaler = workload.autoscaler.as_ref();
+    objects
+        .extend(autoscaler.map(|it| desired_object("HorizontalPodAutoscaler", "autoscaling/v2", json!(it))));
+    let budget = workload.disruption_budget.as_ref();
+    objects.extend(budget.map(|it| desired_object("PodDisruptionBudget", "policy/v1", json!(it))));
+    objects
+}
+
+/// Returns an object to apply.
+pub fn desired_object(kind: &'static str, api_version: &str, mut value: Value) -> DesiredObject {
+    value["apiVersion"] = api_version.into();
+    value["kind"] = kind.into();
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let key = ObjectKey::new(text(&value["metadata"]["namespace"]), text(&value["metadata"]["name"]));
+    let mut hasher = DefaultHasher::new();
+    value.to_string().hash(&mut hasher);
+    let hash = format!("{:016x}", hasher.finish());
+    value["metadata"]["annotations"][APPLIED_HASH] = hash.as_str().into();
+    DesiredObject { kind, key, hash, value }
+}
+
+/// Returns whether a Service would get or lose its cluster IP, which the API server allows for new Services only.
+fn changes_cluster_ip(present: &Value, desired: &Value) -> bool {
+    let is_headless = |object: &Value| object["spec"]["clusterIP"] == "None";
+    desired["kind"] == "Service" && is_headless(present) != is_headless(desired)
+}

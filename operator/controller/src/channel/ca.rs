@@ -1,0 +1,332 @@
+//! The certificate authority of the channel: data planes trust the operator by it, and it is rotated without interruption.
+//!
+//! It is stored in a Secret in the operator's namespace. The leader creates and rotates it, and every replica reads it. A new CA
+//! is trusted for an hour before it signs anything, which is longer than a ConfigMap takes to reach every pod, and an old one
+//! is trusted until it expires.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use k8s_openapi::ByteString;
+use k8s_openapi::api::core::v1::Secret;
+use kube::api::{ObjectMeta, PostParams};
+use kube::{Api, Client};
+use rcgen::{
+    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    KeyUsagePurpose,
+};
+use rustls::ServerConfig;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+
+use crate::channel::session_keys::SessionSecrets;
+
+/// Lifetimes of a CA and of the certificates that it signs.
+const CA_LIFETIME: Duration = Duration::from_secs(365 * 86_400);
+const LEAF_LIFETIME: Duration = Duration::from_secs(30 * 86_400);
+/// How long a CA is trusted before it signs.
+const TRUST_DELAY: Duration = Duration::from_secs(3600);
+/// Certificates are valid from this long before they are issued, since clocks differ.
+const CLOCK_SKEW: Duration = Duration::from_secs(300);
+/// How often the Secret is read, once there is one and before.
+const POLL_INTERVAL: Duration = Duration::from_secs(30);
+const FIRST_POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The key in the Secret's data.
+const DATA_KEY: &str = "authority.json";
+
+/// The CAs and the operator's certificate.
+#[derive(Clone, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Authority {
+    cas: Vec<IssuedCertificate>,
+    leaf: IssuedCertificate,
+    names: Vec<String>,
+}
+
+/// A certificate with its key, both PEM, and its validity in seconds since 1970.
+#[derive(Clone, Deserialize, Eq, PartialEq, Serialize)]
+struct IssuedCertificate {
+    certificate: String,
+    key: String,
+    since: u64,
+    until: u64,
+}
+
+/// An error of the channel's certificate authority.
+#[derive(Debug, thiserror::Error)]
+pub enum AuthorityError {
+    /// A certificate cannot be created or signed.
+    #[error("cannot create a certificate: {0}")]
+    Create(#[from] rcgen::Error),
+    /// The stored certificate cannot be loaded.
+    #[error("cannot load the certificate of the channel: {0}: delete its Secret to have a new one created")]
+    Load(String),
+    /// The API server rejected a request.
+    #[error("cannot read or write the Secret of the channel: {0}")]
+    Api(#[from] kube::Error),
+}
+
+impl Authority {
+    /// Creates an authority and a certificate for these names of the operator.
+    ///
+    /// Fails if the system provides no random numbers.
+    pub fn new(names: &[String], now: SystemTime) -> Result<Self, AuthorityError> {
+        let ca = new_ca(seconds(now))?;
+        let leaf = new_leaf(&ca, names, seconds(now))?;
+        Ok(Self { cas: vec![ca], leaf, names: names.to_vec() })
+    }
+
+    /// Returns the authority after rotation, or `None` if nothing is due.
+    pub fn rotated(&self, names: &[String], now: SystemTime) -> Result<Option<Self>, AuthorityError> {
+        let now = seconds(now);
+        let mut next = self.clone();
+        next.cas.retain(|ca| now < ca.until);
+        if next.cas.iter().all(|ca| ca.is_due(now)) {
+            next.cas.push(new_ca(now)?);
+        }
+        let is_trusted = |ca: &&IssuedCertificate| now >= ca.since + TRUST_DELAY.as_secs();
+        let signer = next.cas.iter().rev().find(is_trusted).or(next.cas.first());
+        let signer = signer.expect("a CA was added above if there was none");
+        let is_signed_by_it = next.leaf.until <= signer.until && next.leaf.is_signed_by(signer);
+        if next.leaf.is_due(now) || next.names != names || !is_signed_by_it {
+            next.leaf = new_leaf(signer, names, now)?;
+            next.names = names.to_vec();
+        }
+        Ok((next != *self).then_some(next))
+    }
+
+    /// Returns the CA certificates to trust, in PEM.
+    pub fn bundle(&self) -> String {
+        self.cas.iter().map(|ca| ca.certificate.as_str()).collect()
+    }
+
+    /// Returns the secrets of session persistence, one for each CA. That of the CA that signs is current.
+    pub fn session_secrets(&self) -> SessionSecrets {
+        let signs = self.cas.iter().rposition(|ca| self.leaf.is_signed_by(ca));
+        let cas = self.cas.iter().enumerate();
+        SessionSecrets::new(cas.map(|(at, ca)| (ca.since.to_string(), ca.key.as_bytes(), Some(at) == signs)))
+    }
+
+    /// Returns the TLS configuration of the operator's server.
+    ///
+    /// Fails if the certificate cannot be loaded.
+    pub fn server_config(&self) -> Result<Arc<ServerConfig>, AuthorityError> {
+        let invalid = |error: &dyn fmt::Display| AuthorityError::Load(error.to_string());
+        let chain = CertificateDer::from_pem_slice(self.leaf.certificate.as_bytes());
+        let key = PrivateKeyDer::from_pem_slice(self.leaf.key.as_bytes());
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let config = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+        let config = config.map_err(|error| invalid(&error))?.with_no_client_auth();
+        let chain = vec![chain.map_err(|error| invalid(&error))?];
+        let mut config = config
+            .with_single_cert(chain, key.map_err(|error| invalid(&error))?)
+            .map_err(|error| invalid(&error))?;
+        config.alpn_protocols = vec![b"h2".to_vec()];
+        Ok(Arc::new(config))
+    }
+}
+
+impl fmt::Debug for Authority {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Authority({} CAs)", self.cas.len())
+    }
+}
+
+impl IssuedCertificate {
+    /// Returns whether two thirds of its lifetime have passed.
+    fn is_due(&self, now: u64) -> bool {
+        now >= self.since + (self.until - self.since) / 3 * 2
+    }
+
+    /// Returns whether it was signed by this CA, whose common name contains its start.
+    fn is_signed_by(&self, ca: &Self) -> bool {
+        let der = CertificateDer::from_pem_slice(self.certificate.as_bytes());
+        der.is_ok_and(|der| contains(&der, common_name(ca.since).as_bytes()))
+    }
+}
+
+fn contains(bytes: &[u8], part: &[u8]) -> bool {
+    bytes.windows(part.len()).any(|window| window == part)
+}
+
+fn seconds(time: SystemTime) -> u64 {
+    time.duration_since(SystemTime::UNIX_EPOCH).map_or(0, |since| since.as_secs())
+}
+
+/// Returns the common name of a CA, which is unique to its start.
+fn common_name(since: u64) -> String {
+    format!("Postern channel {since}")
+}
+
+fn new_ca(now: u64) -> Result<IssuedCertificate, AuthorityError> {
+    let key = KeyPair::generate()?;
+    let (parameters, until) = ca_parameters(now);
+    let certificate = parameters.self_signed(&key)?.pem();
+    Ok(IssuedCertificate { certificate, key: key.serialize_pem(), since: now, until })
+}
+
+fn ca_parameters(since: u64) -> (CertificateParams, u64) {
+    let until = since + CA_LIFETIME.as_secs();
+    let mut parameters = CertificateParams::default();
+    parameters.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    parameters.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    parameters.distinguished_name.push(DnType::CommonName, common_name(since));
+    set_validity(&mut parameters, since, until);
+    (parameters, until)
+}
+
+fn new_leaf(ca: &IssuedCertificate, names: &[String], now: u64) -> Result<IssuedCertificate, AuthorityError> {
+    let until = (now + LEAF_LIFETIME.as_secs()).min(ca.until);
+    let key = KeyPair::generate()?;
+    let mut parameters = CertificateParams::new(names)?;
+    parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    parameters.use_authority_key_identifier_extension = true;
+    set_validity(&mut parameters, now, until);
+    let issuer = Issuer::new(ca_parameters(ca.since).0, KeyPair::from_pem(&ca.key)?);
+    let certificate = parameters.signed_by(&key, &issuer)?.pem();
+    Ok(IssuedCertificate { certificate, key: key.serialize_pem(), since: now, until })
+}
+
+fn set_validity(parameters: &mut CertificateParams, since: u64, until: u64) {
+    let time = |seconds: u64| (SystemTime::UNIX_EPOCH + Duration::from_secs(seconds)).into();
+    parameters.not_before = time(since.saturating_sub(CLOCK_SKEW.as_secs()));
+    parameters.not_after = time(until);
+}
+
+/// Creates, rotates and publishes the authority stored in a Secret.
+pub struct CaRotator {
+    secrets: Api<Secret>,
+    name: String,
+    names: Vec<String>,
+    leads: watch::Receiver<bool>,
+}
+
+impl CaRotator {
+    /// Stores the authority in the Secret `name` of `namespace`, for an operator with these DNS names.
+    pub fn new(
+        client: Client,
+        namespace: &str,
+        name: &str,
+        names: Vec<String>,
+        leads: watch::Receiver<bool>,
+    ) -> Self {
+        Self { secrets: Api::namespaced(client, namespace), name: name.into(), names, leads }
+    }
+
+    /// Polls the Secret until the runtime ends, and publishes what it holds. Rotates it while this replica leads.
+    pub async fn run(
+        mut self,
+        tls: watch::Sender<Option<Arc<ServerConfig>>>,
+        bundle: watch::Sender<Option<String>>,
+        sessions: watch::Sender<Option<SessionSecrets>>,
+    ) {
+        let mut present = None;
+        loop {
+            match self.load_or_rotate().await {
+                Ok(Some(authority)) if present.as_ref() != Some(&authority) => {
+                    match authority.server_config() {
+                        Ok(server) => {
+                            tracing::info!("loaded a new certificate for the channel");
+                            bundle.send_replace(Some(authority.bundle()));
+                            sessions.send_replace(Some(authority.session_secrets()));
+                            tls.send_replace(Some(server));
+                            present = Some(authority);
+                        }
+                        Err(error) => tracing::error!(%error, "keeping the channel's previous certificate"),
+                    }
+                }
+                Ok(_) => {}
+                Err(error) => tracing::warn!(%error, "keeping the channel's previous certificate"),
+            }
+            let pause =
+                tokio::time::sleep(if present.is_some() { POLL_INTERVAL } else { FIRST_POLL_INTERVAL });
+            tokio::select! {
+                () = pause => {}
+                changed = self.leads.changed() => if changed.is_err() { return },
+            }
+        }
+    }
+
+    /// Returns the stored authority, which the leader creates or rotates if that is due.
+    async fn load_or_rotate(&self) -> Result<Option<Authority>, AuthorityError> {
+        let secret = self.secrets.get_opt(&self.name).await?;
+        let stored = secret.as_ref().and_then(read);
+        if !*self.leads.borrow() {
+            return Ok(stored);
+        }
+        let now = SystemTime::now();
+        let next = match &stored {
+            Some(stored) => stored.rotated(&self.names, now)?,
+            None => Some(Authority::new(&self.names, now)?),
+        };
+        let Some(next) = next else { return Ok(stored) };
+        let parameters = PostParams::default();
+        let written = match secret {
+            Some(mut secret) => {
+                secret.data = Some(data(&next));
+                // The resource version is sent along: if another replica wrote meanwhile, this write fails.
+                self.secrets.replace(&self.name, &parameters, &secret).await
+            }
+            None => {
+                let labels = BTreeMap::from([("app.kubernetes.io/managed-by".into(), "postern".into())]);
+                let metadata = ObjectMeta {
+                    name: Some(self.name.clone()),
+                    labels: Some(labels),
+                    ..ObjectMeta::default()
+                };
+                let secret = Secret { metadata, data: Some(data(&next)), ..Secret::default() };
+                self.secrets.create(&parameters, &secret).await
+            }
+        };
+        written?;
+        Ok(Some(next))
+    }
+}
+
+fn read(secret: &Secret) -> Option<Authority> {
+    serde_json::from_slice(&secret.data.as_ref()?.get(DATA_KEY)?.0).ok()
+}
+
+fn data(authority: &Authority) -> BTreeMap<String, ByteString> {
+    let text = serde_json::to_vec(authority).expect("our types serialize");
+    BTreeMap::from([(DATA_KEY.into(), ByteString(text))])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(days: u64, hours: u64) -> SystemTime {
+        SystemTime::UNIX_EPOCH + Duration::from_secs(1_800_000_000 + days * 86_400 + hours * 3600)
+    }
+
+    #[test]
+    fn ca_is_trusted_before_it_signs_and_until_it_expires() {
+        let names = vec![String::from("postern.test.svc")];
+        let first = Authority::new(&names, at(0, 0)).expect("an authority");
+        assert_eq!(first.rotated(&names, at(19, 0)).expect("rotation"), None, "nothing is due yet");
+        let second = first.rotated(&names, at(21, 0)).expect("rotation").expect("the certificate is old");
+        assert_eq!(second.bundle(), first.bundle(), "the CA is not");
+        let trusted = second.rotated(&names, at(250, 0)).expect("rotation").expect("the CA is old");
+        assert_eq!(trusted.cas.len(), 2);
+        assert!(trusted.leaf.is_signed_by(&trusted.cas[0]), "the new CA does not sign yet");
+        assert_eq!(trusted.rotated(&names, at(250, 0)).expect("rotation"), None, "twice is once");
+        let signing = trusted.rotated(&names, at(250, 2)).expect("rotation").expect("the new CA signs");
+        assert!(signing.leaf.is_signed_by(&signing.cas[1]) && signing.bundle() == trusted.bundle());
+        let alone = signing.rotated(&names, at(366, 0)).expect("rotation").expect("the first CA has ended");
+        assert_eq!(alone.cas.len(), 1);
+    }
+
+    #[test]
+    fn changed_names_get_a_new_certificate_and_keys_are_redacted() {
+        let first = Authority::new(&["a.test".into()], at(0, 0)).expect("an authority");
+        let second = first.rotated(&["b.test".into()], at(0, 0)).expect("rotation").expect("another name");
+        assert!(second.bundle() == first.bundle() && second.leaf != first.leaf);
+        assert!(second.server_config().is_ok());
+        assert!(!format!("{first:?}").contains("PRIVATE"));
+    }
+}

@@ -1,0 +1,186 @@
+//! The desired configuration of each Gateway, with its version.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, OnceLock};
+
+use postern_config::wire::{self, Update};
+use postern_config::{Inventory, ObjectKey, VersionedConfig};
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::Instant;
+
+use crate::channel::session_keys::{Keyless, SessionSecrets};
+use crate::channel::tracker::Tracker;
+use crate::translate::DesiredState;
+use crate::translate::observe::{Generations, listener_sets, parents};
+
+/// The configuration that the data planes of one Gateway should have.
+#[derive(Clone, Debug, Default)]
+pub struct DesiredConfig {
+    /// The configuration.
+    pub config: VersionedConfig,
+    /// As it was translated.
+    pub translated: Keyless,
+    /// The digests of the configuration before.
+    pub before: Inventory,
+    /// What leads from there to this one, once a data plane needs it.
+    pub update: OnceLock<Vec<Update>>,
+    /// The generation of the Gateway that it was translated from.
+    pub generation: Option<i64>,
+    /// The generations of its ListenerSets that it was translated from.
+    pub listener_sets: Generations,
+    /// When the change that led to it was observed.
+    pub since: Option<Instant>,
+}
+
+impl DesiredConfig {
+    /// Returns the parts of the update for a data plane that holds these resources. Most have those of the configuration before, and
+    /// get the same.
+    pub fn update_from(&self, held: &Inventory) -> Vec<Update> {
+        let update = || wire::update(held, &self.config);
+        if held.is_identical(&self.before) { self.update.get_or_init(update).clone() } else { update() }
+    }
+}
+
+/// The desired configuration of every Gateway; `None` before the cluster is known. Each has a channel of its own, so that a change
+/// wakes only the streams that it is for.
+pub type DesiredConfigs = Option<BTreeMap<ObjectKey, watch::Sender<Arc<DesiredConfig>>>>;
+
+/// Some Gateways, each with its configuration if it has one.
+pub type SomeConfigs = Vec<(ObjectKey, Option<Arc<DesiredConfig>>)>;
+
+/// Publishes the desired configuration of every Gateway until the operator ends.
+///
+/// Waits for `sessions`: data planes that held the keys already would drop them, and with them all sessions.
+pub async fn publish(
+    mut current: watch::Receiver<Option<Arc<DesiredState>>>,
+    mut sessions: watch::Receiver<Option<SessionSecrets>>,
+    desired: watch::Sender<DesiredConfigs>,
+    tracker: Arc<Tracker>,
+) {
+    let mut published = Arc::<DesiredState>::default();
+    let mut has_new_keys = false;
+    loop {
+        let secrets = {
+            let secrets = sessions.borrow_and_update();
+            has_new_keys |= secrets.has_changed();
+            secrets.clone()
+        };
+        let newest = current.borrow_and_update().clone();
+        if let Some((newest, secrets)) = newest.zip(secrets) {
+            tracker.telemetry.traces.publishing(newest.cluster.revision);
+            let since = newest.cluster.changed_after(published.cluster.revision);
+            let mut changed = Changed::between(&published, &newest);
+            changed.gateways.extend(newest.translation.plans.keys().take_while(|_| has_new_keys).cloned());
+            let (state, before) = (newest.clone(), desired.subscribe());
+            let refreshed = match changed.gateways.is_empty() {
+                true => Ok(Vec::new()),
+                false => {
+                    spawn_blocking(move || changed.refresh(&before.borrow(), &state, since, &secrets)).await
+                }
+            };
+            if let Ok(refreshed) = refreshed {
+                tracker.set_desired(&refreshed);
+                desired.send_if_modified(|all| replace(all, refreshed));
+                (published, has_new_keys) = (newest, false);
+            }
+        }
+        tokio::select! {
+            changed = current.changed() => if changed.is_err() { return },
+            Ok(()) = sessions.changed() => has_new_keys = true,
+        }
+    }
+}
+
+/// The Gateways that may need another configuration.
+struct Changed {
+    gateways: BTreeSet<ObjectKey>,
+    /// Those among them whose ListenerSets have other generations.
+    by_listener_sets: BTreeSet<ObjectKey>,
+}
+
+impl Changed {
+    fn between(before: &DesiredState, now: &DesiredState) -> Self {
+        let (old, new) = (&before.cluster.objects, &now.cluster.objects);
+        let sets = old.listener_sets.changes(&new.listener_sets);
+        let sets =
+            sets.filter(|change| change.differs_in(|it| (it.metadata.generation, &it.spec.parent_ref)));
+        let by_listener_sets = BTreeSet::from_iter(sets.flat_map(parents));
+        let gateways = old.gateways.changes(&new.gateways);
+        let edited =
+            gateways.filter(|change| change.differs_in(|it| it.metadata.generation)).map(|it| it.key);
+        let planned = before.translation.plans.changed_keys(&now.translation.plans);
+        Self { gateways: planned.chain(edited).chain(&by_listener_sets).cloned().collect(), by_listener_sets }
+    }
+
+    /// Returns their configurations. `since` is when the first change that is new in `state` was observed.
+    fn refresh(
+        &self,
+        before: &DesiredConfigs,
+        state: &DesiredState,
+        since: Option<Instant>,
+        secrets: &SessionSecrets,
+    ) -> SomeConfigs {
+        let objects = &state.cluster.objects;
+        let sets = LazyCell::new(|| listener_sets(objects, |set| set.metadata.generation));
+        let config = |key: &ObjectKey| {
+            let plan = state.translation.plans.get(key)?;
+            let old = before.as_ref().and_then(|all| Some(all.get(key)?.borrow().clone()));
+            let listener_sets = match &old {
+                Some(old) if !self.by_listener_sets.contains(key) => old.listener_sets.clone(),
+                _ => sets.get(key).cloned().unwrap_or_default(),
+            };
+            let old = old.unwrap_or_default();
+            let translated = old.translated.updated(plan.config.clone());
+            Some(Arc::new(DesiredConfig {
+                config: old.config.updated(&secrets.add_to(key, &translated)),
+                translated,
+                before: old.config.inventory.clone(),
+                update: OnceLock::new(),
+                generation: objects.gateways.get(key).and_then(|gateway| gateway.metadata.generation),
+                listener_sets,
+                since,
+            }))
+        };
+        self.gateways.iter().map(|key| (key.clone(), config(key))).collect()
+    }
+}
+
+/// Sends each configuration to the streams of its Gateway. Returns whether there are other Gateways than before.
+fn replace(all: &mut DesiredConfigs, some: SomeConfigs) -> bool {
+    let mut has_others = all.is_none();
+    let all = all.get_or_insert_default();
+    for (key, config) in some {
+        match (all.get(&key), config) {
+            (Some(channel), Some(config)) => _ = channel.send_replace(config),
+            (None, Some(config)) => has_others |= all.insert(key, watch::Sender::new(config)).is_none(),
+            (_, None) => has_others |= all.remove(&key).is_some(),
+        }
+    }
+    has_others
+}
+
+#[cfg(test)]
+mod tests {
+    use postern_config::{Authority, Config, Digest, ResourceKey};
+
+    use super::*;
+
+    #[test]
+    fn update_is_made_once_for_all_data_planes_with_the_configuration_before() {
+        let authority = Arc::new(Authority { certificates: "a".into() });
+        let config = Config { authorities: [("ca".into(), authority)].into(), ..Config::default() };
+        let desired = DesiredConfig { config: VersionedConfig::new(&config), ..DesiredConfig::default() };
+        let body = |held: &Inventory| desired.update_from(held)[0].set[0].body.clone();
+        let [one, other] = [body(&desired.before), body(&desired.before)];
+        assert_eq!(one.as_ptr(), other.as_ptr());
+        let stale = [(ResourceKey::Listener("gone".into()), Digest::REFUSED)].into();
+        assert_eq!(body(&stale), one);
+        assert_eq!(
+            desired.update_from(&stale)[0].removed.len(),
+            1,
+            "one that holds something else gets its own"
+        );
+    }
+}

@@ -1,0 +1,139 @@
+//! Authenticates data planes by their ServiceAccount tokens, which decide the Gateway as well.
+
+use std::fmt;
+use std::future::Future;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use k8s_openapi::api::authentication::v1::{TokenReview, TokenReviewSpec, UserInfo};
+use kube::api::PostParams;
+use kube::{Api, Client};
+use postern_config::ObjectKey;
+use postern_translate::workload::{self, AUDIENCE};
+use tokio::sync::{Semaphore, watch};
+
+use crate::translate::DesiredState;
+use crate::translate::observe::workload_name;
+
+/// An authenticated data plane.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Identity {
+    /// The Gateway that it serves.
+    pub gateway: ObjectKey,
+    /// The name of its pod, for logs.
+    pub pod: String,
+    /// When its token expires.
+    pub expires: Option<SystemTime>,
+}
+
+/// Why authentication failed. The messages reveal nothing about the cluster.
+#[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
+pub enum Denied {
+    /// The token is not valid.
+    #[error("the token is not valid for the audience `{AUDIENCE}`")]
+    Unauthenticated,
+    /// The token is valid, and its ServiceAccount is not that of a data plane.
+    #[error("the ServiceAccount is not that of a data plane")]
+    Forbidden,
+    /// The token could not be reviewed.
+    #[error("the token cannot be reviewed at the moment: {0}")]
+    Unknown(String),
+}
+
+/// Authenticates tokens.
+pub trait Authenticate: Send + Sync + 'static {
+    /// Returns the data plane that the token belongs to.
+    fn authenticate(&self, token: &str) -> impl Future<Output = Result<Identity, Denied>> + Send;
+}
+
+/// Has tokens reviewed by the API server, and accepts only ServiceAccounts that this operator made for its Gateways.
+pub struct TokenReviewer {
+    client: Client,
+    current: watch::Receiver<Option<Arc<DesiredState>>>,
+    /// Limits concurrent reviews, so that a flood of tokens does not reach the API server.
+    permits: Semaphore,
+}
+
+/// Maximum number of concurrent reviews.
+const MAX_REVIEWS: usize = 16;
+/// Time limit for a review, including the wait for a permit.
+const REVIEW_TIMEOUT: Duration = Duration::from_secs(10);
+/// Maximum size of a token in bytes; those of ServiceAccounts have about 1,000.
+const MAX_TOKEN_SIZE: usize = 8 * 1024;
+
+impl TokenReviewer {
+    /// Creates an authenticator that uses this client.
+    pub fn new(client: Client, current: watch::Receiver<Option<Arc<DesiredState>>>) -> Self {
+        Self { client, current, permits: Semaphore::new(MAX_REVIEWS) }
+    }
+
+    async fn review(&self, token: &str) -> Result<UserInfo, Denied> {
+        let unknown = |error: &dyn fmt::Display| Denied::Unknown(error.to_string());
+        let _permit = self.permits.acquire().await.map_err(|error| unknown(&error))?;
+        let spec = TokenReviewSpec { token: Some(token.into()), audiences: Some(vec![AUDIENCE.into()]) };
+        let review = TokenReview { spec, ..TokenReview::default() };
+        let reviews = Api::<TokenReview>::all(self.client.clone());
+        let reviewed = reviews.create(&PostParams::default(), &review).await;
+        let status = reviewed.map_err(|error| unknown(&error))?.status.unwrap_or_default();
+        // An API server without audience support returns none, and then the token may be meant for anyone.
+        let is_for_us = status.audiences.iter().flatten().any(|audience| audience == AUDIENCE);
+        if status.authenticated != Some(true) || status.error.is_some() || !is_for_us {
+            return Err(Denied::Unauthenticated);
+        }
+        status.user.ok_or(Denied::Unauthenticated)
+    }
+}
+
+impl Authenticate for TokenReviewer {
+    async fn authenticate(&self, token: &str) -> Result<Identity, Denied> {
+        if token.is_empty() || token.len() > MAX_TOKEN_SIZE {
+            return Err(Denied::Unauthenticated);
+        }
+        let reviewed = tokio::time::timeout(REVIEW_TIMEOUT, self.review(token)).await;
+        let user =
+            reviewed.map_err(|_| Denied::Unknown("the API server did not answer in time".into()))??;
+        let account = service_account(&user).ok_or(Denied::Forbidden)?;
+        let Some(current) = self.current.borrow().clone() else {
+            return Err(Denied::Unknown("the cluster has not been listed yet".into()));
+        };
+        let gateway = gateway(&current, &account, user.uid.as_deref()).ok_or(Denied::Forbidden)?;
+        Ok(Identity { gateway, pod: pod(&user), expires: expiry(token) })
+    }
+}
+
+/// Returns the ServiceAccount, if the user is one.
+fn service_account(user: &UserInfo) -> Option<ObjectKey> {
+    let name = user.username.as_deref()?.strip_prefix("system:serviceaccount:")?;
+    let (namespace, name) = name.split_once(':')?;
+    Some(ObjectKey::new(namespace, name))
+}
+
+/// Returns the Gateway that this very ServiceAccount was made for. One of the same name that was made by somebody else, or for an
+/// earlier Gateway, does not count.
+fn gateway(current: &DesiredState, account: &ObjectKey, uid: Option<&str>) -> Option<ObjectKey> {
+    let made = current.cluster.managed.get(&("ServiceAccount", account.clone()))?;
+    if uid.is_none() || made.metadata.uid.as_deref() != uid {
+        return None;
+    }
+    let is_its = |key: &&ObjectKey| {
+        current.cluster.objects.gateways.get(*key).is_some_and(|gateway| {
+            workload_name(&current.cluster, key, gateway) == *account
+                && workload::is_of(&made.metadata, gateway)
+        })
+    };
+    current.translation.plans.keys().filter(|key| key.namespace == account.namespace).find(is_its).cloned()
+}
+
+fn pod(user: &UserInfo) -> String {
+    let names = user.extra.as_ref().and_then(|extra| extra.get("authentication.kubernetes.io/pod-name"));
+    names.and_then(|names| names.first()).cloned().unwrap_or_default()
+}
+
+/// Returns when a token expires, according to its claims. The API server has verified them before.
+fn expiry(token: &str) -> Option<SystemTime> {
+    let payload = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
+    let claims: serde_json::Value = serde_json::from_slice(&payload).ok()?;
+    SystemTime::UNIX_EPOCH.checked_add(Duration::from_secs(claims.get("exp")?.as_u64()?))
+}

@@ -1,0 +1,359 @@
+//! Serves configuration to data planes over gRPC: each gets that of its own Gateway, as the difference from what it holds.
+//!
+//! The next update is sent once the previous one is acknowledged, so a slow data plane gets the newest difference and never a
+//! backlog.
+
+use std::io;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use futures::{Stream, future, stream};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::service::TowerToHyperService;
+use postern_config::wire::{
+    self, ConfigServer, ConfigService, HeldResources, MAX_MESSAGE_SIZE, Malformed, Report, Update,
+};
+use postern_config::{Inventory, ObjectKey};
+use rustls::ServerConfig;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Semaphore, mpsc, watch};
+use tokio::task::{JoinHandle, JoinSet};
+use tokio::time::{Instant, sleep_until, timeout};
+use tokio_rustls::TlsAcceptor;
+use tonic::metadata::MetadataMap;
+use tonic::{Request, Response, Status, Streaming};
+
+use crate::channel::desired::{DesiredConfig, DesiredConfigs, publish};
+use crate::channel::identity::{Authenticate, Denied, Identity};
+use crate::channel::pending::{Guest, Lobby};
+use crate::channel::session_keys::SessionSecrets;
+use crate::channel::tracker::{Peer, Tracker};
+use crate::telemetry::Telemetry;
+use crate::translate::DesiredState;
+use crate::translate::observe::Acknowledgements;
+
+/// Maximum number of open connections, those on which nobody has been let in yet included.
+const MAX_CONNECTIONS: usize = 4096;
+/// Time limits for the TLS handshake, for a data plane's first report, and for its acknowledgement of an update.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
+const HELLO_TIMEOUT: Duration = Duration::from_secs(10);
+const ACK_TIMEOUT: Duration = Duration::from_secs(30);
+/// Time limit for a connection without an authenticated stream.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
+/// HTTP/2 keep-alive: how often a silent peer is pinged, and how long it has to answer.
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
+const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(5);
+/// Lifetime of a stream whose token does not say when it expires.
+const MAX_STREAM_LIFETIME: Duration = Duration::from_secs(3600);
+/// Maximum number of streams on a connection; a data plane uses one.
+const MAX_STREAMS: u32 = 4;
+/// Maximum number of reports that a data plane may send in a second, acknowledgements included.
+const MAX_REPORTS_PER_SECOND: u32 = 1000;
+
+/// Serves configuration until the runtime ends.
+///
+/// `tls` is read for every connection; until it is known, connections are closed. What data planes acknowledge is sent to
+/// `acknowledged`.
+pub async fn serve(
+    listener: TcpListener,
+    tls: watch::Receiver<Option<Arc<ServerConfig>>>,
+    authenticate: impl Authenticate,
+    current: watch::Receiver<Option<Arc<DesiredState>>>,
+    sessions: watch::Receiver<Option<SessionSecrets>>,
+    acknowledged: watch::Sender<Acknowledgements>,
+    telemetry: Telemetry,
+) {
+    let tracker = Tracker::new(acknowledged, telemetry);
+    let (desired_to, desired) = watch::channel(None);
+    let shared = Arc::new(Shared { authenticate, desired, tracker: Arc::clone(&tracker) });
+    tokio::join!(publish(current, sessions, desired_to, tracker), accept(listener, tls, shared));
+}
+
+async fn accept<A: Authenticate>(
+    listener: TcpListener,
+    tls: watch::Receiver<Option<Arc<ServerConfig>>>,
+    shared: Arc<Shared<A>>,
+) {
+    let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
+    let lobby = Arc::new(Lobby::default());
+    // Dropped, and thereby closed, with this loop.
+    let mut connections = JoinSet::new();
+    loop {
+        while connections.try_join_next().is_some() {}
+        let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { return };
+        let Ok((stream, peer)) = listener.accept().await else {
+            // Most likely out of file descriptors: wait until others are closed.
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            continue;
+        };
+        let Some(tls) = tls.borrow().clone() else { continue };
+        let shared = Arc::clone(&shared);
+        let guest = lobby.enter(peer.ip());
+        connections.spawn(async move {
+            let (streams_to, streams) = watch::channel(0);
+            let served = tokio::select! {
+                served = connection(stream, tls, shared, streams_to) => served,
+                () = has_to_go(guest, streams) => Err(io::Error::other("too many connections without a token")),
+            };
+            if let Err(error) = served {
+                tracing::debug!(%error, "connection of a data plane failed");
+            }
+            drop(permit);
+        });
+    }
+}
+
+/// Returns once the connection has to make room for others. None has to on which a stream was authenticated.
+async fn has_to_go(mut guest: Guest, mut streams: watch::Receiver<usize>) {
+    let is_let_in = async { streams.wait_for(|count| *count > 0).await.is_ok() };
+    tokio::select! {
+        () = guest.sent_away() => return,
+        _ = is_let_in => {}
+    }
+    drop(guest);
+    future::pending().await
+}
+
+/// Serves a connection. `streams` gets the number of its open streams.
+async fn connection<A: Authenticate>(
+    stream: TcpStream,
+    tls: Arc<ServerConfig>,
+    shared: Arc<Shared<A>>,
+    streams: watch::Sender<usize>,
+) -> io::Result<()> {
+    stream.set_nodelay(true)?;
+    let stream = timeout(HANDSHAKE_TIMEOUT, TlsAcceptor::from(tls).accept(stream)).await??;
+    let mut server = hyper::server::conn::http2::Builder::new(TokioExecutor::new());
+    server
+        .timer(TokioTimer::new())
+        .keep_alive_interval(KEEPALIVE_INTERVAL)
+        .keep_alive_timeout(KEEPALIVE_TIMEOUT)
+        .max_concurrent_streams(MAX_STREAMS)
+        .max_header_list_size(32 * 1024);
+    let unused = is_unused(streams.subscribe());
+    let service = ConfigServer::new(Service { shared, streams }).max_decoding_message_size(MAX_MESSAGE_SIZE);
+    let served = server.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
+    tokio::select! {
+        served = served => served.map_err(io::Error::other),
+        () = unused => Err(io::Error::other("no stream was authenticated")),
+    }
+}
+
+/// Returns once the connection had no stream for too long, so that unauthenticated peers do not take up its place.
+async fn is_unused(mut streams: watch::Receiver<usize>) {
+    while streams.wait_for(|count| *count == 0).await.is_ok() {
+        if timeout(IDLE_TIMEOUT, streams.wait_for(|count| *count > 0)).await.is_err() {
+            return;
+        }
+    }
+}
+
+/// State shared by all connections.
+struct Shared<A> {
+    authenticate: A,
+    desired: watch::Receiver<DesiredConfigs>,
+    tracker: Arc<Tracker>,
+}
+
+/// The gRPC service of one connection.
+struct Service<A> {
+    shared: Arc<Shared<A>>,
+    /// The number of open streams on the connection.
+    streams: watch::Sender<usize>,
+}
+
+#[tonic::async_trait]
+impl<A: Authenticate> ConfigService for Service<A> {
+    type SubscribeStream = Pin<Box<dyn Stream<Item = Result<Update, Status>> + Send>>;
+
+    async fn subscribe(
+        &self,
+        request: Request<Streaming<Report>>,
+    ) -> Result<Response<Self::SubscribeStream>, Status> {
+        let shared = &*self.shared;
+        let token =
+            bearer(request.metadata()).ok_or_else(|| Status::unauthenticated("the request has no token"))?;
+        let identity = shared.authenticate.authenticate(token).await.map_err(|denied| {
+            tracing::warn!(error = %denied, "rejected a data plane");
+            status(&denied)
+        })?;
+        let Identity { gateway, pod, expires } = identity;
+        let too_many = || Status::resource_exhausted("the Gateway has too many streams");
+        let peer = shared.tracker.join(&gateway, &pod).ok_or_else(too_many)?;
+        tracing::info!(%gateway, pod, "data plane subscribed");
+        // At most one message is buffered here.
+        let (updates, mut sent) = mpsc::channel(1);
+        let session = Session { gateway, peer, desired: shared.desired.clone(), own: None, updates };
+        let task = tokio::spawn(session.run(request.into_inner(), end(expires)));
+        let task = AbortOnDrop::new(task, self.streams.clone());
+        Ok(Response::new(Box::pin(stream::poll_fn(move |cx| {
+            let _held_by_the_stream = &task;
+            sent.poll_recv(cx)
+        }))))
+    }
+}
+
+fn bearer(metadata: &MetadataMap) -> Option<&str> {
+    metadata.get("authorization")?.to_str().ok()?.strip_prefix("Bearer ")
+}
+
+fn status(denied: &Denied) -> Status {
+    match denied {
+        Denied::Unauthenticated => Status::unauthenticated(denied.to_string()),
+        Denied::Forbidden => Status::permission_denied(denied.to_string()),
+        // The API server's answer is for the operator's log only.
+        Denied::Unknown(_) => Status::unavailable("the token cannot be reviewed at the moment"),
+    }
+}
+
+/// Returns when a stream ends: before its token expires, at a random time so that data planes do not reconnect all at once.
+fn end(expires: Option<SystemTime>) -> Instant {
+    let left = expires.map(|end| end.duration_since(SystemTime::now()).unwrap_or_default());
+    Instant::now()
+        + left.unwrap_or(MAX_STREAM_LIFETIME).min(MAX_STREAM_LIFETIME).mul_f64(0.85 + 0.1 * fastrand::f64())
+}
+
+/// Aborts the task of a stream when the stream is dropped, and counts the stream until then.
+struct AbortOnDrop {
+    task: JoinHandle<()>,
+    streams: watch::Sender<usize>,
+}
+
+impl AbortOnDrop {
+    fn new(task: JoinHandle<()>, streams: watch::Sender<usize>) -> Self {
+        streams.send_modify(|count| *count += 1);
+        Self { task, streams }
+    }
+}
+
+impl Drop for AbortOnDrop {
+    fn drop(&mut self) {
+        self.task.abort();
+        self.streams.send_modify(|count| *count -= 1);
+    }
+}
+
+/// One stream of one data plane.
+struct Session {
+    gateway: ObjectKey,
+    peer: Peer,
+    desired: watch::Receiver<DesiredConfigs>,
+    /// The configuration of its Gateway, once it has been read.
+    own: Option<watch::Receiver<Arc<DesiredConfig>>>,
+    updates: mpsc::Sender<Result<Update, Status>>,
+}
+
+impl Session {
+    async fn run(mut self, mut reports: Streaming<Report>, end: Instant) {
+        if let Err(status) = self.follow(&mut reports, end).await {
+            tracing::debug!(gateway = %self.gateway, error = %status, "stream ended");
+            let _ = self.updates.send(Err(status)).await;
+        }
+    }
+
+    async fn follow(&mut self, reports: &mut Streaming<Report>, end: Instant) -> Result<(), Status> {
+        let late = || Status::deadline_exceeded("the data plane did not acknowledge in time");
+        let hello = timeout(HELLO_TIMEOUT, hello(reports)).await.map_err(|_| late())?;
+        let Some((mut held, first)) = hello? else { return Ok(()) };
+        let state = wire::client_state(&first);
+        if state.release != wire::RELEASE {
+            tracing::info!(gateway = %self.gateway, release = state.release, "data plane of another release");
+        }
+        let mut at = state.version.clone();
+        self.peer.report(state);
+        // The deadline for the acknowledgement of the last update, while it is outstanding.
+        let mut ack_deadline: Option<Instant> = None;
+        let mut rate_limit = ReportRateLimit::default();
+        loop {
+            if ack_deadline.is_none()
+                && !first.reports_only
+                && let Some(desired) = self.desired()?
+                && (at.as_ref() != Some(&desired.config.version) || held != desired.config.inventory)
+            {
+                self.send(&held, &desired).await?;
+                at = Some(desired.config.version.clone());
+                held = desired.config.inventory.clone();
+                ack_deadline = Some(Instant::now() + ACK_TIMEOUT);
+            }
+            tokio::select! {
+                () = sleep_until(end) => return Ok(()),
+                () = sleep_until(ack_deadline.unwrap_or(end)), if ack_deadline.is_some() => return Err(late()),
+                () = self.updates.closed() => return Ok(()),
+                changed = self.desired.changed() => if changed.is_err() { return Ok(()) },
+                Some(()) = async { self.own.as_mut()?.changed().await.ok() } => {}
+                report = reports.message() => {
+                    let Some(report) = report? else { return Ok(()) };
+                    rate_limit.count()?;
+                    let state = wire::client_state(&report);
+                    if state.version == at {
+                        ack_deadline = None;
+                    }
+                    self.peer.report(state);
+                }
+            }
+        }
+    }
+
+    /// Returns the configuration that the data plane should have, or `None` before the cluster is known.
+    ///
+    /// Fails if the Gateway is gone, and with it the right to its configuration.
+    fn desired(&mut self) -> Result<Option<Arc<DesiredConfig>>, Status> {
+        let desired = self.desired.borrow_and_update();
+        let Some(desired) = desired.as_ref() else { return Ok(None) };
+        let own =
+            desired.get(&self.gateway).ok_or_else(|| Status::permission_denied("the Gateway is gone"))?;
+        Ok(Some(self.own.insert(own.subscribe()).borrow_and_update().clone()))
+    }
+
+    async fn send(&self, held: &Inventory, desired: &DesiredConfig) -> Result<(), Status> {
+        let late = |_| Status::deadline_exceeded("the data plane did not read in time");
+        for part in desired.update_from(held) {
+            let sent = timeout(ACK_TIMEOUT, self.updates.send(Ok(part))).await.map_err(late)?;
+            sent.map_err(|_| Status::cancelled("the data plane left"))?;
+        }
+        self.peer.count_update();
+        Ok(())
+    }
+}
+
+/// Reads the first report: what the data plane holds, and its last part. `None` if the stream ends before.
+async fn hello(reports: &mut Streaming<Report>) -> Result<Option<(Inventory, Report)>, Status> {
+    let mut parts = HeldResources::default();
+    while let Some(report) = reports.message().await? {
+        let malformed = |error: Malformed| Status::invalid_argument(error.to_string());
+        if let Some(held) = parts.add(&report).map_err(malformed)? {
+            return Ok(Some((held, report)));
+        }
+    }
+    Ok(None)
+}
+
+/// Limits the rate of reports.
+#[derive(Debug)]
+struct ReportRateLimit {
+    second: Instant,
+    reports: u32,
+}
+
+impl Default for ReportRateLimit {
+    fn default() -> Self {
+        Self { second: Instant::now(), reports: 0 }
+    }
+}
+
+impl ReportRateLimit {
+    fn count(&mut self) -> Result<(), Status> {
+        if self.second.elapsed() >= Duration::from_secs(1) {
+            *self = Self::default();
+        }
+        self.reports += 1;
+        if self.reports > MAX_REPORTS_PER_SECOND {
+            return Err(Status::resource_exhausted("too many reports"));
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,371 @@
+//! An operator of two Gateways, `shop/web` and `bank/web`, and the tokens that exist.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::future::Future;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::{Duration, SystemTime};
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use futures::{StreamExt, stream};
+use http::{Request, Response};
+use http_body_util::{BodyExt, Full};
+use kube::client::Body;
+use postern_config::wire::{self, ClientState, Report, Update};
+use postern_config::{Config, Inventory, ObjectKey, Version};
+use postern_dataplane::Channel;
+use postern_translate::{Plan, Translation};
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::{ClientConfig, RootCertStore};
+use serde_json::{Value, json};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinHandle;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+use tonic::{Status, Streaming};
+
+use crate::channel::ca::Authority;
+use crate::channel::identity::TokenReviewer;
+use crate::channel::push::serve;
+use crate::telemetry::Telemetry;
+use crate::translate::DesiredState;
+use crate::translate::observe::{Acknowledged, Acknowledgements};
+use crate::watch::ClusterState;
+
+/// Time limit for each step, generous enough for a busy machine.
+const STEP_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Waits for a step, and fails the test if it takes too long.
+pub async fn within<T>(what: &str, step: impl Future<Output = T>) -> T {
+    tokio::time::timeout(STEP_TIMEOUT, step).await.unwrap_or_else(|_| panic!("{what} took too long"))
+}
+
+/// An operator that serves the channel and nothing else.
+pub struct World {
+    pub folder: PathBuf,
+    address: SocketAddr,
+    current: watch::Sender<Option<Arc<DesiredState>>>,
+    acknowledged: watch::Receiver<Acknowledgements>,
+    operator: JoinHandle<()>,
+    pub telemetry: Telemetry,
+}
+
+impl World {
+    pub async fn start() -> Self {
+        static NUMBER: AtomicU32 = AtomicU32::new(0);
+        let number = NUMBER.fetch_add(1, Ordering::Relaxed);
+        let folder = std::env::temp_dir().join(format!("postern-channel-{}-{number}", std::process::id()));
+        std::fs::create_dir_all(&folder).expect("a folder");
+        let authority = Authority::new(&["127.0.0.1".into()], SystemTime::now()).expect("certificates");
+        std::fs::write(folder.join("ca.crt"), authority.bundle()).expect("a file");
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+        let address = listener.local_addr().expect("an address");
+        let (current, seen) = watch::channel(None);
+        let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
+        let (_, tls) = watch::channel(Some(authority.server_config().expect("a certificate")));
+        let (_, sessions) = watch::channel(Some(authority.session_secrets()));
+        let reviews = TokenReviewer::new(api_server(), seen.clone());
+        let telemetry = Telemetry::default();
+        let operator =
+            tokio::spawn(serve(listener, tls, reviews, seen, sessions, acknowledged_to, telemetry.clone()));
+        Self { folder, address, current, acknowledged, operator, telemetry }
+    }
+
+    /// Publishes new configurations for both Gateways.
+    pub fn publish(&self, generation: i64, shop: Config, bank: Config) {
+        let revision = self.current.borrow().as_ref().map_or(1, |last| last.cluster.revision + 1);
+        let arrivals = [(revision, tokio::time::Instant::now())].into();
+        let mut cluster = ClusterState { revision, arrivals, ..ClusterState::default() };
+        let mut translation = Translation::default();
+        for (namespace, config) in [("shop", shop), ("bank", bank)] {
+            let key = ObjectKey::new(namespace, "web");
+            let gateway = json!({
+                "metadata": { "namespace": namespace, "name": "web", "uid": format!("{namespace}-gateway"), "generation": generation },
+                "spec": { "gatewayClassName": "postern", "listeners": [] },
+            });
+            let gateway = serde_json::from_value(gateway).expect("a Gateway");
+            cluster.objects.gateways.insert(key.clone(), Arc::new(gateway));
+            let set = json!({ "metadata": { "generation": generation },
+                "spec": { "parentRef": { "name": "web" }, "listeners": [] } });
+            let set = serde_json::from_value(set).expect("a ListenerSet");
+            cluster.objects.listener_sets.insert(ObjectKey::new(namespace, "extra"), Arc::new(set));
+            translation.plans.insert(key, Plan { config: Arc::new(config), ..Plan::default() });
+        }
+        for (namespace, name, owner) in
+            [("shop", "web-postern", "shop"), ("bank", "web-postern", "bank"), ("shop", "other", "shop")]
+        {
+            let account = json!({
+                "apiVersion": "v1", "kind": "ServiceAccount",
+                "metadata": {
+                    "namespace": namespace, "name": name, "uid": format!("{namespace}-{name}"),
+                    "labels": { "app.kubernetes.io/managed-by": "postern" },
+                    "ownerReferences": [{ "apiVersion": "v1", "kind": "Gateway", "name": "web", "uid": format!("{owner}-gateway") }],
+                },
+            });
+            let account = serde_json::from_value(account).expect("a ServiceAccount");
+            cluster.managed.insert(("ServiceAccount", ObjectKey::new(namespace, name)), Arc::new(account));
+        }
+        let current = DesiredState { cluster: Arc::new(cluster), translation: Arc::new(translation) };
+        self.current.send_replace(Some(Arc::new(current)));
+    }
+
+    /// Removes both Gateways.
+    pub fn remove_all(&self) {
+        let current = DesiredState { cluster: Arc::default(), translation: Arc::default() };
+        self.current.send_replace(Some(Arc::new(current)));
+    }
+
+    /// Waits until a new data plane is sent this version.
+    pub async fn published(&self, version: &Version) {
+        within("publication", async {
+            loop {
+                if Client::new(self, "shop").await.update().await.version == version.as_str() {
+                    return;
+                }
+            }
+        })
+        .await;
+    }
+
+    /// Waits until the condition holds for what the data planes of `shop/web` acknowledged.
+    pub async fn acknowledged(&mut self, is_so: impl Fn(Option<&Acknowledged>) -> bool) {
+        let key = ObjectKey::new("shop", "web");
+        let state = self.acknowledged.wait_for(|state| is_so(state.get(&key)));
+        let state = tokio::time::timeout(STEP_TIMEOUT, state).await.map(|_| ());
+        assert!(state.is_ok(), "not acknowledged: {:?}", *self.acknowledged.borrow());
+    }
+
+    /// Waits until all data planes of `shop/web` have acknowledged this generation of it and its ListenerSet.
+    pub async fn generation(&mut self, generation: i64) {
+        let set = ObjectKey::new("shop", "extra");
+        let is_so = |state: &Acknowledged| {
+            state.generation == Some(generation) && state.listener_sets.get(&set) == Some(&generation)
+        };
+        self.acknowledged(|state| state.is_some_and(is_so)).await;
+    }
+
+    /// Returns the channel of a data plane with this token.
+    pub fn channel(&self, token: &str) -> Channel {
+        let file = self.folder.join(format!("token-{token}"));
+        std::fs::write(&file, jwt(token)).expect("a file");
+        let address = format!("https://{}", self.address).parse().expect("an address");
+        Channel { address, ca: self.folder.join("ca.crt"), token: file }
+    }
+
+    /// Opens a TCP connection to the operator.
+    pub async fn dial(&self) -> TcpStream {
+        TcpStream::connect(self.address).await.expect("the operator listens")
+    }
+
+    /// Opens a TLS connection to the operator.
+    pub async fn dial_tls(&self) -> TlsStream<TcpStream> {
+        let mut roots = RootCertStore::empty();
+        let ca = CertificateDer::from_pem_file(self.folder.join("ca.crt")).expect("a certificate");
+        roots.add(ca).expect("a CA");
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+        let mut config = config.expect("versions").with_root_certificates(roots).with_no_client_auth();
+        config.alpn_protocols = vec![b"h2".to_vec()];
+        let name = ServerName::from(self.address.ip());
+        TlsConnector::from(Arc::new(config)).connect(name, self.dial().await).await.expect("TLS")
+    }
+
+    /// Stops the operator.
+    pub fn stop(&self) {
+        self.operator.abort();
+    }
+}
+
+impl Drop for World {
+    fn drop(&mut self) {
+        self.operator.abort();
+        let _ = std::fs::remove_dir_all(&self.folder);
+    }
+}
+
+/// Waits for the end of a connection.
+pub async fn end(mut stream: impl AsyncRead + Unpin) {
+    let mut all = Vec::new();
+    // However it ends.
+    let _ = stream.read_to_end(&mut all).await;
+}
+
+/// A data plane that is scripted by the test.
+pub struct Client {
+    reports: mpsc::Sender<Report>,
+    updates: Streaming<Update>,
+}
+
+impl Client {
+    /// Subscribes without holding anything.
+    pub async fn new(world: &World, token: &str) -> Self {
+        let client = Self::subscribe(world, token, &ClientState::default(), &Inventory::default()).await;
+        client.expect("a stream")
+    }
+
+    pub async fn subscribe(
+        world: &World,
+        token: &str,
+        state: &ClientState,
+        held: &Inventory,
+    ) -> Result<Self, Status> {
+        let channel = world.channel(token);
+        let mut client = within("connecting", channel.connect(world.address)).await.expect("a connection");
+        let (reports, mut sent) = mpsc::channel(8);
+        let hello = wire::hello(state, held);
+        let reports_out = stream::iter(hello).chain(stream::poll_fn(move |cx| sent.poll_recv(cx)));
+        let mut request = tonic::Request::new(reports_out);
+        if !token.is_empty() {
+            request.metadata_mut().insert("authorization", channel.credential().expect("a token"));
+        }
+        let updates = within("subscribing", client.subscribe(request)).await?.into_inner();
+        Ok(Self { reports, updates })
+    }
+
+    /// Returns the next update, which must have a single part.
+    pub async fn update(&mut self) -> Update {
+        let update = self.next().await.expect("no error").expect("not the end");
+        assert!(!update.more);
+        update
+    }
+
+    /// Returns the next update, or how the stream ended.
+    pub async fn next(&mut self) -> Result<Option<Update>, Ended> {
+        within("an update", self.updates.message()).await.map_err(Ended)
+    }
+
+    pub fn state(update: &Update) -> ClientState {
+        ClientState { version: Some(Version::new(&update.version)), ..ClientState::default() }
+    }
+
+    /// Reports that an update is served.
+    pub async fn acknowledge(&self, update: &Update) {
+        self.report(wire::report(&Self::state(update))).await;
+    }
+
+    pub async fn report(&self, report: Report) {
+        self.reports.send(report).await.expect("the stream is open");
+    }
+}
+
+/// The status that ended a stream, compared by its code.
+#[derive(Debug)]
+pub struct Ended(pub Status);
+
+impl Ended {
+    pub fn code(&self) -> tonic::Code {
+        self.0.code()
+    }
+}
+
+impl PartialEq for Ended {
+    fn eq(&self, other: &Self) -> bool {
+        self.code() == other.code()
+    }
+}
+
+/// Tokens by name, with user, uid, audience and lifetime in seconds.
+fn tokens() -> BTreeMap<&'static str, (&'static str, &'static str, &'static str, i64)> {
+    let ours = "system:serviceaccount:shop:web-postern";
+    BTreeMap::from([
+        ("shop", (ours, "shop-web-postern", "postern", 3600)),
+        ("shop-for-two-seconds", (ours, "shop-web-postern", "postern", 2)),
+        ("bank", ("system:serviceaccount:bank:web-postern", "bank-web-postern", "postern", 3600)),
+        ("expired", (ours, "shop-web-postern", "postern", -1)),
+        ("for-another-audience", (ours, "shop-web-postern", "https://kubernetes.default.svc", 3600)),
+        ("of-a-server-without-audiences", (ours, "shop-web-postern", "", 3600)),
+        (
+            "another-account-of-the-namespace",
+            ("system:serviceaccount:shop:other", "shop-other", "postern", 3600),
+        ),
+        (
+            "same-names-in-another-namespace",
+            ("system:serviceaccount:evil:web-postern", "evil-web-postern", "postern", 3600),
+        ),
+        (
+            "account-that-someone-else-made",
+            ("system:serviceaccount:shop:default", "shop-default", "postern", 3600),
+        ),
+        ("account-of-an-earlier-gateway", (ours, "an-earlier-uid", "postern", 3600)),
+        ("a-person", ("alice", "shop-web-postern", "postern", 3600)),
+    ])
+}
+
+/// Returns the token of this name as a JWT.
+fn jwt(name: &str) -> String {
+    let lives = tokens().get(name).map_or(0, |token| token.3);
+    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970").as_secs();
+    let claims = json!({ "sub": name, "exp": now.saturating_add_signed(lives) });
+    format!("e30.{}.signature", URL_SAFE_NO_PAD.encode(claims.to_string()))
+}
+
+/// Answers TokenReviewer, and nothing else.
+fn api_server() -> kube::Client {
+    let service = tower::service_fn(async |request: Request<Body>| {
+        assert_eq!(request.uri().path(), "/apis/authentication.k8s.io/v1/tokenreviews");
+        let body = request.into_body().collect().await.expect("a body").to_bytes();
+        let mut review: Value = serde_json::from_slice(&body).expect("JSON");
+        review["status"] = answer(&review["spec"]);
+        Ok::<_, Infallible>(Response::new(Full::new(bytes::Bytes::from(review.to_string()))))
+    });
+    kube::Client::new(service, "default")
+}
+
+fn answer(spec: &Value) -> Value {
+    let token = spec["token"].as_str().unwrap_or_default();
+    let payload = URL_SAFE_NO_PAD.decode(token.split('.').nth(1).unwrap_or_default()).unwrap_or_default();
+    let claims: Value = serde_json::from_slice(&payload).unwrap_or_default();
+    let refused = json!({ "authenticated": false, "error": "invalid bearer token" });
+    let tokens = tokens();
+    let Some((user, uid, audience, lives)) = tokens.get(claims["sub"].as_str().unwrap_or_default()) else {
+        return refused;
+    };
+    let user = json!({ "username": user, "uid": uid, "groups": ["system:serviceaccounts"] });
+    if audience.is_empty() {
+        return json!({ "authenticated": true, "user": user });
+    }
+    let is_asked = spec["audiences"].as_array().is_some_and(|asked| asked.contains(&json!(audience)));
+    if *lives < 0 || !is_asked {
+        return refused;
+    }
+    json!({ "authenticated": true, "user": user, "audiences": [audience] })
+}
+
+/// A certificate with its key, in PEM.
+pub struct Pair {
+    pub chain: String,
+    pub key: String,
+}
+
+impl Pair {
+    pub fn new() -> Self {
+        let made = rcgen::generate_simple_self_signed(["shop.test".into()]).expect("a certificate");
+        Self { chain: made.cert.pem(), key: made.signing_key.serialize_pem() }
+    }
+}
+
+/// Returns a port that is free at the moment.
+pub fn free_port() -> u16 {
+    let socket = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
+    socket.local_addr().expect("an address").port()
+}
+
+/// Returns the status code of a request that no route matches.
+pub async fn status_of(port: u16) -> u16 {
+    within("an answer", async {
+        let mut stream = TcpStream::connect(("127.0.0.1", port)).await.expect("the port is open");
+        let request = b"GET / HTTP/1.1\r\nhost: shop.test\r\nconnection: close\r\n\r\n";
+        stream.write_all(request).await.expect("a connection");
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).await.expect("an answer");
+        answer.split(' ').nth(1).and_then(|status| status.parse().ok()).expect("a status")
+    })
+    .await
+}

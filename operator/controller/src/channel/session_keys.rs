@@ -1,0 +1,126 @@
+//! Keys of session tokens: the same in all data planes of a Gateway, and after a restart of anything (GEP-1619).
+//!
+//! They are derived from the CAs of the channel, which are stored and rotated as these keys have to be: a new one is known to
+//! all replicas for an hour before it is used, and an old one is accepted until it expires.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use postern_config::{Config, ObjectKey, SecretKey, SessionKey};
+use ring::hkdf::{HKDF_SHA256, Prk, Salt};
+
+/// The secrets from which each Gateway's keys are derived.
+#[derive(Clone, Debug)]
+pub struct SessionSecrets(Vec<SessionSecret>);
+
+#[derive(Clone, Debug)]
+struct SessionSecret {
+    name: String,
+    secret: Prk,
+    is_current: bool,
+}
+
+/// A configuration as it was translated, without session keys.
+#[derive(Clone, Debug, Default)]
+pub struct Keyless {
+    config: Arc<Config>,
+    /// The number of its routes and backends that need keys.
+    users: isize,
+}
+
+impl Keyless {
+    /// Returns the configuration that follows this one.
+    pub fn updated(&self, config: Arc<Config>) -> Self {
+        Self { users: self.users + config.more_with_sessions_than(&self.config), config }
+    }
+}
+
+impl SessionSecrets {
+    /// Derives secrets from keys with their names, of which one is current. Nothing that is derived tells of those keys.
+    pub fn new<'a>(keys: impl IntoIterator<Item = (String, &'a [u8], bool)>) -> Self {
+        let salt = Salt::new(HKDF_SHA256, b"postern session persistence");
+        let secret = |(name, key, is_current)| SessionSecret { name, secret: salt.extract(key), is_current };
+        Self(keys.into_iter().map(secret).collect())
+    }
+
+    /// Returns the configuration of a Gateway with its session keys. Without session persistence, it needs none.
+    pub fn add_to<'a>(&self, gateway: &ObjectKey, keyless: &'a Keyless) -> Cow<'a, Config> {
+        let config = &*keyless.config;
+        if keyless.users == 0 {
+            return Cow::Borrowed(config);
+        }
+        let keys = self.0.iter().map(|secret| (secret.name.clone(), Arc::new(secret.key(gateway))));
+        Cow::Owned(Config { session_keys: keys.collect(), ..config.clone() })
+    }
+}
+
+impl SessionSecret {
+    fn key(&self, gateway: &ObjectKey) -> SessionKey {
+        let mut key = [0; 32];
+        let gateway = gateway.to_string();
+        let derived =
+            self.secret.expand(&[gateway.as_bytes()], HKDF_SHA256).and_then(|key_of| key_of.fill(&mut key));
+        derived.expect("a hash is as long as a key");
+        SessionKey { secret: SecretKey::new(key), is_current: self.is_current }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::{Duration, SystemTime};
+
+    use serde_json::json;
+
+    use super::*;
+    use crate::channel::ca::Authority;
+
+    fn config(persistence: bool) -> Config {
+        let mut backend = json!({ "target": { "backend": "shop/web:80" }, "weight": 1 });
+        if persistence {
+            backend["sessionPersistence"] = json!({ "token": { "type": "header", "name": "x-session" } });
+        }
+        let rule =
+            json!({ "index": 0, "matches": [{}], "action": { "type": "forward", "backends": [backend] } });
+        let route = json!({ "created": 0, "attachments": [], "rules": [rule] });
+        serde_json::from_value(json!({ "routes": { "HTTPRoute/shop/web": route } })).expect("a configuration")
+    }
+
+    fn keys(authority: &Authority, gateway: &str) -> Vec<(SecretKey, bool)> {
+        let gateway = ObjectKey::new("shop", gateway);
+        let config = authority
+            .session_secrets()
+            .add_to(&gateway, &Keyless::default().updated(config(true).into()))
+            .into_owned();
+        config.session_keys.values().map(|key| (key.secret.clone(), key.is_current)).collect()
+    }
+
+    #[test]
+    fn each_gateway_has_its_own_session_keys_wherever_they_are_derived() {
+        let authority = Authority::new(&[], SystemTime::now()).expect("an authority");
+        let other = Authority::new(&[], SystemTime::now()).expect("an authority");
+        assert_eq!(keys(&authority, "web"), keys(&authority.clone(), "web"));
+        assert_ne!(keys(&authority, "web"), keys(&authority, "api"));
+        assert_ne!(keys(&authority, "web"), keys(&other, "web"));
+        let without = Keyless::default().updated(config(true).into()).updated(config(false).into());
+        assert_eq!(
+            *authority.session_secrets().add_to(&ObjectKey::new("shop", "web"), &without),
+            config(false)
+        );
+    }
+
+    #[test]
+    fn new_session_key_is_accepted_before_it_is_used_and_the_old_one_afterwards() {
+        let days = |days: u64| SystemTime::UNIX_EPOCH + Duration::from_secs(1_800_000_000 + days * 86_400);
+        let rotated = |authority: &Authority, at| {
+            authority.rotated(&[], at).expect("certificates").unwrap_or_else(|| authority.clone())
+        };
+        let first = Authority::new(&[], days(0)).expect("an authority");
+        let [(old, true)] = &keys(&first, "web")[..] else { panic!("one key, which is current") };
+        let both = rotated(&first, days(250));
+        let [(kept, true), (new, false)] = &keys(&both, "web")[..] else { panic!("the old key is current") };
+        assert!(kept == old && new != old);
+        let used = rotated(&both, days(251));
+        assert_eq!(keys(&used, "web"), [(old.clone(), false), (new.clone(), true)]);
+        assert_eq!(keys(&rotated(&used, days(366)), "web"), [(new.clone(), true)]);
+    }
+}

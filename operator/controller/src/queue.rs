@@ -1,0 +1,184 @@
+//! Work that waits, by object: the latest of each object counts, and no namespace waits for another.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound::{Excluded, Unbounded};
+
+use crate::object::ObjectRef;
+
+/// Maximum amount of work that is under way, and of one namespace: one with a slow admission webhook leaves room for others.
+const MAX_BUSY: usize = 16;
+const MAX_BUSY_IN_NAMESPACE: usize = 4;
+
+/// A queue of work.
+#[derive(Debug)]
+pub struct FairQueue<T> {
+    /// What waits, each with its turn in its namespace.
+    waiting: BTreeMap<ObjectRef, (u64, T)>,
+    /// The objects whose work is under way.
+    busy: BTreeSet<ObjectRef>,
+    /// The namespaces in which anything waits or is under way.
+    namespaces: BTreeMap<String, Namespace>,
+    /// The namespace that had its turn last.
+    last: String,
+    next_turn: u64,
+}
+
+#[derive(Debug, Default)]
+struct Namespace {
+    turns: BTreeMap<u64, ObjectRef>,
+    busy: usize,
+}
+
+impl<T> Default for FairQueue<T> {
+    fn default() -> Self {
+        Self {
+            waiting: BTreeMap::new(),
+            busy: BTreeSet::new(),
+            namespaces: BTreeMap::new(),
+            last: String::new(),
+            next_turn: 0,
+        }
+    }
+}
+
+impl<T> FairQueue<T> {
+    /// Adds work for an object, in place of what waits for it. It begins when no other work for the object is under way.
+    pub fn push(&mut self, name: ObjectRef, work: T) {
+        let turn = self.waiting.get(&name).map_or(self.next_turn, |(turn, _)| *turn);
+        self.next_turn += 1;
+        self.namespace(&name).turns.insert(turn, name.clone());
+        self.waiting.insert(name, (turn, work));
+    }
+
+    /// Returns whether work waits for an object, or is under way.
+    pub fn contains(&self, name: &ObjectRef) -> bool {
+        self.waiting.contains_key(name) || self.busy.contains(name)
+    }
+
+    /// Returns whether work waits for an object.
+    pub fn is_waiting(&self, name: &ObjectRef) -> bool {
+        self.waiting.contains_key(name)
+    }
+
+    /// Drops the work that waits for an object.
+    pub fn remove(&mut self, name: &ObjectRef) {
+        if let Some((turn, _)) = self.waiting.remove(name) {
+            self.namespace(name).turns.remove(&turn);
+            self.forget_idle(name);
+        }
+    }
+
+    /// Drops all work that waits.
+    pub fn clear(&mut self) {
+        self.waiting.clear();
+        self.namespaces.values_mut().for_each(|namespace| namespace.turns.clear());
+        self.namespaces.retain(|_, namespace| namespace.busy > 0);
+    }
+
+    /// Takes work of the next namespace in turn, unless enough is under way. [`Self::finish`] has to follow.
+    pub fn pop(&mut self) -> Option<(ObjectRef, T)> {
+        if self.busy.len() >= MAX_BUSY {
+            return None;
+        }
+        let after = self.namespaces.range((Excluded(self.last.clone()), Unbounded));
+        let mut in_turn = after.chain(self.namespaces.range(..=self.last.clone()));
+        let name = in_turn.find_map(|(_, namespace)| namespace.next(&self.busy))?.clone();
+        let (turn, work) = self.waiting.remove(&name)?;
+        let namespace = self.namespace(&name);
+        namespace.turns.remove(&turn);
+        namespace.busy += 1;
+        self.last.clone_from(&name.1.namespace);
+        self.busy.insert(name.clone());
+        Some((name, work))
+    }
+
+    /// Says that the work for an object is over.
+    pub fn finish(&mut self, name: &ObjectRef) {
+        if self.busy.remove(name) {
+            self.namespace(name).busy -= 1;
+            self.forget_idle(name);
+        }
+    }
+
+    fn namespace(&mut self, name: &ObjectRef) -> &mut Namespace {
+        self.namespaces.entry(name.1.namespace.clone()).or_default()
+    }
+
+    fn forget_idle(&mut self, (_, key): &ObjectRef) {
+        if self.namespaces.get(&key.namespace).is_some_and(|it| it.busy == 0 && it.turns.is_empty()) {
+            self.namespaces.remove(&key.namespace);
+        }
+    }
+}
+
+impl Namespace {
+    /// Returns the object whose work may begin next.
+    fn next(&self, busy: &BTreeSet<ObjectRef>) -> Option<&ObjectRef> {
+        let mut turns = self.turns.values().take_while(|_| self.busy < MAX_BUSY_IN_NAMESPACE);
+        turns.find(|name| !busy.contains(*name))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use postern_config::ObjectKey;
+
+    use super::*;
+
+    fn name(namespace: &str, number: usize) -> ObjectRef {
+        ("HTTPRoute", ObjectKey::new(namespace, format!("r{number}")))
+    }
+
+    /// Takes all work that may begin, and returns how much of it each namespace has.
+    fn begun(queue: &mut FairQueue<usize>) -> BTreeMap<String, usize> {
+        let mut begun = BTreeMap::new();
+        while let Some((name, _)) = queue.pop() {
+            *begun.entry(name.1.namespace).or_default() += 1;
+        }
+        begun
+    }
+
+    #[test]
+    fn namespace_with_much_work_delays_no_other() {
+        let mut queue = FairQueue::default();
+        (0..10_000).for_each(|number| queue.push(name("a", number), number));
+        assert_eq!(begun(&mut queue), [("a".into(), MAX_BUSY_IN_NAMESPACE)].into());
+        queue.push(name("b", 0), 0);
+        assert_eq!(begun(&mut queue), [("b".into(), 1)].into());
+        // From now on, they take turns.
+        (1..100).for_each(|number| queue.push(name("b", number), number));
+        let mut order = String::new();
+        (0..4).for_each(|number| queue.finish(&name("a", number)));
+        queue.finish(&name("b", 0));
+        for _ in 0..6 {
+            let (name, _) = queue.pop().expect("work");
+            order.push_str(&name.1.namespace);
+            queue.finish(&name);
+        }
+        assert_eq!(order, "ababab");
+    }
+
+    #[test]
+    fn latest_work_for_an_object_counts_and_waits_for_the_one_under_way() {
+        let mut queue = FairQueue::default();
+        queue.push(name("a", 0), 1);
+        queue.push(name("a", 0), 2);
+        assert_eq!(queue.pop(), Some((name("a", 0), 2)));
+        queue.push(name("a", 0), 3);
+        assert_eq!(queue.pop(), None);
+        queue.finish(&name("a", 0));
+        assert_eq!(queue.pop(), Some((name("a", 0), 3)));
+        queue.finish(&name("a", 0));
+        queue.push(name("a", 1), 4);
+        queue.remove(&name("a", 1));
+        assert_eq!(queue.pop(), None);
+        assert!(queue.namespaces.is_empty() && queue.waiting.is_empty());
+    }
+
+    #[test]
+    fn work_under_way_is_bounded() {
+        let mut queue = FairQueue::default();
+        (0..100).for_each(|number| queue.push(name(&format!("n{number}"), 0), number));
+        assert_eq!(begun(&mut queue).len(), MAX_BUSY);
+    }
+}

@@ -1,0 +1,233 @@
+//! Convergence: objects are edited while requests fail, watches end and the operator is stopped. Soon afterwards, the cluster is as a
+//! fresh operator makes it, and nothing is written any more.
+
+mod faults;
+#[path = "../../../../translate/tests/shared/graphs.rs"]
+mod graphs;
+mod oracle;
+#[path = "../../../../translate/tests/shared/pairs.rs"]
+mod pairs;
+mod users;
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+use std::thread;
+use std::time::Duration;
+
+use faults::Faults;
+use postern_config::ObjectKey;
+use postern_translate::snapshot::Hosts;
+use serde_json::{Value, json};
+use tokio::runtime;
+use tokio::time::{Instant, sleep};
+use users::Users;
+
+use super::{CONTROLLER, Running, SHOP, start_with};
+use crate::translate::observe::{Acknowledged, Acknowledgements, listener_sets};
+use postern_controller_support::Cluster;
+
+/// How many random runs there are, unless FAULT_RUNS says so.
+const RUNS: u64 = 20;
+/// How much happens in each: edits, faults and stops.
+const STEPS: usize = 12;
+/// Time after the last fault in which the cluster has to converge, and time after that in which nothing may be written.
+const CONVERGENCE: Duration = Duration::from_secs(30);
+const SILENCE: Duration = Duration::from_secs(60);
+
+/// Ingresses are served, and all hosts have owners.
+const HOSTS: Hosts = Hosts { ingresses: true, have_owners: true, cross_namespace_paths: false };
+
+/// FAULT_SEED repeats one run.
+#[test]
+fn edits_and_faults_end_in_the_state_of_a_fresh_start() {
+    let number = |name: &str| Some(std::env::var(name).ok()?.parse::<u64>().expect("a number"));
+    let seeds = match number("FAULT_SEED") {
+        Some(seed) => seed..seed + 1,
+        None => 0..number("FAULT_RUNS").unwrap_or(RUNS),
+    };
+    let (next, failures) = (AtomicU64::new(seeds.start), Mutex::new(Vec::new()));
+    let work = || {
+        loop {
+            let seed = next.fetch_add(1, Ordering::Relaxed);
+            if seed >= seeds.end {
+                return;
+            }
+            if let Err(report) = block_on(random_run(seed)) {
+                failures.lock().unwrap_or_else(PoisonError::into_inner).push((seed, report));
+            }
+        }
+    };
+    thread::scope(|scope| {
+        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(work);
+        }
+    });
+    let failures = failures.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let failed: Vec<u64> = failures.iter().map(|(seed, _)| *seed).collect();
+    if let Some((seed, report)) = failures.first() {
+        panic!("runs {failed:?} do not converge, and FAULT_SEED={seed} repeats this one:\n{report}");
+    }
+}
+
+#[test]
+fn stop_after_any_write_for_a_new_gateway_leaves_nothing_undone() {
+    stop_after_each_write(|cluster| cluster.remove("gateways", "shop", "web"), |cluster| cluster.put(SHOP));
+}
+
+#[test]
+fn stop_after_any_write_for_a_changed_gateway_leaves_nothing_undone() {
+    let edit = |cluster: &Cluster| {
+        cluster.change("gateways", "shop", "web", |gateway| {
+            gateway["spec"]["listeners"][0]["port"] = 8080.into();
+            gateway["spec"]["infrastructure"] = json!({ "annotations": { "example.com/team": "edge" } });
+        });
+    };
+    stop_after_each_write(|_| {}, edit);
+}
+
+#[test]
+fn stop_after_any_write_for_a_deleted_gateway_leaves_nothing_undone() {
+    stop_after_each_write(|_| {}, |cluster| cluster.remove("gateways", "shop", "web"));
+}
+
+/// Edits the shop again and again, each time in a new cluster, and stops the operator one write later than the time before.
+fn stop_after_each_write(prepare: fn(&Cluster), edit: fn(&Cluster)) {
+    for writes in 1.. {
+        let run = async {
+            let cluster = Cluster::default();
+            cluster.put(SHOP);
+            prepare(&cluster);
+            let world = World::new(cluster, 0);
+            world.pass(Duration::from_secs(10)).await;
+            world.faults.stop_after(writes);
+            edit(&world.cluster);
+            world.pass(Duration::from_secs(10)).await;
+            if world.faults.have_stopped_the_operator() { Some(world.converge().await) } else { None }
+        };
+        let Some(result) = block_on(run) else {
+            assert!(writes > 4, "the edit has led to {} writes", writes - 1);
+            return;
+        };
+        result.unwrap_or_else(|report| panic!("{report}"));
+    }
+}
+
+/// Runs with a clock that stands still while anybody works, so that a minute takes no time.
+fn block_on<T>(run: impl Future<Output = T>) -> T {
+    let runtime = runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
+    runtime.expect("a runtime").block_on(run)
+}
+
+/// Edits random objects while all kinds of faults happen.
+async fn random_run(seed: u64) -> Result<(), String> {
+    // Pauses before retries are random, too.
+    fastrand::seed(seed);
+    let mut users = Users::new(seed);
+    let cluster = Cluster::default();
+    cluster.compact();
+    users.objects().into_iter().for_each(|object| cluster.put_object(object));
+    restore_classes(&cluster);
+    let mut world = World::new(cluster, seed);
+    world.faults.begin();
+    world.pass(Duration::from_millis(users.random.u64(..5_000))).await;
+    for _ in 0..STEPS {
+        match users.random.u8(..5) {
+            0 => world.faults.disturb(),
+            1 => world.faults.stop_after(users.random.u32(1..6)),
+            _ => world.faults.note(&users.edit(&world.cluster)),
+        }
+        world.pass(Duration::from_millis(users.random.u64(..1_000))).await;
+        if world.faults.have_stopped_the_operator() {
+            world.restart();
+        }
+    }
+    restore_classes(&world.cluster);
+    world.converge().await
+}
+
+/// Makes the GatewayClasses that are missing or being deleted anew. While there is none, what runs for its Gateways depends on the past
+/// (decision 17).
+fn restore_classes(cluster: &Cluster) {
+    for (name, controller) in [("postern", CONTROLLER), ("other", "x.test/other")] {
+        if !cluster.get("gatewayclasses", "", name)["metadata"]["deletionTimestamp"].is_null() {
+            cluster.change("gatewayclasses", "", name, |it| it["metadata"]["finalizers"] = Value::Null);
+        }
+        if cluster.get("gatewayclasses", "", name).is_null() {
+            cluster.put_object(json!({ "kind": "GatewayClass", "metadata": { "name": name },
+                "apiVersion": "gateway.networking.k8s.io/v1", "spec": { "controllerName": controller } }));
+        }
+    }
+}
+
+/// A cluster with an operator that can be stopped.
+struct World {
+    cluster: Cluster,
+    faults: Faults,
+    running: Running,
+}
+
+impl World {
+    fn new(cluster: Cluster, seed: u64) -> Self {
+        let faults = Faults::new(&cluster, seed);
+        let running = start_with(&cluster, faults.client(), "example.com/postern:1", HOSTS);
+        Self { cluster, faults, running }
+    }
+
+    /// Starts an operator that knows nothing in place of the one that was stopped.
+    fn restart(&mut self) {
+        self.faults.note("an operator is started");
+        self.cluster.close_watches();
+        self.running = start_with(&self.cluster, self.faults.client(), "example.com/postern:1", HOSTS);
+    }
+
+    /// Lets time pass, in which other controllers and data planes do their part.
+    async fn pass(&self, time: Duration) {
+        let end = Instant::now() + time;
+        while Instant::now() < end {
+            self.cluster.run_controllers();
+            acknowledge(&self.running);
+            sleep(Duration::from_millis(500).min(end - Instant::now())).await;
+        }
+    }
+
+    /// Ends all faults. Fails with all that has happened unless the cluster converges, and then stays as it is.
+    async fn converge(mut self) -> Result<(), String> {
+        self.faults.end();
+        if self.faults.have_stopped_the_operator() {
+            self.restart();
+        }
+        let fresh = Cluster::default();
+        oracle::given(&self.cluster).into_iter().for_each(|object| fresh.put_object(object));
+        let fresh = Self::new(fresh, 0);
+        tokio::join!(self.pass(CONVERGENCE), fresh.pass(CONVERGENCE));
+        self.cluster.written();
+        self.pass(SILENCE).await;
+        let written = self.cluster.written();
+        let desired = fresh.running.desired.borrow().clone().expect("a translation");
+        let mut wrong = oracle::differences(&fresh.cluster, &desired.translation, &self.cluster);
+        wrong.extend(written.iter().map(|write| format!("{write} comes late, or again and again")));
+        if wrong.is_empty() {
+            return Ok(());
+        }
+        Err(format!("{}\n\nAfter that:\n{}", self.faults.notes(), wrong.join("\n")))
+    }
+}
+
+/// Acknowledges the configurations of all Gateways, as their data planes do.
+fn acknowledge(running: &Running) {
+    let Some(desired) = running.desired.borrow().clone() else { return };
+    let objects = &desired.cluster.objects;
+    let sets = listener_sets(objects, |set| set.metadata.generation);
+    let of_gateway = |key: &ObjectKey| Acknowledged {
+        generation: objects.gateways.get(key).and_then(|gateway| gateway.metadata.generation),
+        listener_sets: sets.get(key).cloned().unwrap_or_default(),
+        ..Acknowledged::default()
+    };
+    let gateways = desired.translation.plans.keys();
+    let all: Acknowledgements = gateways.map(|key| (key.clone(), of_gateway(key))).collect();
+    running.acknowledged.send_if_modified(|known| {
+        let differs = *known != all;
+        *known = all;
+        differs
+    });
+}

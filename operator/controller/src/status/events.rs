@@ -1,0 +1,178 @@
+//! Publishes Events on the objects that users edit when a condition of them changes.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::ObjectReference;
+use kube::Client;
+use kube::runtime::events::{Event, EventType, Recorder, Reporter};
+use postern_translate::api::{Condition, ConditionStatus};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, timeout};
+
+use crate::status::conditions::is_healthy;
+
+/// Publishes Events in the background. Most of them say what conditions say, and need not be published in a flood.
+#[derive(Clone)]
+pub struct Events {
+    queue: mpsc::Sender<(ObjectReference, Notice)>,
+    /// Applies before the queue, which one namespace would otherwise fill.
+    limit: Arc<Mutex<RateLimit>>,
+}
+
+/// Something to tell the author of an object.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Notice {
+    is_warning: bool,
+    reason: String,
+    message: String,
+}
+
+/// Time limit for one Event.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// Maximum number of queued Events; more are dropped while the API server is slow.
+const MAX_QUEUED: usize = 1_000;
+/// Maximum size of a note in bytes (events.k8s.io/v1).
+const MAX_NOTE: usize = 1_000;
+/// A namespace gets so many Events at once, and then one in each interval. One edit of a Secret can concern thousands of listeners.
+const BURST: u32 = 200;
+const INTERVAL: Duration = Duration::from_secs(1);
+
+/// When each namespace that had Events lately may have a whole burst again.
+#[derive(Default)]
+struct RateLimit(BTreeMap<Option<String>, Instant>);
+
+impl RateLimit {
+    fn admits(&mut self, regarding: &ObjectReference, now: Instant) -> bool {
+        self.0.retain(|_, recovered| *recovered > now);
+        let recovered = self.0.entry(regarding.namespace.clone()).or_insert(now);
+        let is_admitted = *recovered < now + BURST * INTERVAL;
+        if is_admitted {
+            *recovered += INTERVAL;
+        }
+        is_admitted
+    }
+}
+
+impl Notice {
+    /// Creates a notice of type Warning.
+    pub fn warning(reason: &str, message: String) -> Self {
+        Self { is_warning: true, reason: reason.into(), message }
+    }
+
+    /// Returns whether it is of type Warning.
+    pub fn is_warning(&self) -> bool {
+        self.is_warning
+    }
+
+    /// Puts the name of the listener that it is about before the message.
+    pub fn of_listener(self, listener: &str) -> Self {
+        Self { message: format!("listener `{listener}`: {}", self.message), ..self }
+    }
+}
+
+impl Events {
+    /// Publishes with this client, as this instance of the controller, until the last clone is dropped.
+    pub fn new(client: Client, controller: &str, instance: &str) -> Self {
+        let reporter = Reporter { controller: controller.into(), instance: Some(instance.into()) };
+        let recorder = Recorder::new(client, reporter);
+        let (sender, mut queue) = mpsc::channel(MAX_QUEUED);
+        tokio::spawn(async move {
+            while let Some((regarding, notice)) = queue.recv().await {
+                publish(&recorder, &regarding, notice).await;
+            }
+        });
+        Self { queue: sender, limit: Arc::default() }
+    }
+
+    /// Queues notices about an object. Returns those beyond the limit of its namespace or the room in the queue.
+    pub fn publish(&self, regarding: &ObjectReference, mut notices: Vec<Notice>) -> Vec<Notice> {
+        let mut limit = self.limit.lock().unwrap_or_else(PoisonError::into_inner);
+        notices.retain(|notice| {
+            !limit.admits(regarding, Instant::now())
+                || self.queue.try_send((regarding.clone(), notice.clone())).is_err()
+        });
+        notices
+    }
+}
+
+async fn publish(recorder: &Recorder, regarding: &ObjectReference, notice: Notice) {
+    let Notice { is_warning, reason, mut message } = notice;
+    message.truncate(message.floor_char_boundary(MAX_NOTE));
+    let event = Event {
+        type_: if is_warning { EventType::Warning } else { EventType::Normal },
+        reason,
+        note: Some(message),
+        action: "Translate".into(),
+        secondary: None,
+    };
+    match timeout(TIMEOUT, recorder.publish(&event, regarding)).await {
+        Ok(Ok(())) => {}
+        Ok(Err(error)) => tracing::debug!(%error, "cannot publish an Event"),
+        Err(_) => tracing::debug!("timed out publishing an Event"),
+    }
+}
+
+/// Returns a notice for each condition whose status or reason has changed, where its author should know.
+pub fn transitions(desired: &[Condition], present: &[Condition]) -> Vec<Notice> {
+    let changed = desired.iter().filter(|condition| {
+        let before = present.iter().find(|before| before.kind == condition.kind);
+        before.is_none_or(|before| before.status != condition.status || before.reason != condition.reason)
+    });
+    let notices = changed.filter_map(|condition| {
+        let (reason, message) = (condition.reason.clone(), condition.message.clone());
+        Some(Notice { is_warning: is_warning(condition)?, reason, message })
+    });
+    notices.collect()
+}
+
+/// Returns whether a change to this condition is worth a Warning or a Normal Event; `None` for neither: it will resolve
+/// itself, or another condition gives the cause.
+fn is_warning(condition: &Condition) -> Option<bool> {
+    // Set when the GatewayClass of a running Gateway is gone.
+    if condition.kind == "Accepted" && condition.status == ConditionStatus::Unknown {
+        return Some(true);
+    }
+    let is_warning = !is_healthy(condition)?;
+    let is_notable = match (condition.kind.as_str(), condition.reason.as_str()) {
+        ("Programmed", "AddressNotUsable" | "PortUnavailable") => true,
+        ("Programmed", _) => !is_warning,
+        ("Accepted" | "ResolvedRefs" | "PartiallyInvalid", _) => is_warning,
+        _ => false,
+    };
+    is_notable.then_some(is_warning)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use postern_controller_support::Cluster;
+
+    #[tokio::test(start_paused = true)]
+    async fn burst_of_one_namespace_leaves_room_in_the_queue() {
+        let cluster = Cluster::default();
+        let events = Events::new(cluster.client(), "example.com/test", "test");
+        for (namespace, count) in [("loud", 2 * MAX_QUEUED), ("calm", 1)] {
+            let regarding =
+                ObjectReference { namespace: Some(namespace.into()), ..ObjectReference::default() };
+            events.publish(&regarding, vec![Notice::warning("Invalid", "it is".into()); count]);
+        }
+        tokio::time::sleep(TIMEOUT).await;
+        assert!(cluster.all("events").iter().any(|event| event["metadata"]["namespace"] == "calm"));
+    }
+
+    #[test]
+    fn events_of_a_namespace_are_limited_and_take_nothing_from_others() {
+        let (mut limit, now) = (RateLimit::default(), Instant::now());
+        let mut admitted = |namespace: &str, at| -> u32 {
+            let regarding =
+                ObjectReference { namespace: Some(namespace.into()), ..ObjectReference::default() };
+            (0..5_000).map(|_| u32::from(limit.admits(&regarding, at))).sum()
+        };
+        assert_eq!(
+            [admitted("loud", now), admitted("calm", now), admitted("loud", now + 3 * INTERVAL)],
+            [BURST, BURST, 3]
+        );
+    }
+}

@@ -1,0 +1,293 @@
+//! Merges our conditions and entries into the status that an object has, and keeps those of other controllers.
+
+use k8s_openapi::api::networking::v1::{IngressLoadBalancerIngress, IngressStatus};
+use k8s_openapi::jiff::Timestamp;
+use postern_translate::CONDITION_TYPES;
+use postern_translate::api::{
+    Condition, ConditionStatus, GatewayClassStatus, GatewayStatus, ListenerSetStatus, ListenerStatus,
+    MAX_ANCESTORS, PolicyStatus, RouteStatus, StatusEntry,
+};
+
+use crate::status::conditions::set_transition_times;
+use crate::status::events::{Notice, transitions};
+
+/// Maximum number of parents in the status of a route.
+const MAX_PARENTS: usize = 32;
+
+/// A status that other controllers may write to as well.
+pub trait Merge: Clone + Default + PartialEq {
+    /// Merges `self`, written by this controller at this time, into `present`.
+    fn merged(&self, present: &Self, controller: &str, now: Timestamp) -> Self;
+
+    /// Returns what to tell the author of the object about the difference from `present`.
+    fn notices(&self, present: &Self) -> Vec<Notice>;
+
+    /// Returns whether only numbers of attached objects differ from `present`, so that the write can wait.
+    fn is_deferrable(&self, _present: &Self) -> bool {
+        false
+    }
+
+    /// Returns whether the difference from `present` is that data planes have not followed an edit yet. Most follow within
+    /// milliseconds, and nobody should see what comes in between.
+    fn is_premature(&self, _present: &Self) -> bool {
+        false
+    }
+
+    /// Returns whether it can be merged into what somebody has written meanwhile. If not, the watch has to return that first.
+    fn can_be_rebased(&self) -> bool {
+        true
+    }
+
+    /// Returns the newest generation that conditions of ours were written for.
+    fn observed_generation(&self, controller: &str) -> Option<i64>;
+}
+
+impl Merge for GatewayClassStatus {
+    fn merged(&self, present: &Self, _: &str, now: Timestamp) -> Self {
+        Self { conditions: merge_conditions(&self.conditions, &present.conditions, now), ..self.clone() }
+    }
+
+    fn notices(&self, present: &Self) -> Vec<Notice> {
+        transitions(&self.conditions, &present.conditions)
+    }
+
+    fn observed_generation(&self, _: &str) -> Option<i64> {
+        newest_generation(&self.conditions)
+    }
+}
+
+/// Implements [`Merge`] for statuses with `conditions` and `listeners`, and numbers besides.
+macro_rules! merge_with_listeners {
+    ($($status:ty { $($number:ident)? })+) => {
+        $(impl Merge for $status {
+            fn merged(&self, present: &Self, _: &str, now: Timestamp) -> Self {
+                let mut status = self.clone();
+                status.conditions = merge_conditions(&self.conditions, &present.conditions, now);
+                status.listeners = merge_listeners(&self.listeners, &present.listeners, now);
+                status
+            }
+
+            fn notices(&self, present: &Self) -> Vec<Notice> {
+                let mut all = transitions(&self.conditions, &present.conditions);
+                all.extend(listener_notices(&self.listeners, &present.listeners));
+                all
+            }
+
+            fn is_deferrable(&self, present: &Self) -> bool {
+                let mut recounted = present.clone();
+                $(recounted.$number = self.$number;)?
+                for (ours, theirs) in self.listeners.iter().zip(&mut recounted.listeners) {
+                    theirs.attached_routes = ours.attached_routes;
+                }
+                recounted == *self
+            }
+
+            fn is_premature(&self, present: &Self) -> bool {
+                let (now, before) = (programmed(&self.conditions), programmed(&present.conditions));
+                let waits = |it: &Condition| ["Pending", "ParentNotProgrammed"].contains(&it.reason.as_str());
+                now.is_some_and(|it| it.status == ConditionStatus::False && waits(it))
+                    && before.is_some_and(|it| it.status == ConditionStatus::True)
+            }
+
+            fn observed_generation(&self, _: &str) -> Option<i64> {
+                newest_generation(&self.conditions)
+            }
+        })+
+    };
+}
+merge_with_listeners! {
+    GatewayStatus { attached_listener_sets }
+    ListenerSetStatus {}
+}
+
+impl Merge for RouteStatus {
+    fn merged(&self, present: &Self, controller: &str, now: Timestamp) -> Self {
+        Self { parents: merge_entries(&self.parents, &present.parents, controller, now, MAX_PARENTS) }
+    }
+
+    fn notices(&self, present: &Self) -> Vec<Notice> {
+        transitions_of_entries(&self.parents, &present.parents)
+    }
+
+    fn observed_generation(&self, controller: &str) -> Option<i64> {
+        newest_generation_of_entries(&self.parents, controller)
+    }
+}
+
+impl Merge for IngressStatus {
+    /// The API server has an empty object where there is no address.
+    fn merged(&self, present: &Self, _: &str, _: Timestamp) -> Self {
+        if addresses(self).eq(addresses(present)) { present.clone() } else { self.clone() }
+    }
+
+    fn notices(&self, _: &Self) -> Vec<Notice> {
+        Vec::new()
+    }
+
+    /// The address to take back may have been replaced by another controller's, and nothing in the status says so.
+    fn can_be_rebased(&self) -> bool {
+        addresses(self).next().is_some()
+    }
+
+    fn observed_generation(&self, _: &str) -> Option<i64> {
+        None
+    }
+}
+
+fn addresses(status: &IngressStatus) -> impl Iterator<Item = &IngressLoadBalancerIngress> {
+    status.load_balancer.iter().flat_map(|balancer| balancer.ingress.iter().flatten())
+}
+
+fn programmed(conditions: &[Condition]) -> Option<&Condition> {
+    conditions.iter().find(|condition| condition.kind == "Programmed")
+}
+
+fn merge_listeners(
+    desired: &[ListenerStatus],
+    present: &[ListenerStatus],
+    now: Timestamp,
+) -> Vec<ListenerStatus> {
+    let merged = desired.iter().map(|listener| {
+        let conditions = merge_conditions(&listener.conditions, conditions_of(present, listener), now);
+        ListenerStatus { conditions, ..listener.clone() }
+    });
+    merged.collect()
+}
+
+fn listener_notices<'a>(
+    desired: &'a [ListenerStatus],
+    present: &'a [ListenerStatus],
+) -> impl Iterator<Item = Notice> + 'a {
+    desired.iter().flat_map(|listener| {
+        let notices = transitions(&listener.conditions, conditions_of(present, listener));
+        let warnings = notices.into_iter().filter(Notice::is_warning);
+        warnings.map(|notice| notice.of_listener(&listener.name))
+    })
+}
+
+fn conditions_of<'a>(present: &'a [ListenerStatus], listener: &ListenerStatus) -> &'a [Condition] {
+    present.iter().find(|before| before.name == listener.name).map_or(&[], |before| &before.conditions)
+}
+
+impl Merge for PolicyStatus {
+    fn merged(&self, present: &Self, controller: &str, now: Timestamp) -> Self {
+        Self { ancestors: merge_entries(&self.ancestors, &present.ancestors, controller, now, MAX_ANCESTORS) }
+    }
+
+    fn notices(&self, present: &Self) -> Vec<Notice> {
+        transitions_of_entries(&self.ancestors, &present.ancestors)
+    }
+
+    fn observed_generation(&self, controller: &str) -> Option<i64> {
+        newest_generation_of_entries(&self.ancestors, controller)
+    }
+}
+
+/// Merges our entries into a list that several controllers write, and keeps those of the others. The API server refuses a status
+/// with more than `max`.
+fn merge_entries<E: StatusEntry>(
+    desired: &[E],
+    present: &[E],
+    controller: &str,
+    now: Timestamp,
+    max: usize,
+) -> Vec<E> {
+    let is_ours = |entry: &E| entry.controller_name() == controller;
+    let mut ours = desired.to_vec();
+    for entry in &mut ours {
+        let before = present.iter().find(|before| is_ours(before) && before.reference() == entry.reference());
+        let before = before.map_or(&[][..], |before| before.conditions());
+        *entry.conditions_mut() = merge_conditions(entry.conditions(), before, now);
+    }
+    // Entries keep their places: two controllers that disagree on the order would rewrite the status for ever.
+    let mut all = Vec::new();
+    for before in present {
+        if !is_ours(before) {
+            all.push(before.clone());
+        } else if let Some(at) = ours.iter().position(|entry| entry.reference() == before.reference()) {
+            all.push(ours.remove(at));
+        }
+    }
+    all.append(&mut ours);
+    // Ours that are new come last: "If this slice is full, implementations MUST NOT add further entries."
+    all.truncate(max);
+    all
+}
+
+fn transitions_of_entries<E: StatusEntry>(desired: &[E], present: &[E]) -> Vec<Notice> {
+    let of_entry = |entry: &E| {
+        let is_same = |before: &&E| {
+            before.controller_name() == entry.controller_name() && before.reference() == entry.reference()
+        };
+        let before = present.iter().find(is_same);
+        transitions(entry.conditions(), before.map_or(&[], |before| before.conditions()))
+    };
+    desired.iter().flat_map(of_entry).collect()
+}
+
+fn newest_generation_of_entries<E: StatusEntry>(entries: &[E], controller: &str) -> Option<i64> {
+    let ours = entries.iter().filter(|entry| entry.controller_name() == controller);
+    ours.filter_map(|entry| newest_generation(entry.conditions())).max()
+}
+
+/// Merges our conditions into the present ones. Those of other controllers stay, all keep their places, and
+/// `lastTransitionTime` changes only with the status of a condition.
+fn merge_conditions(desired: &[Condition], present: &[Condition], now: Timestamp) -> Vec<Condition> {
+    let mut ours = desired.to_vec();
+    set_transition_times(&mut ours, present, now);
+    let mut all = Vec::new();
+    for before in present {
+        if !CONDITION_TYPES.contains(&before.kind.as_str()) {
+            all.push(before.clone());
+        } else if let Some(at) = ours.iter().position(|condition| condition.kind == before.kind) {
+            all.push(ours.remove(at));
+        }
+    }
+    all.append(&mut ours);
+    all
+}
+
+fn newest_generation(conditions: &[Condition]) -> Option<i64> {
+    let ours = conditions.iter().filter(|condition| CONDITION_TYPES.contains(&condition.kind.as_str()));
+    ours.filter_map(|condition| condition.observed_generation).max()
+}
+
+#[cfg(test)]
+mod tests {
+    use postern_translate::api::{AncestorStatus, ParentStatus};
+    use serde_json::json;
+
+    use super::*;
+
+    fn ancestor(gateway: &str, controller: &str) -> AncestorStatus {
+        let entry =
+            json!({ "ancestorRef": { "name": gateway }, "controllerName": controller, "conditions": [] });
+        serde_json::from_value(entry).expect("an entry")
+    }
+
+    #[test]
+    fn route_status_has_32_parents_and_keeps_those_of_others() {
+        let parent = |name: &str, controller: &str| {
+            let entry =
+                json!({ "parentRef": { "name": name }, "controllerName": controller, "conditions": [] });
+            serde_json::from_value::<ParentStatus>(entry).expect("an entry")
+        };
+        let theirs: Vec<_> =
+            (0..31).map(|number| parent(&format!("g{number}"), "example.com/other")).collect();
+        let ours = RouteStatus { parents: vec![parent("a", "ours"), parent("b", "ours")] };
+        let merged = ours.merged(&RouteStatus { parents: theirs.clone() }, "ours", Timestamp::default());
+        assert_eq!(merged.parents, [theirs, vec![parent("a", "ours")]].concat());
+        assert_eq!(ours.merged(&merged, "ours", Timestamp::default()), merged, "it comes to rest");
+    }
+
+    #[test]
+    fn policy_status_has_16_ancestors_and_keeps_those_of_others() {
+        let theirs: Vec<_> =
+            (0..15).map(|number| ancestor(&format!("g{number}"), "example.com/other")).collect();
+        let ours = PolicyStatus { ancestors: vec![ancestor("a", "ours"), ancestor("b", "ours")] };
+        let present = PolicyStatus { ancestors: theirs.clone() };
+        let merged = ours.merged(&present, "ours", Timestamp::default());
+        assert_eq!(merged.ancestors, [theirs, vec![ancestor("a", "ours")]].concat());
+        assert_eq!(ours.merged(&merged, "ours", Timestamp::default()), merged, "it comes to rest");
+    }
+}

@@ -1,0 +1,76 @@
+//! Publishes what data planes refuse as Events, on the route, Ingress or ListenerSet that it comes from or else on the Gateway.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use k8s_openapi::api::core::v1::ObjectReference;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_config::{ObjectKey, ResourceKey};
+use postern_translate::api::{Kind, ListenerSetSpec};
+use postern_translate::{ingress_of, listener_set_of};
+use tokio::sync::watch;
+
+use crate::status::events::{Events, Notice};
+use crate::translate::DesiredState;
+use crate::translate::observe::Acknowledgements;
+
+/// The reason of these Events.
+const REASON: &str = "RefusedByDataPlane";
+
+/// Publishes each refusal once for as long as it lasts, until an input ends. Only the leader publishes.
+pub async fn run(
+    mut acknowledged: watch::Receiver<Acknowledgements>,
+    desired: watch::Receiver<Option<Arc<DesiredState>>>,
+    leads: watch::Receiver<bool>,
+    events: Events,
+) {
+    let mut known = BTreeSet::new();
+    while acknowledged.changed().await.is_ok() {
+        let acknowledged = acknowledged.borrow_and_update().clone();
+        let refused = acknowledged.iter().flat_map(|(gateway, acknowledged)| {
+            acknowledged
+                .refused
+                .iter()
+                .map(move |(resource, why)| (gateway.clone(), resource.clone(), why.clone()))
+        });
+        let refused: BTreeSet<_> = refused.collect();
+        let (leads, desired) = (*leads.borrow(), desired.borrow().clone());
+        for (gateway, resource, why) in refused.difference(&known) {
+            let origin = desired.as_ref().and_then(|desired| origin(desired, gateway, resource));
+            if let Some(origin) = origin.filter(|_| leads) {
+                let message = format!("data planes of Gateway `{gateway}` refused {resource}: {why}");
+                events.publish(&origin, vec![Notice::warning(REASON, message)]);
+            }
+        }
+        known = refused;
+    }
+}
+
+/// Returns the object that a resource was made from, whose author can mend it.
+fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -> Option<ObjectReference> {
+    let objects = &desired.cluster.objects;
+    let (kind, metadata) = match resource {
+        ResourceKey::Route(route) if let Some(ingress) = ingress_of(&route.key) => {
+            ("Ingress", &objects.ingresses.get(&ingress)?.metadata)
+        }
+        ResourceKey::Route(route) | ResourceKey::Layer4Route(route) => {
+            (route.kind.as_str(), objects.route(route)?.metadata)
+        }
+        ResourceKey::Listener(listener) if let Some(set) = listener_set_of(listener) => {
+            (ListenerSetSpec::KIND, &objects.listener_sets.get(&set)?.metadata)
+        }
+        ResourceKey::Listener(_)
+        | ResourceKey::Backend(_)
+        | ResourceKey::Certificate(_)
+        | ResourceKey::Authority(_)
+        | ResourceKey::AccessLog(_)
+        | ResourceKey::Metrics(_)
+        | ResourceKey::SessionKey(_)
+        | ResourceKey::Tracing(_)
+        | ResourceKey::LogLevel(_)
+        | ResourceKey::Unknown(_) => ("Gateway", &objects.gateways.get(gateway)?.metadata),
+    };
+    let ObjectMeta { name, namespace, uid, .. } = metadata.clone();
+    let api_version = Some(desired.cluster.resources.get(kind)?.api_version.clone());
+    Some(ObjectReference { api_version, kind: Some(kind.into()), name, namespace, uid, ..Default::default() })
+}

@@ -1,0 +1,269 @@
+//! Finds the statuses that differ from the desired ones.
+
+mod ingresses;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::ObjectReference;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use kube::core::discovery::ApiResource;
+use postern_config::{ObjectKey, RouteName};
+use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec, Object};
+use postern_translate::kinds::AnyRoute;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use tokio::time::Instant;
+
+use super::orphan::orphaned;
+use super::update::{StatusChange, StatusUpdate, parse};
+use super::{Due, StatusWriter};
+use crate::object::ObjectRef;
+use crate::status::merge::Merge;
+use crate::translate::DesiredState;
+
+/// The shortest time between two writes of an object that change nothing but the numbers of what is attached.
+const COUNT_INTERVAL: Duration = Duration::from_millis(300);
+/// Time for data planes to follow an edit before the status says that they have not.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+/// An object whose status may be ours to write.
+struct Target<'a, S> {
+    kind: &'static str,
+    key: &'a ObjectKey,
+    metadata: &'a ObjectMeta,
+    /// As the watch returned it last.
+    status: Option<&'a S>,
+}
+
+impl<'a, S> Target<'a, S> {
+    fn new<K: Kind<Status = S>>(key: &'a ObjectKey, object: &'a Object<K>) -> Self {
+        Self { kind: K::KIND, key, metadata: &object.metadata, status: object.status.as_ref() }
+    }
+}
+
+impl StatusWriter {
+    /// Queues the writes of all statuses that differ. Most objects and their desired statuses are those of the last state.
+    pub(super) fn compare(&mut self, desired: Arc<DesiredState>) {
+        // What becomes due while this lasts may have been passed already, and has its turn the next time.
+        let began = Instant::now();
+        // One line for all objects while the API server is down.
+        if let Some((count, first)) = self.failed.take() {
+            tracing::warn!(count, first, "could not write statuses, will retry");
+        }
+        for name in self.pace.next_turns(began) {
+            self.again.entry(name).and_modify(|again| again.due = Due::At(began));
+        }
+        let last = self.last.take().unwrap_or_default();
+        self.classes(&last, &desired);
+        self.gateways(&last, &desired);
+        self.listener_sets(&last, &desired);
+        self.descendants(&last, &desired);
+        self.routes(&last, &desired);
+        self.ingresses(&last, &desired);
+        // What is left of these are objects that are gone.
+        self.again.retain(|_, again| !again.due.has_come(began));
+        self.wake_at = self.again.values().filter_map(|again| again.due.instant()).min();
+        self.premature_since.retain(|name, _| self.again.contains_key(name));
+        self.unpublished.retain(|name, _| self.again.contains_key(name));
+        self.end_turns();
+        self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
+        // The watch never returns a write to an object that was deleted right afterwards.
+        self.in_flight.retain(|(kind, key), _| desired.cluster.objects.get(kind, key).is_some());
+        self.last = Some(desired);
+    }
+
+    fn classes(&mut self, last: &DesiredState, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
+        for (key, class) in &objects.gateway_classes {
+            let status = statuses.gateway_classes.get(&key.name);
+            let is_settled =
+                last.cluster.objects.gateway_classes.get(key).is_some_and(|it| Arc::ptr_eq(it, class))
+                    && last.translation.statuses.gateway_classes.get(&key.name) == status;
+            if !is_settled || self.is_due(GatewayClassSpec::KIND, key) {
+                self.add(desired, Target::new(key, class), status.cloned().map(Arc::new));
+            }
+        }
+    }
+
+    fn gateways(&mut self, last: &DesiredState, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects.gateways, &desired.translation.statuses.gateways);
+        let mut keys = self.due_of(GatewaySpec::KIND);
+        keys.extend(last.cluster.objects.gateways.changed_keys(objects).cloned());
+        keys.extend(last.translation.statuses.gateways.changed_keys(statuses).cloned());
+        for (key, gateway) in keys.iter().filter_map(|key| objects.get_key_value(key)) {
+            self.add(desired, Target::new(key, gateway), statuses.get(key).cloned());
+        }
+    }
+
+    fn listener_sets(&mut self, last: &DesiredState, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses.listener_sets);
+        let mut keys = self.due_of(ListenerSetSpec::KIND);
+        keys.extend(last.cluster.objects.listener_sets.changed_keys(&objects.listener_sets).cloned());
+        keys.extend(last.translation.statuses.listener_sets.changed_keys(statuses).cloned());
+        // Without a status of ours, it depends on whether its Gateway exists if the last one has to be taken back.
+        if last
+            .cluster
+            .objects
+            .gateways
+            .changes(&objects.gateways)
+            .any(|it| it.old.is_none() || it.new.is_none())
+        {
+            keys.extend(objects.listener_sets.keys().filter(|key| !statuses.contains_key(*key)).cloned());
+        }
+        for (key, set) in keys.iter().filter_map(|key| objects.listener_sets.get_key_value(key)) {
+            let retracted = || orphaned(set, objects).map(Arc::new);
+            self.add(desired, Target::new(key, set), statuses.get(key).cloned().or_else(retracted));
+        }
+    }
+
+    fn routes(&mut self, last: &DesiredState, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
+        let mut names = BTreeSet::from_iter(last.cluster.objects.changed_routes(objects));
+        names.extend(last.translation.statuses.routes.changed_keys(&statuses.routes).cloned());
+        names.extend(
+            self.due()
+                .filter_map(|(kind, key)| Some(RouteName { kind: kind.parse().ok()?, key: key.clone() })),
+        );
+        for name in names {
+            let Some(AnyRoute { kind, key, metadata, status, .. }) = objects.route(&name) else {
+                self.queue.remove(&(name.kind.as_str(), name.key));
+                continue;
+            };
+            // A route that is detached from our Gateways loses our entries.
+            let wanted = statuses.routes.get(&name).cloned().unwrap_or_default();
+            self.add(desired, Target { kind: kind.as_str(), key, metadata, status }, Some(wanted));
+        }
+    }
+
+    fn descendants(&mut self, last: &DesiredState, desired: &DesiredState) {
+        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
+        for descendant in objects.descendants() {
+            let (kind, key) = (descendant.kind, descendant.key);
+            let name = (kind, key.clone());
+            let status = statuses.descendants.get(&name);
+            let before = last.cluster.objects.descendant(kind, key);
+            let is_settled = before.is_some_and(|before| std::ptr::eq(before.metadata, descendant.metadata))
+                && last.translation.statuses.descendants.get(&name) == status;
+            if !is_settled || self.is_due(kind, key) {
+                let target = Target { kind, key, metadata: descendant.metadata, status: descendant.status };
+                // One without an effect on our Gateways loses our entries.
+                self.add(desired, target, Some(status.cloned().unwrap_or_default()));
+            }
+        }
+    }
+
+    /// Returns the objects that it is time to compare again.
+    fn due(&self) -> impl Iterator<Item = &ObjectRef> {
+        let now = Instant::now();
+        self.again.iter().filter(move |(_, again)| again.due.has_come(now)).map(|(name, _)| name)
+    }
+
+    /// Returns those of one kind.
+    fn due_of(&self, kind: &str) -> BTreeSet<ObjectKey> {
+        self.due().filter(|(other, _)| *other == kind).map(|(_, key)| key.clone()).collect()
+    }
+
+    /// Returns whether it is time to compare an object again.
+    fn is_due(&self, kind: &'static str, key: &ObjectKey) -> bool {
+        let again = (!self.again.is_empty()).then(|| self.again.get(&(kind, key.clone()))).flatten();
+        again.is_some_and(|again| again.due.has_come(Instant::now()))
+    }
+
+    /// Queues the write of one object if its status differs. Without a desired status, the object is left alone.
+    fn add<S: Merge + Serialize + DeserializeOwned + Send + Sync + 'static>(
+        &mut self,
+        desired: &DesiredState,
+        target: Target<'_, S>,
+        wanted: Option<Arc<S>>,
+    ) {
+        let name = (target.kind, target.key.clone());
+        // What waits was meant for an older state. Keep its turn, or a status that changes often would never have one.
+        match self.update(desired, target, wanted) {
+            Some(update) => self.queue.push(name, update),
+            None => self.queue.remove(&name),
+        }
+    }
+
+    /// Returns until when a change has to wait, if at all.
+    fn deferral(&mut self, name: &ObjectRef, change: &StatusChange) -> Option<Due> {
+        let now = Instant::now();
+        if change.is_deferrable {
+            let due = self.counted_at.get(name).map(|last| *last + COUNT_INTERVAL);
+            if due.is_some_and(|due| due > now) {
+                return due.map(Due::At);
+            }
+        } else if change.is_premature {
+            let due = *self.premature_since.entry(name.clone()).or_insert(now) + PATIENCE;
+            if due > now {
+                return Some(Due::At(due));
+            }
+        }
+        if change.is_large && !self.pace.admit(name, self.queue.is_waiting(name)) {
+            return Some(Due::InTurn);
+        }
+        if change.is_deferrable {
+            self.counted_at.insert(name.clone(), now);
+        }
+        None
+    }
+
+    /// Returns what to write to an object now, if anything.
+    fn update<S: Merge + Serialize + DeserializeOwned + Send + Sync + 'static>(
+        &mut self,
+        desired: &DesiredState,
+        target: Target<'_, S>,
+        wanted: Option<Arc<S>>,
+    ) -> Option<StatusUpdate> {
+        let Target { kind, key, metadata, status } = target;
+        let name = (kind, key.clone());
+        let failures = self.again.remove(&name).map_or(0, |again| again.failures);
+        let (resource, wanted) = (desired.cluster.resources.get(kind)?, wanted?);
+        if self.pace.is_waiting(&name) {
+            self.compare_again(name, Due::InTurn, failures);
+            return None;
+        }
+        let written = self.in_flight.get(&name);
+        let written = written.filter(|it| it.superseded.contains(&metadata.resource_version)).cloned();
+        if written.is_none() {
+            // The watch has returned our last write, or something newer.
+            self.in_flight.remove(&name);
+        }
+        let present = match &written {
+            Some(written) => parse(written.status.clone()),
+            None => status.cloned().unwrap_or_default(),
+        };
+        let change = StatusChange::between(&present, &*wanted, &self.controller)?;
+        if let Some(until) = self.deferral(&name, &change) {
+            self.compare_again(name, until, failures);
+            return None;
+        }
+        let controller = self.controller.clone();
+        Some(StatusUpdate {
+            resource: resource.clone(),
+            watched_version: metadata.resource_version.clone(),
+            base_version: written.map_or_else(|| metadata.resource_version.clone(), |it| it.version),
+            generation: metadata.generation,
+            change,
+            rebase: Box::new(move |present| {
+                let change = || StatusChange::between(&parse(present), &*wanted, &controller);
+                wanted.can_be_rebased().then(change).flatten()
+            }),
+            regarding: regarding(resource, kind, metadata),
+            failures,
+        })
+    }
+}
+
+/// Returns the reference that Events about an object have.
+fn regarding(resource: &ApiResource, kind: &str, metadata: &ObjectMeta) -> ObjectReference {
+    ObjectReference {
+        api_version: Some(resource.api_version.clone()),
+        kind: Some(kind.into()),
+        name: metadata.name.clone(),
+        namespace: metadata.namespace.clone(),
+        uid: metadata.uid.clone(),
+        ..ObjectReference::default()
+    }
+}

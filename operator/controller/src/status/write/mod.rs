@@ -1,0 +1,179 @@
+//! Writes statuses that differ from the desired ones, by the leader only, and never over a newer generation's.
+//!
+//! Writes wait in a queue, so that a newer status takes the place of an older one, and many of one namespace delay no other.
+
+mod compare;
+mod orphan;
+mod pace;
+mod update;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt, StreamExt};
+use kube::Client;
+use pace::Pace;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until};
+use update::{Outcome, Patcher, StatusUpdate, Written};
+
+use crate::object::ObjectRef;
+use crate::queue::FairQueue;
+use crate::status::events::{Events, Notice};
+use crate::telemetry::Telemetry;
+use crate::translate::DesiredState;
+
+/// The pause after the first failure to write an object, and the longest. Each is twice as long as the one before.
+const FIRST_BACKOFF: Duration = Duration::from_millis(250);
+const MAX_BACKOFF: Duration = Duration::from_secs(30);
+
+/// Writes statuses.
+pub struct StatusWriter {
+    patcher: Arc<Patcher>,
+    controller: String,
+    queue: FairQueue<StatusUpdate>,
+    /// Writes that the watch has not returned.
+    in_flight: BTreeMap<ObjectRef, Written>,
+    /// The state that the queue was filled from.
+    last: Option<Arc<DesiredState>>,
+    /// Objects to compare again although nothing about them has changed.
+    again: BTreeMap<ObjectRef, Again>,
+    /// When the next of them is due.
+    wake_at: Option<Instant>,
+    /// When numbers of attached objects were last written by themselves.
+    counted_at: BTreeMap<ObjectRef, Instant>,
+    /// Since when the status of an object waits for data planes to follow.
+    premature_since: BTreeMap<ObjectRef, Instant>,
+    /// Warnings about Ingresses that wait for room among the Events of their namespace.
+    unpublished: BTreeMap<ObjectRef, Vec<Notice>>,
+    pace: Pace,
+    /// Failures that were not logged: how many, and the first.
+    failed: Option<(usize, String)>,
+}
+
+/// When to compare an object again.
+struct Again {
+    due: Due,
+    /// How often writing it has failed in a row.
+    failures: u32,
+}
+
+#[derive(Clone, Copy)]
+enum Due {
+    At(Instant),
+    /// When [`Pace`] names it.
+    InTurn,
+}
+
+impl Due {
+    fn instant(self) -> Option<Instant> {
+        match self {
+            Self::At(instant) => Some(instant),
+            Self::InTurn => None,
+        }
+    }
+
+    fn has_come(self, now: Instant) -> bool {
+        self.instant().is_some_and(|at| at <= now)
+    }
+}
+
+impl StatusWriter {
+    /// Writes with this client, as the controller of this name.
+    pub fn new(client: Client, controller: &str, events: Events, telemetry: Telemetry) -> Self {
+        Self {
+            patcher: Arc::new(Patcher { client, events, telemetry }),
+            controller: controller.into(),
+            queue: FairQueue::default(),
+            in_flight: BTreeMap::new(),
+            last: None,
+            again: BTreeMap::new(),
+            wake_at: None,
+            counted_at: BTreeMap::new(),
+            premature_since: BTreeMap::new(),
+            unpublished: BTreeMap::new(),
+            pace: Pace::default(),
+            failed: None,
+        }
+    }
+
+    /// Writes after every change while this replica leads.
+    pub async fn run(
+        mut self,
+        mut desired: watch::Receiver<Option<Arc<DesiredState>>>,
+        mut leads: watch::Receiver<bool>,
+    ) {
+        let mut writes = FuturesUnordered::new();
+        loop {
+            while let Some((name, update)) = self.queue.pop() {
+                let began = update.change.is_large.then(Instant::now);
+                let write = self.patcher.clone().write(name, update, leads.clone());
+                writes.push(write.map(move |written| (written, began.map(|began| began.elapsed()))));
+            }
+            tokio::select! {
+                changed = desired.changed() => if changed.is_err() { return },
+                changed = leads.changed() => if changed.is_err() { return },
+                () = sleep_until(self.wake_at.unwrap_or_else(Instant::now)), if self.wake_at.is_some() => {}
+                Some(((name, failures, outcome), took)) = writes.next() => {
+                    self.finish(name, failures, outcome, took);
+                    continue;
+                }
+            }
+            let newest = desired.borrow_and_update().clone();
+            match newest.filter(|_| *leads.borrow_and_update()) {
+                Some(newest) => self.compare(newest),
+                None => self.forget(),
+            }
+        }
+    }
+
+    /// Forgets everything: another replica writes now, and our last writes will be outdated when we lead again.
+    fn forget(&mut self) {
+        self.queue.clear();
+        self.in_flight.clear();
+        self.again.clear();
+        self.premature_since.clear();
+        self.unpublished.clear();
+        (self.last, self.wake_at, self.pace) = (None, None, Pace::default());
+    }
+
+    /// Records what came of a write. `failures` are those in a row, this one included. `took` is there for a large status.
+    fn finish(&mut self, name: ObjectRef, failures: u32, outcome: Outcome, took: Option<Duration>) {
+        self.queue.finish(&name);
+        if let Some(took) = took {
+            self.pace.spend(&name, took);
+            self.end_turns();
+        }
+        match outcome {
+            Outcome::Written(mut written) => {
+                if let Some(before) = self.in_flight.remove(&name) {
+                    written.superseded.extend(before.superseded);
+                    written.superseded.push(before.version);
+                }
+                self.in_flight.insert(name, written);
+            }
+            Outcome::Unchanged => _ = self.in_flight.remove(&name),
+            Outcome::Failed(why) => {
+                let backoff = FIRST_BACKOFF.saturating_mul(1 << (failures - 1).min(16)).min(MAX_BACKOFF);
+                self.compare_again(name, Due::At(Instant::now() + backoff), failures);
+                self.failed.get_or_insert((0, why)).0 += 1;
+            }
+        }
+    }
+
+    /// Ends the turns of large statuses that are over, and wakes up for the next.
+    fn end_turns(&mut self) {
+        let next = self.pace.end_turns(|name| self.queue.contains(name));
+        self.wake_at = self.wake_at.into_iter().chain(next).min();
+    }
+
+    fn compare_again(&mut self, name: ObjectRef, due: Due, failures: u32) {
+        self.again.insert(name, Again { due, failures });
+        self.wake_at = self.wake_at.into_iter().chain(due.instant()).min();
+    }
+}
+
+#[cfg(test)]
+mod tests;

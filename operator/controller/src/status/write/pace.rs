@@ -1,0 +1,148 @@
+//! Limits the time that the API server spends on the large statuses of a namespace. One Secret can be in thousands of listeners,
+//! whose statuses all change with it, and every tenant has the same API server.
+//!
+//! Bytes do not tell that time: for each status, the API server validates the whole object anew, on a processor that we do not know.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use crate::object::ObjectRef;
+
+/// Statuses up to this many bytes never wait. That of a route has a thousand, and each listener as many.
+pub(super) const SMALL: usize = 16 * 1024;
+/// In the long run, a larger one of a namespace is under way for one part in this many of the time.
+const SHARE: u32 = 10;
+/// For how long a namespace may have saved up.
+const BURST: Duration = Duration::from_secs(20);
+/// The most that one write counts. What takes longer is an outage.
+const MAX_WRITE: Duration = Duration::from_secs(2);
+
+/// The turns of large statuses: one at a time in each namespace, in the order in which they have asked.
+#[derive(Default)]
+pub(super) struct Pace {
+    namespaces: BTreeMap<String, Namespace>,
+    /// The objects that wait in any of them.
+    waiting: BTreeSet<ObjectRef>,
+}
+
+struct Namespace {
+    waiting: VecDeque<ObjectRef>,
+    turn: Option<Turn>,
+    /// Until when it has used up its share.
+    spent_until: Instant,
+}
+
+struct Turn {
+    of: ObjectRef,
+    /// Whether its write was queued.
+    is_used: bool,
+}
+
+impl Pace {
+    /// Returns whether an object waits for [`Self::next_turns`] to name it.
+    pub(super) fn is_waiting(&self, name: &ObjectRef) -> bool {
+        self.waiting.contains(name)
+    }
+
+    /// Returns whether a large status may be queued. If not, the object waits for its turn. `replaces` says that another
+    /// write of the object is queued, and has not begun.
+    pub(super) fn admit(&mut self, name: &ObjectRef, replaces: bool) -> bool {
+        let namespace = self.namespace(name);
+        let is_admitted = match &namespace.turn {
+            Some(turn) => turn.of == *name && (replaces || !turn.is_used),
+            None => namespace.waiting.is_empty() && namespace.pause(Instant::now()).is_zero(),
+        };
+        if is_admitted {
+            namespace.turn = Some(Turn { of: name.clone(), is_used: true });
+        } else if self.waiting.insert(name.clone()) {
+            self.namespace(name).waiting.push_back(name.clone());
+        }
+        is_admitted
+    }
+
+    /// Returns the objects whose turn begins now.
+    pub(super) fn next_turns(&mut self, now: Instant) -> Vec<ObjectRef> {
+        let mut names = Vec::new();
+        for namespace in
+            self.namespaces.values_mut().filter(|it| it.turn.is_none() && it.pause(now).is_zero())
+        {
+            let Some(name) = namespace.waiting.pop_front() else { continue };
+            self.waiting.remove(&name);
+            namespace.turn = Some(Turn { of: name.clone(), is_used: false });
+            names.push(name);
+        }
+        names
+    }
+
+    /// Records how long the write of a large status has taken, which ends its turn.
+    pub(super) fn spend(&mut self, name: &ObjectRef, took: Duration) {
+        let namespace = self.namespace(name);
+        namespace.spent_until = namespace.spent_until.max(Instant::now()) + took.min(MAX_WRITE) * SHARE;
+        namespace.turn.take_if(|turn| turn.of == *name);
+    }
+
+    /// Ends the turns of objects for which no write is queued or under way. Returns when the next turn begins, if any object waits
+    /// for nothing else.
+    pub(super) fn end_turns(&mut self, is_queued: impl Fn(&ObjectRef) -> bool) -> Option<Instant> {
+        let now = Instant::now();
+        self.namespaces.retain(|_, namespace| {
+            namespace.turn.take_if(|turn| !is_queued(&turn.of));
+            namespace.turn.is_some() || !namespace.waiting.is_empty() || namespace.spent_until > now
+        });
+        let pausing = self.namespaces.values().filter(|it| it.turn.is_none() && !it.waiting.is_empty());
+        pausing.map(|namespace| now + namespace.pause(now)).min()
+    }
+
+    fn namespace(&mut self, (_, key): &ObjectRef) -> &mut Namespace {
+        let new = || Namespace { waiting: VecDeque::new(), turn: None, spent_until: Instant::now() };
+        self.namespaces.entry(key.namespace.clone()).or_insert_with(new)
+    }
+}
+
+impl Namespace {
+    /// Returns how long it is until another turn may begin.
+    fn pause(&self, now: Instant) -> Duration {
+        self.spent_until.duration_since(now + BURST)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use postern_config::ObjectKey;
+
+    use super::*;
+
+    fn set(namespace: &str, number: u32) -> ObjectRef {
+        ("ListenerSet", ObjectKey::new(namespace, number.to_string()))
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn large_statuses_of_a_namespace_take_turns_and_delay_no_others() {
+        let mut pace = Pace::default();
+        assert_eq!([0, 1, 2].map(|it| pace.admit(&set("a", it), false)), [true, false, false]);
+        assert!(pace.admit(&set("b", 0), false));
+        assert!(pace.admit(&set("a", 0), true), "it takes the place of its own write");
+        assert!(!pace.admit(&set("a", 0), false), "a second write has another turn");
+        assert_eq!(pace.end_turns(|_| true), None);
+        for number in [1, 2, 0] {
+            // Nothing is written, so nobody has to pause.
+            assert_eq!(pace.end_turns(|_| false), Some(Instant::now()));
+            assert_eq!(pace.next_turns(Instant::now()), [set("a", number)]);
+        }
+        assert_eq!(pace.end_turns(|_| false), None);
+        assert!(pace.namespaces.is_empty() && pace.waiting.is_empty());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn outage_of_the_api_server_leaves_no_pause_of_minutes() {
+        let mut pace = Pace::default();
+        for number in 0..2 {
+            assert!(pace.admit(&set("a", number), false));
+            pace.spend(&set("a", number), Duration::from_secs(600));
+        }
+        assert!(!pace.admit(&set("a", 2), false));
+        assert_eq!(pace.end_turns(|_| false), Some(Instant::now() + Duration::from_secs(20)));
+    }
+}

@@ -1,0 +1,95 @@
+//! What the writer keeps between two comparisons.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use kube::core::discovery::ApiResource;
+use postern_config::ObjectKey;
+use postern_translate::api::{GROUP, GatewayStatus};
+use postern_translate::kinds::AnyObject;
+use serde_json::{Value, json};
+use tokio::time::Instant;
+
+use super::{Again, Due, Outcome, StatusWriter, Written};
+use crate::object::ObjectRef;
+use crate::status::events::Events;
+use crate::telemetry::Telemetry;
+use crate::translate::DesiredState;
+use crate::watch::ClusterState;
+use postern_controller_support::Cluster;
+
+fn writer() -> StatusWriter {
+    let client = Cluster::default().client();
+    let events = Events::new(client.clone(), "example.com/postern", "test");
+    StatusWriter::new(client, "example.com/postern", events, Telemetry::default())
+}
+
+fn gateway() -> ObjectRef {
+    ("Gateway", ObjectKey::new("shop", "web"))
+}
+
+/// Returns a state with a Gateway whose status is to be written, and so many routes.
+fn desired(routes: usize) -> Arc<DesiredState> {
+    let mut cluster = ClusterState::default();
+    let mut insert = |kind: &str, name: &str, spec: Value| {
+        let object = json!({ "metadata": { "name": name, "namespace": "shop" }, "spec": spec });
+        let object = AnyObject::parse(GROUP, kind, &object).expect("a known kind").expect("a valid object");
+        cluster.objects.insert(object);
+    };
+    insert("Gateway", "web", json!({ "gatewayClassName": "postern", "listeners": [] }));
+    (0..routes).for_each(|number| insert("HTTPRoute", &format!("r{number}"), json!({ "rules": [] })));
+    let resource = ApiResource {
+        group: GROUP.into(),
+        version: "v1".into(),
+        api_version: format!("{GROUP}/v1"),
+        kind: "Gateway".into(),
+        plural: "gateways".into(),
+    };
+    cluster.resources.insert("Gateway", resource);
+    let mut desired = DesiredState { cluster: Arc::new(cluster), translation: Arc::default() };
+    let statuses = &mut Arc::make_mut(&mut desired.translation).statuses;
+    let status = GatewayStatus { attached_listener_sets: Some(1), ..GatewayStatus::default() };
+    statuses.gateways.insert(gateway().1, Arc::new(status));
+    Arc::new(desired)
+}
+
+#[tokio::test]
+async fn status_that_is_due_while_others_are_compared_is_written() {
+    let (mut writer, desired) = (writer(), desired(10_000));
+    writer.compare(desired.clone());
+    writer.queue.clear();
+    // Gateways are compared first, and the routes take longer than this.
+    let due = Due::At(Instant::now() + Duration::from_millis(3));
+    writer.again.insert(gateway(), Again { due, failures: 1 });
+    writer.compare(desired);
+    assert!(writer.again.contains_key(&gateway()) || writer.queue.contains(&gateway()));
+}
+
+#[tokio::test]
+async fn write_to_an_object_that_was_deleted_is_forgotten() {
+    let mut writer = writer();
+    for name in [gateway(), ("HTTPRoute", ObjectKey::new("shop", "gone"))] {
+        let written = Written { superseded: vec![None], version: Some("2".into()), status: Value::Null };
+        writer.finish(name, 0, Outcome::Written(written), None);
+    }
+    writer.compare(desired(0));
+    assert_eq!(writer.in_flight.keys().collect::<Vec<_>>(), [&gateway()]);
+}
+
+#[tokio::test]
+async fn status_that_changes_while_it_waits_keeps_its_turn() {
+    let mut writer = writer();
+    for count in 1..3 {
+        let mut desired = DesiredState::clone(&desired(0));
+        let gateways = &mut Arc::make_mut(&mut desired.cluster).objects.gateways;
+        let statuses = &mut Arc::make_mut(&mut desired.translation).statuses.gateways;
+        // A newer Gateway is compared before it.
+        let (newer, object) = (ObjectKey::new("shop", "a"), gateways[&gateway().1].clone());
+        gateways.set(&newer, (count > 1).then_some(object));
+        let status = GatewayStatus { attached_listener_sets: Some(count), ..GatewayStatus::default() };
+        statuses.extend([(newer, status.clone().into()), (gateway().1, status.into())]);
+        writer.counted_at.clear();
+        writer.compare(Arc::new(desired));
+    }
+    assert_eq!(writer.queue.pop().map(|(name, _)| name), Some(gateway()));
+}

@@ -1,0 +1,220 @@
+//! One status update: a merge patch that names the version it is based on, rebased when somebody else was faster.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use k8s_openapi::api::core::v1::ObjectReference;
+use kube::api::{DynamicObject, Patch, PatchParams};
+use kube::core::discovery::ApiResource;
+use kube::{Api, Client};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+use super::pace::SMALL;
+use crate::object::{MANAGER, ObjectRef};
+use crate::status::conditions;
+use crate::status::events::{Events, Notice};
+use crate::status::merge::Merge;
+use crate::telemetry::{Telemetry, Write};
+
+/// Maximum number of attempts while others write the same object.
+const MAX_ATTEMPTS: u32 = 5;
+/// Time limit for one write.
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// A status to write.
+pub struct StatusUpdate {
+    /// The API resource of the object.
+    pub resource: ApiResource,
+    /// The version that the watch returned last.
+    pub watched_version: Option<String>,
+    /// The version that `change` is based on; newer than the watched one after a write of ours.
+    pub base_version: Option<String>,
+    /// The generation that the status is about.
+    pub generation: Option<i64>,
+    /// The difference to write.
+    pub change: StatusChange,
+    /// Computes the change again, based on another status.
+    pub rebase: Box<dyn Fn(Value) -> Option<StatusChange> + Send + Sync>,
+    /// The object, for Events.
+    pub regarding: ObjectReference,
+    /// How often writing the object has failed in a row.
+    pub failures: u32,
+}
+
+/// The difference between two statuses.
+pub struct StatusChange {
+    /// A JSON merge patch.
+    pub patch: Value,
+    /// Notices for the author of the object.
+    pub notices: Vec<Notice>,
+    /// Whether nothing but the numbers of what is attached changes.
+    pub is_deferrable: bool,
+    /// Whether data planes will most likely have followed in a moment.
+    pub is_premature: bool,
+    /// Whether it has to wait for its turn among the large ones of its namespace.
+    pub is_large: bool,
+}
+
+/// A write that succeeded.
+#[derive(Clone)]
+pub struct Written {
+    /// The versions that our writes replaced: while the watch returns one of them, it lags behind us.
+    pub superseded: Vec<Option<String>>,
+    /// The version that it created.
+    pub version: Option<String>,
+    /// The status as the API server stored it.
+    pub status: Value,
+}
+
+/// The result of an update.
+pub enum Outcome {
+    /// It was written.
+    Written(Written),
+    /// Nothing was to be written: the status is up to date, or the object is gone or has changed and will be translated
+    /// again.
+    Unchanged,
+    /// It is to be retried.
+    Failed(String),
+}
+
+impl StatusChange {
+    /// Returns what to write to get from `present` to `desired`: nothing if they agree, or if conditions of ours are about
+    /// a newer generation.
+    pub fn between<S: Merge + Serialize>(present: &S, desired: &S, controller: &str) -> Option<Self> {
+        let (ours, theirs) =
+            (desired.observed_generation(controller), present.observed_generation(controller));
+        if ours.is_some() && theirs > ours {
+            return None;
+        }
+        let merged = desired.merged(present, controller, conditions::now());
+        if merged == *present {
+            return None;
+        }
+        let mut patch = serde_json::to_value(&merged).expect("our types serialize");
+        let before = serde_json::to_value(present).expect("our types serialize");
+        // A merge patch keeps the fields that it does not name.
+        for field in before.as_object().into_iter().flat_map(|before| before.keys()) {
+            if patch.get(field).is_none() {
+                patch[field] = Value::Null;
+            }
+        }
+        Some(Self {
+            notices: merged.notices(present),
+            is_deferrable: merged.is_deferrable(present),
+            is_premature: merged.is_premature(present),
+            is_large: patch.to_string().len() > SMALL,
+            patch,
+        })
+    }
+}
+
+/// Sends updates to the API server.
+pub struct Patcher {
+    /// The client that it uses.
+    pub client: Client,
+    /// Where it tells what changes.
+    pub events: Events,
+    /// Where it counts writes.
+    pub telemetry: Telemetry,
+}
+
+impl Patcher {
+    /// Writes an update if this replica still `leads`. Returns the object, and how often writing it has failed in a row.
+    pub async fn write(
+        self: Arc<Self>,
+        name: ObjectRef,
+        update: StatusUpdate,
+        leads: watch::Receiver<bool>,
+    ) -> (ObjectRef, u32, Outcome) {
+        let written = timeout(TIMEOUT, self.patch(&name, &update, &leads)).await;
+        let outcome = written.unwrap_or_else(|_| {
+            let (kind, key) = &name;
+            Outcome::Failed(format!("{kind} `{key}`: timed out"))
+        });
+        let failures =
+            if matches!(outcome, Outcome::Failed(_)) { update.failures.saturating_add(1) } else { 0 };
+        (name, failures, outcome)
+    }
+
+    /// Writes an update under optimistic concurrency, and rebases it on a conflict.
+    async fn patch(
+        &self,
+        name @ (kind, key): &ObjectRef,
+        update: &StatusUpdate,
+        leads: &watch::Receiver<bool>,
+    ) -> Outcome {
+        let api: Api<DynamicObject> = if key.namespace.is_empty() {
+            Api::all_with(self.client.clone(), &update.resource)
+        } else {
+            Api::namespaced_with(self.client.clone(), &key.namespace, &update.resource)
+        };
+        let mut version = update.base_version.clone();
+        let (mut patch, mut notices) = (update.change.patch.clone(), update.change.notices.clone());
+        for attempt in 1..=MAX_ATTEMPTS {
+            // The lead may have been lost since the update was queued, or since the last attempt.
+            if !*leads.borrow() {
+                return Outcome::Unchanged;
+            }
+            let body = json!({ "metadata": { "resourceVersion": version }, "status": patch });
+            let began = Instant::now();
+            let params = PatchParams { field_manager: Some(MANAGER.into()), ..PatchParams::default() };
+            match api.patch_status(&key.name, &params, &Patch::Merge(&body)).await {
+                Ok(mut object) => {
+                    self.count(name, "written", began);
+                    self.events.publish(&update.regarding, notices);
+                    return Outcome::Written(Written {
+                        superseded: vec![update.watched_version.clone()],
+                        version: object.metadata.resource_version,
+                        status: object.data["status"].take(),
+                    });
+                }
+                Err(kube::Error::Api(status)) if status.code == 404 => return Outcome::Unchanged,
+                Err(kube::Error::Api(status)) if status.code == 409 => self.count(name, "conflict", began),
+                Err(error) => return self.failed(name, &error, began),
+            }
+            sleep(conflict_backoff(attempt)).await;
+            let mut fresh = match api.get_opt(&key.name).await {
+                Ok(Some(fresh)) => fresh,
+                Ok(None) => return Outcome::Unchanged,
+                Err(error) => return self.failed(name, &error, began),
+            };
+            if fresh.metadata.generation != update.generation || fresh.metadata.uid != update.regarding.uid {
+                return Outcome::Unchanged;
+            }
+            let Some(change) = (update.rebase)(fresh.data["status"].take()) else {
+                return Outcome::Unchanged;
+            };
+            version = fresh.metadata.resource_version;
+            (patch, notices) = (change.patch, change.notices);
+        }
+        Outcome::Failed(format!("{kind} `{key}`: conflict at each of {MAX_ATTEMPTS} attempts"))
+    }
+
+    fn failed(&self, name @ (kind, key): &ObjectRef, error: &kube::Error, began: Instant) -> Outcome {
+        self.count(name, "failed", began);
+        Outcome::Failed(format!("{kind} `{key}`: {error}"))
+    }
+
+    /// Counts an attempt that began at `began`.
+    fn count(&self, name: &ObjectRef, result: &'static str, began: Instant) {
+        self.telemetry.status_writes.get_or_create(&Write { kind: name.0, result }).inc();
+        self.telemetry.traces.wrote_status(name, result, began);
+    }
+}
+
+/// Returns the pause after a conflict: none after the first, then exponentially longer.
+fn conflict_backoff(attempt: u32) -> Duration {
+    match attempt {
+        1 => Duration::ZERO,
+        attempt => Duration::from_millis(20 << attempt.min(6)),
+    }
+}
+
+/// Parses a status; one of another shape counts as empty.
+pub fn parse<S: DeserializeOwned + Default>(status: Value) -> S {
+    serde_json::from_value(status).unwrap_or_default()
+}

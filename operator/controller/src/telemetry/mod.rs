@@ -1,0 +1,326 @@
+//! The metrics, probes and traces of the operator.
+
+mod objects;
+mod traces;
+
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex};
+
+use axum::Router;
+use axum::http::{StatusCode, header};
+use axum::response::IntoResponse;
+use axum::routing::get;
+use postern_config::{ObjectKey, SharedMap};
+use postern_dataplane::ProcessStats;
+use postern_translate::Translation;
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeMetric, text};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::metrics::counter::{ConstCounter, Counter};
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
+use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
+use prometheus_client::metrics::info::Info;
+use prometheus_client::registry::Registry;
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+
+use crate::telemetry::traces::Traces;
+
+/// All metrics and traces of the operator. Clones share them.
+#[derive(Clone, Debug)]
+pub struct Telemetry {
+    /// Whether the API server answers.
+    pub api_available: Gauge,
+    /// Whether this replica holds the Lease.
+    pub leads: Gauge,
+    /// The duration of translations.
+    pub translations: Histogram,
+    /// The time from a change until all connected data planes of a Gateway have acknowledged it.
+    pub propagation: Histogram,
+    /// Connected data planes.
+    pub data_planes: Gauge,
+    /// Updates sent to data planes.
+    pub pushes: Counter,
+    /// Resources that data planes refused.
+    pub rejects: Counter,
+    /// Requests to the API server.
+    pub requests: Family<RequestLabels, Counter>,
+    /// When served certificates expire.
+    expiries: Family<Certificate, Gauge>,
+    /// Objects that made translation panic, counted at each translation.
+    pub panics: Counter,
+    /// Objects with a status of ours, by kind and state.
+    objects: Family<State, Gauge>,
+    /// The latest translation, until a scrape has counted its objects.
+    uncounted: watch::Sender<Option<Arc<Translation>>>,
+    /// Status writes.
+    pub status_writes: Family<Write, Counter>,
+    /// Workload objects that another writer keeps changing back.
+    pub contended: Family<KindLabel, Gauge>,
+    /// Deployments that wait for others to be rolled out.
+    pub waiting_rollouts: Gauge,
+    /// 1 for each kind that the API server does not let us read.
+    pub forbidden: Family<KindLabel, Gauge>,
+    /// Writes of workload objects.
+    pub workload_writes: Family<Write, Counter>,
+    /// Spans that the collector of traces did not get.
+    pub spans_lost: Counter,
+    /// The traces of changes.
+    pub traces: Traces,
+    registry: Arc<Mutex<Registry>>,
+}
+
+/// Labels of [`Telemetry::objects`].
+#[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
+pub struct State {
+    /// As in `kind:`
+    pub kind: &'static str,
+    /// `accepted`, `refused`, and for Gateways and ListenerSets `programmed`
+    pub state: &'static str,
+}
+
+/// Labels of [`Telemetry::requests`], named as in client-go.
+#[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
+pub struct RequestLabels {
+    /// The status code, or `<error>`
+    pub code: String,
+    /// The address of the API server
+    pub host: String,
+    /// As in HTTP
+    pub method: String,
+}
+
+/// Labels of certificates: the Secret that holds them.
+#[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
+struct Certificate {
+    namespace: String,
+    secret: String,
+}
+
+/// A label for the kind alone.
+#[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
+pub struct KindLabel {
+    /// As in `kind:`
+    pub kind: &'static str,
+}
+
+/// Labels of writes.
+#[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
+pub struct Write {
+    /// As in `kind:`
+    pub kind: &'static str,
+    /// `written`, `conflict` or `failed`
+    pub result: &'static str,
+}
+
+/// What the process uses, read at each scrape.
+#[derive(Debug)]
+struct Process;
+
+impl Collector for Process {
+    fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> std::fmt::Result {
+        let ProcessStats { cpu: (name, help, seconds), gauges } = ProcessStats::read();
+        ConstCounter::new(seconds).encode(encoder.encode_descriptor(
+            name,
+            help,
+            None,
+            MetricType::Counter,
+        )?)?;
+        gauges.into_iter().try_for_each(|(name, help, value)| {
+            ConstGauge::new(value).encode(encoder.encode_descriptor(name, help, None, MetricType::Gauge)?)
+        })
+    }
+}
+
+impl Default for Telemetry {
+    fn default() -> Self {
+        let telemetry = Self {
+            api_available: Gauge::default(),
+            leads: Gauge::default(),
+            translations: Histogram::new(exponential_buckets(0.000_25, 2.0, 14)),
+            propagation: Histogram::new(exponential_buckets(0.001, 2.0, 15)),
+            data_planes: Gauge::default(),
+            pushes: Counter::default(),
+            rejects: Counter::default(),
+            requests: Family::default(),
+            expiries: Family::default(),
+            panics: Counter::default(),
+            objects: Family::default(),
+            uncounted: watch::Sender::default(),
+            status_writes: Family::default(),
+            contended: Family::default(),
+            waiting_rollouts: Gauge::default(),
+            forbidden: Family::default(),
+            workload_writes: Family::default(),
+            spans_lost: Counter::default(),
+            traces: Traces::default(),
+            registry: Arc::default(),
+        };
+        telemetry.register();
+        telemetry
+    }
+}
+
+impl Telemetry {
+    fn register(&self) {
+        let mut registry = self.registry.lock().expect("nothing panics while it registers");
+        let it = &mut *registry;
+        it.register("postern_api_available", "Whether the API server answers", self.api_available.clone());
+        it.register(
+            "leader_election_master_status",
+            "Whether this replica holds the Lease",
+            self.leads.clone(),
+        );
+        it.register("postern_translation_seconds", "Duration of translations", self.translations.clone());
+        it.register(
+            "postern_config_propagation_seconds",
+            "Time from a change until all connected data planes of a Gateway have acknowledged it",
+            self.propagation.clone(),
+        );
+        it.register(
+            "postern_connected_dataplanes",
+            "Data planes that are connected to this replica",
+            self.data_planes.clone(),
+        );
+        it.register("postern_config_pushes", "Updates sent to data planes", self.pushes.clone());
+        it.register(
+            "postern_config_rejects",
+            "Resources that data planes refused to serve",
+            self.rejects.clone(),
+        );
+        it.register("rest_client_requests", "Requests to the API server", self.requests.clone());
+        it.register(
+            "postern_certificate_expiry_timestamp_seconds",
+            "When served certificates expire, in seconds since 1970",
+            self.expiries.clone(),
+        );
+        it.register_collector(Box::new(Process));
+        let version = Info::new(vec![("version", env!("CARGO_PKG_VERSION"))]);
+        it.register("postern_build", "Version of the operator", version);
+        it.register("postern_translation_panics", "Objects that made translation panic", self.panics.clone());
+        it.register(
+            "postern_objects",
+            "Objects with a status of the operator, by state",
+            self.objects.clone(),
+        );
+        it.register("postern_status_writes", "Status writes", self.status_writes.clone());
+        it.register(
+            "postern_contended_objects",
+            "Workload objects that another writer keeps changing back",
+            self.contended.clone(),
+        );
+        it.register(
+            "postern_waiting_rollouts",
+            "Deployments that wait for others to be rolled out",
+            self.waiting_rollouts.clone(),
+        );
+        it.register(
+            "postern_forbidden_kinds",
+            "Kinds that the operator may not read",
+            self.forbidden.clone(),
+        );
+        it.register("postern_workload_writes", "Writes of workload objects", self.workload_writes.clone());
+        it.register(
+            "postern_spans_lost",
+            "Spans that the collector of traces did not get",
+            self.spans_lost.clone(),
+        );
+    }
+
+    /// Replaces the expiry times of all certificates, in seconds since 1970, by Secret.
+    pub fn set_expiries(&self, certificates: &SharedMap<ObjectKey, i64>) {
+        // The lock keeps a scrape from seeing half of them.
+        let _registry = self.registry.lock().expect("nothing panics while it registers");
+        self.expiries.clear();
+        for (key, expiry) in certificates {
+            let label = Certificate { namespace: key.namespace.to_string(), secret: key.name.to_string() };
+            self.expiries.get_or_create(&label).set(*expiry);
+        }
+    }
+
+    /// Has the next scrape count the objects of a translation. There are far fewer scrapes than translations.
+    pub fn count_objects_of(&self, translation: Arc<Translation>) {
+        self.uncounted.send_replace(Some(translation));
+    }
+
+    /// Encodes all metrics as OpenMetrics text.
+    pub fn text(&self) -> String {
+        let mut to = String::new();
+        let registry = self.registry.lock().expect("nothing panics while it registers");
+        if let Some(translation) = self.uncounted.send_replace(None) {
+            objects::count(&translation.statuses, self);
+        }
+        text::encode(&mut to, &registry).expect("a String takes everything");
+        to
+    }
+}
+
+/// Serves `/metrics`, `/healthz` and `/readyz` until the runtime ends; returns the address. Ready means that all objects have
+/// been listed and translated.
+///
+/// Fails when the address cannot be bound.
+pub async fn serve(
+    address: SocketAddr,
+    telemetry: Telemetry,
+    translations: watch::Receiver<Option<Arc<Translation>>>,
+) -> std::io::Result<SocketAddr> {
+    /// OpenMetrics 1.0.0, section "Content type".
+    const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+    let listener = TcpListener::bind(address).await?;
+    let bound = listener.local_addr()?;
+    let readyz = move || {
+        let is_ready = translations.borrow().is_some();
+        async move {
+            match is_ready {
+                true => (StatusCode::OK, "ready\n"),
+                false => {
+                    (StatusCode::SERVICE_UNAVAILABLE, "the objects of the cluster have not been listed yet\n")
+                }
+            }
+        }
+    };
+    let metrics =
+        move || async move { ([(header::CONTENT_TYPE, OPENMETRICS)], telemetry.text()).into_response() };
+    let app = Router::new()
+        .route("/healthz", get(|| async { "ok\n" }))
+        .route("/readyz", get(readyz))
+        .route("/metrics", get(metrics));
+    tokio::spawn(async move { axum::serve(listener, app).await });
+    Ok(bound)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn page_lists_every_metric_of_the_operator() {
+        let telemetry = Telemetry::default();
+        let (kind, result, state) = ("Gateway", "written", "accepted");
+        // A family is exported once it has a member.
+        let labels = RequestLabels { code: "200".into(), host: "a".into(), method: "GET".into() };
+        telemetry.requests.get_or_create(&labels).inc();
+        telemetry.set_expiries(&[(ObjectKey::new("a", "b"), 1)].into());
+        telemetry.objects.get_or_create(&State { kind, state }).set(1);
+        telemetry.status_writes.get_or_create(&Write { kind, result }).inc();
+        telemetry.workload_writes.get_or_create(&Write { kind, result }).inc();
+        telemetry.contended.get_or_create(&KindLabel { kind }).set(1);
+        telemetry.forbidden.get_or_create(&KindLabel { kind }).set(1);
+        let text = telemetry.text();
+        let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
+        let exported = types.map(|(name, kind)| match kind {
+            "counter" => format!("{name}_total"),
+            "info" => format!("{name}_info"),
+            _ => name.to_owned(),
+        });
+        let page = std::fs::read_to_string("../../docs/operator.md")
+            .expect("tests run in the folder of their package");
+        let (_, section) = page.split_once("\n## Metrics").expect("the page has the section");
+        let rows = section.lines().filter_map(|row| row.strip_prefix("| `")?.split(" |").next());
+        let listed = rows.flat_map(|cell| cell.split('`').step_by(2)).filter(|name| !name.is_empty());
+        assert_eq!(exported.collect::<BTreeSet<_>>(), listed.map(ToOwned::to_owned).collect::<BTreeSet<_>>());
+    }
+}

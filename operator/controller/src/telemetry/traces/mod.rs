@@ -1,0 +1,241 @@
+//! Traces of changes: one for each change of an object, from the event of its watch to the acknowledgements of data planes and the
+//! write of its status.
+//!
+//! Stages say in a line what happens, at the moments that metrics are made of. The life of a trace is decided here: it begins with
+//! an event that leads to a translation, and is sent as a whole once nothing follows any more.
+
+mod trace;
+
+use std::fmt;
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
+
+use http::Uri;
+use postern_config::{ObjectKey, Version};
+use postern_dataplane::{Exporter, SpanQueue};
+use postern_translate::kinds::{AnyObject, ObjectSet};
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::gauge::Gauge;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use self::trace::{Change, Trace};
+use crate::object::ObjectRef;
+use crate::telemetry::Telemetry;
+
+/// The traces of changes. Clones share them. Before [`Traces::start`], there are none, and nothing is spent on them.
+#[derive(Clone, Default)]
+pub struct Traces(Arc<OnceLock<Tracer>>);
+
+struct Tracer {
+    /// How many of 100 changes are traced.
+    sampling_rate: u8,
+    /// Whether this replica leads. Every replica translates each change, and hears of all data planes: one of them tells it.
+    leads: Gauge,
+    queue: Arc<SpanQueue>,
+    lost: Counter,
+    changes: Mutex<Changes>,
+    /// `None` once the operator stops.
+    exporter: Mutex<Option<Exporter>>,
+}
+
+/// The changes that are under way.
+#[derive(Default)]
+struct Changes {
+    /// Those that wait for translation.
+    waiting: Vec<Change>,
+    /// Those that have been translated, the latest last.
+    traces: Vec<Trace>,
+    /// The revisions whose configurations are being published: those after the first, up to the second.
+    publishing: (u64, u64),
+}
+
+/// Maximum number of spans that are kept until their traces are sent. The exporter takes so many at once.
+const MAX_SPANS: usize = 2_000;
+/// How often traces are looked through for those that are over.
+const INTERVAL: Duration = Duration::from_secs(1);
+
+impl Traces {
+    /// Traces so many of 100 changes, and sends the traces to the collector at `http://HOST:PORT`, as those of `service`.
+    ///
+    /// Fails if the operating system provides no thread.
+    pub fn start(
+        &self,
+        collector: Uri,
+        sampling_rate: u8,
+        service: ObjectKey,
+        telemetry: &Telemetry,
+    ) -> io::Result<()> {
+        let lost = telemetry.spans_lost.clone();
+        let queue = SpanQueue::new(move |count| _ = lost.inc_by(count as u64));
+        let tracer = Tracer {
+            sampling_rate,
+            leads: telemetry.leads.clone(),
+            lost: telemetry.spans_lost.clone(),
+            changes: Mutex::default(),
+            exporter: Mutex::new(Some(Exporter::of_service(service, collector, &queue)?)),
+            queue,
+        };
+        // There is never another one.
+        let _ = self.0.set(tracer);
+        let traces = self.clone();
+        tokio::spawn(async move {
+            loop {
+                sleep(INTERVAL).await;
+                traces.send_finished(Instant::now());
+            }
+        });
+        Ok(())
+    }
+
+    /// Says that an object was created or changed. `objects` are those before, and `revision` is the one that has the change.
+    pub fn changed(&self, kind: &'static str, object: &AnyObject, objects: &ObjectSet, revision: u64) {
+        if let Some(tracer) = self.sample()
+            && !objects.is_unchanged(object)
+        {
+            tracer.begin(kind, object, revision);
+        }
+    }
+
+    /// Says that an object was deleted.
+    pub fn deleted(&self, kind: &'static str, key: &ObjectKey, objects: &ObjectSet, revision: u64) {
+        if let Some(tracer) = self.sample()
+            && let Some(object) = objects.get(kind, key)
+        {
+            tracer.begin(kind, &object, revision);
+        }
+    }
+
+    /// Says that no Gateway is concerned by any change up to a revision. Those get no trace.
+    pub fn ignored(&self, revision: u64) {
+        let Some(tracer) = self.0.get() else { return };
+        tracer.changes().waiting.retain(|change| change.revision > revision);
+    }
+
+    /// Says that all changes up to a revision have been translated, since `began`.
+    pub fn translated(&self, revision: u64, began: Instant) {
+        let Some(tracer) = self.0.get() else { return };
+        let mut changes = tracer.changes();
+        let Changes { waiting, traces, .. } = &mut *changes;
+        let translated = waiting.extract_if(.., |change| change.revision <= revision);
+        traces.extend(translated.map(|change| Trace::begin(change, began, &tracer.queue)));
+    }
+
+    /// Says that the configurations of a revision are published now: what is pushed until the next call follows from changes since
+    /// the last one.
+    pub fn publishing(&self, revision: u64) {
+        let Some(tracer) = self.0.get() else { return };
+        let mut changes = tracer.changes();
+        changes.publishing = (changes.publishing.1, revision);
+    }
+
+    /// Says that the data planes of a Gateway, by their pods, are to get this version of its configuration.
+    pub fn pushed<'a>(
+        &self,
+        gateway: &ObjectKey,
+        version: &Version,
+        pods: impl Iterator<Item = &'a str> + Clone,
+    ) {
+        let Some(tracer) = self.0.get() else { return };
+        let data_planes = pods.clone().count();
+        if data_planes == 0 {
+            return;
+        }
+        let spans = 1 + data_planes;
+        let mut changes = tracer.changes();
+        let (mut room, (last, now)) = (changes.room(), changes.publishing);
+        let is_pushed = |trace: &&mut Trace| last < trace.revision && trace.revision <= now;
+        for trace in changes.traces.iter_mut().filter(is_pushed) {
+            if spans <= room {
+                room -= spans;
+                trace.push(gateway, version, pods.clone());
+            } else {
+                tracer.lost.inc_by(spans as u64);
+            }
+        }
+    }
+
+    /// Says that data planes of a Gateway may have acknowledged something. `has` tells whether a pod has had a version.
+    pub fn acknowledged(&self, gateway: &ObjectKey, has: impl Fn(&str, &Version) -> bool) {
+        let Some(tracer) = self.0.get() else { return };
+        tracer.changes().traces.iter_mut().for_each(|trace| trace.acknowledge(gateway, &has));
+    }
+
+    /// Says that a write of an object's status began at `began` and has ended, with a result as in the metric. It belongs to the
+    /// latest change of the object: those of earlier ones are out of date.
+    pub fn wrote_status(&self, object: &ObjectRef, result: &'static str, began: Instant) {
+        let Some(tracer) = self.0.get() else { return };
+        let mut changes = tracer.changes();
+        let has_room = changes.room() > 0;
+        match changes.traces.iter_mut().rfind(|trace| trace.object == *object) {
+            Some(trace) if has_room => trace.write_status(result, began),
+            Some(_) => _ = tracer.lost.inc(),
+            None => {}
+        }
+    }
+
+    /// Sends the traces that are over by now.
+    pub(crate) fn send_finished(&self, now: Instant) {
+        let Some(tracer) = self.0.get() else { return };
+        let mut changes = tracer.changes();
+        let finished = changes.traces.extract_if(.., |trace| trace.is_over(now));
+        finished.for_each(|trace| trace.end("timeout"));
+        tracer.queue.flush();
+    }
+
+    /// Sends all traces as they are, for an operator that stops. Returns after a second at most; what no collector has by then is
+    /// counted as lost.
+    pub async fn stop(&self) {
+        let Some(tracer) = self.0.get() else { return };
+        tracer.end_all();
+        let exporter = tracer.exporter.lock().unwrap_or_else(PoisonError::into_inner).take();
+        // This joins a thread, which blocks, so it must not happen on the caller's runtime.
+        let _ = spawn_blocking(move || drop(exporter)).await;
+    }
+
+    /// Returns the tracer if the next change is to be traced.
+    fn sample(&self) -> Option<&Tracer> {
+        let tracer = self.0.get()?;
+        (tracer.leads.get() == 1 && fastrand::u8(..100) < tracer.sampling_rate).then_some(tracer)
+    }
+}
+
+impl Tracer {
+    fn changes(&self) -> MutexGuard<'_, Changes> {
+        self.changes.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn begin(&self, kind: &'static str, object: &AnyObject, revision: u64) {
+        let mut changes = self.changes();
+        if changes.room() < Trace::MIN_SPANS {
+            self.lost.inc();
+            return;
+        }
+        let version = object.metadata().resource_version.clone().unwrap_or_default();
+        let change = Change { object: (kind, object.key()), version, revision, began: Instant::now() };
+        changes.waiting.push(change);
+    }
+
+    /// Ends the traces under way, and counts the changes that have none yet.
+    fn end_all(&self) {
+        let mut changes = self.changes();
+        changes.traces.drain(..).for_each(|trace| trace.end("aborted"));
+        self.lost.inc_by(changes.waiting.drain(..).count() as u64);
+        self.queue.flush();
+    }
+}
+
+impl Changes {
+    /// Returns how many more spans there may be.
+    fn room(&self) -> usize {
+        let open: usize = self.traces.iter().map(Trace::spans).sum();
+        MAX_SPANS.saturating_sub(self.waiting.len() * Trace::MIN_SPANS + open)
+    }
+}
+
+impl fmt::Debug for Traces {
+    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+        to.debug_struct("Traces").field("is_started", &self.0.get().is_some()).finish()
+    }
+}

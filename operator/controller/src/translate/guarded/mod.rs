@@ -1,0 +1,239 @@
+//! Translates despite panics: an object that causes one keeps its last good state, or is left out, and its status says so.
+
+use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use postern_config::{ObjectKey, RouteName};
+use postern_translate::api::{
+    BackendTlsPolicySpec, Condition, ConditionStatus, GROUP, GatewaySpec, Kind, ListenerSetSpec,
+    ParentStatus, PolicyTargetReference, RouteStatus,
+};
+use postern_translate::kinds::{AnyRoute, ObjectSet, Role};
+use postern_translate::snapshot::Snapshot;
+use postern_translate::{Translation, Translator};
+
+use crate::object::ObjectRef;
+
+/// A translation, and which objects had to be isolated for it.
+#[derive(Debug)]
+pub struct Guarded {
+    /// `None` when translation panics whatever is left out; the last translation stays in force.
+    pub translation: Option<Translation>,
+    /// The objects that were translated.
+    pub objects: ObjectSet,
+    /// The objects that make translation panic: an earlier state of them was translated, or none.
+    pub suspects: Suspects,
+}
+
+/// Objects that made translation panic.
+#[derive(Clone, Debug, Default)]
+pub struct Suspects {
+    /// Their names.
+    pub names: Vec<ObjectRef>,
+    /// Their states that did.
+    states: ObjectSet,
+    /// When they were tried last.
+    tried: Option<Instant>,
+}
+
+/// How often suspects are tried again although they are the same: another object may have been a part of the reason.
+const RETRY_INTERVAL: Duration = Duration::from_secs(60);
+
+impl Suspects {
+    /// Returns the suspects of these names, which have just been tried.
+    fn new(names: Vec<ObjectRef>, objects: &ObjectSet) -> Self {
+        let mut states = ObjectSet::default();
+        names.iter().for_each(|(kind, key)| states.copy_from(objects, kind, key));
+        Self { names, states, tried: Some(Instant::now()) }
+    }
+
+    /// Returns whether translation would most likely panic again.
+    fn are_unchanged(&self, objects: &ObjectSet) -> bool {
+        let is_unchanged =
+            |(kind, key): &ObjectRef| objects.get(kind, key).is_some_and(|it| self.states.is_unchanged(&it));
+        self.tried.is_some_and(|at| at.elapsed() < RETRY_INTERVAL)
+            && !self.names.is_empty()
+            && self.names.iter().all(is_unchanged)
+    }
+}
+
+/// Translates a snapshot. `former` is what the last translation was made from, `suspects` made it panic.
+pub fn guarded(
+    translator: &mut Translator,
+    snapshot: Snapshot,
+    former: &ObjectSet,
+    suspects: &Suspects,
+) -> Guarded {
+    // Nobody else has to wait while one object is not mended.
+    if suspects.are_unchanged(&snapshot.objects)
+        && let Some((translation, objects)) = isolated(translator, &snapshot, former, &suspects.names)
+    {
+        return Guarded { translation: Some(translation), objects, suspects: suspects.clone() };
+    }
+    if let Some(translation) = try_incremental(translator, &snapshot) {
+        let suspects = Suspects::default();
+        return Guarded { translation: Some(translation), objects: snapshot.objects, suspects };
+    }
+    let (nothing, names) = (ObjectSet::default(), &suspects.names);
+    let is_known = !names.is_empty() && try_translate(&replace(&snapshot, names, &nothing)).is_some();
+    let names = if is_known { names.clone() } else { find_poisoned(&snapshot) };
+    let suspects = Suspects::new(names, &snapshot.objects);
+    for earlier in [former, &nothing] {
+        if let Some((translation, objects)) = isolated(translator, &snapshot, earlier, &suspects.names) {
+            return Guarded { translation: Some(translation), objects, suspects };
+        }
+    }
+    Guarded { translation: None, objects: snapshot.objects, suspects }
+}
+
+/// Translates the earlier states of poisoned objects with all others, and says so in the statuses of the former. Returns what was
+/// translated as well, or `None` if that panics, too.
+fn isolated(
+    translator: &mut Translator,
+    snapshot: &Snapshot,
+    earlier: &ObjectSet,
+    poisoned: &[ObjectRef],
+) -> Option<(Translation, ObjectSet)> {
+    let harmless = without_cleartext(replace(snapshot, poisoned, earlier), &snapshot.objects, poisoned);
+    let mut translation = try_incremental(translator, &harmless)?;
+    for (kind, key) in poisoned {
+        report(&mut translation, snapshot, kind, key);
+    }
+    Some((translation, harmless.objects))
+}
+
+fn try_translate(snapshot: &Snapshot) -> Option<Translation> {
+    try_incremental(&mut Translator::default(), snapshot)
+}
+
+/// Returns `None` if translation panics. The translator has then kept nothing, and starts afresh.
+fn try_incremental(translator: &mut Translator, snapshot: &Snapshot) -> Option<Translation> {
+    let translate = || {
+        #[cfg(test)]
+        tests::panic_if_poisoned(snapshot);
+        translator.translate(snapshot)
+    };
+    catch_unwind(AssertUnwindSafe(translate)).ok()
+}
+
+/// Finds the objects that make translation panic: one kind after the other, as a route has no effect without its parents, and a
+/// ListenerSet none without its Gateway. Policies are looked at for the backends of routes.
+fn find_poisoned(snapshot: &Snapshot) -> Vec<ObjectRef> {
+    let mut stages: [Vec<ObjectRef>; 5] = Default::default();
+    for (info, key) in snapshot.objects.names() {
+        let stage = match info.role {
+            Role::Gateway => 1,
+            Role::ListenerSet => 2,
+            Role::Route | Role::Ingress => 3,
+            Role::Descendant => 4,
+            Role::Class | Role::Support => 0,
+        };
+        stages[stage].push((info.kind, key));
+    }
+    let nothing = ObjectSet::default();
+    let mut poisoned = Vec::new();
+    let mut harmless = replace(snapshot, &stages[1..].concat(), &nothing);
+    for stage in stages {
+        harmless = replace(&harmless, &stage, &snapshot.objects);
+        let found = bisect(&harmless, &stage, 0..stage.len());
+        harmless = replace(&harmless, &found, &nothing);
+        poisoned.extend(found);
+    }
+    poisoned
+}
+
+/// Returns which of `all[range]` make translation panic when the rest of `all` is left out.
+fn bisect(snapshot: &Snapshot, all: &[ObjectRef], range: Range<usize>) -> Vec<ObjectRef> {
+    let nothing = ObjectSet::default();
+    let without_rest = replace(snapshot, &all[..range.start], &nothing);
+    if range.is_empty() || try_translate(&replace(&without_rest, &all[range.end..], &nothing)).is_some() {
+        return Vec::new();
+    }
+    if range.len() == 1 {
+        return all[range].to_vec();
+    }
+    let middle = range.start + range.len() / 2;
+    [bisect(snapshot, all, range.start..middle), bisect(snapshot, all, middle..range.end)].concat()
+}
+
+/// Returns the snapshot with some objects as they are in another set, or without them.
+fn replace(snapshot: &Snapshot, some: &[ObjectRef], other: &ObjectSet) -> Snapshot {
+    let mut snapshot = snapshot.clone();
+    some.iter().for_each(|(kind, key)| snapshot.objects.copy_from(other, kind, key));
+    snapshot
+}
+
+/// Leaves out the Services of BackendTLSPolicies that are left out: nothing may go to their backends in cleartext.
+fn without_cleartext(harmless: Snapshot, all: &ObjectSet, poisoned: &[ObjectRef]) -> Snapshot {
+    let kept = &harmless.objects.backend_tls_policies;
+    let left_out =
+        poisoned.iter().filter(|(kind, key)| *kind == BackendTlsPolicySpec::KIND && !kept.contains_key(key));
+    let policies = left_out.filter_map(|(_, key)| all.backend_tls_policies.get_key_value(key));
+    let services = policies.flat_map(|(key, policy)| {
+        let names = policy.spec.target_refs.iter().filter_map(PolicyTargetReference::service);
+        names.map(|name| ("Service", ObjectKey::new(key.namespace.as_str(), name)))
+    });
+    replace(&harmless, &services.collect::<Vec<_>>(), &ObjectSet::default())
+}
+
+/// Sets the status of a poisoned object. All other conditions of it are about its earlier state.
+fn report(translation: &mut Translation, snapshot: &Snapshot, kind: &str, key: &ObjectKey) {
+    let (objects, statuses) = (&snapshot.objects, &mut translation.statuses);
+    let entries = |route: &AnyRoute<'_>| {
+        let parents = route.parent_refs.iter().cloned().filter_map(|mut parent_ref| {
+            let namespace = parent_ref.namespace.get_or_insert_with(|| key.namespace.clone());
+            let parent = ObjectKey::new(namespace.as_str(), parent_ref.name.as_str());
+            let is_ours = match (parent_ref.group.as_str(), parent_ref.kind.as_str()) {
+                (GROUP, GatewaySpec::KIND) => statuses.gateways.contains_key(&parent),
+                (GROUP, ListenerSetSpec::KIND) => statuses.listener_sets.contains_key(&parent),
+                _ => false,
+            };
+            let controller_name = snapshot.settings.controller_name.clone();
+            let conditions = vec![internal_error(route.metadata.generation)];
+            is_ours.then_some(ParentStatus { parent_ref, controller_name, conditions })
+        });
+        RouteStatus { parents: parents.collect() }
+    };
+    if let Ok(kind) = kind.parse() {
+        let name = RouteName { key: key.clone(), kind };
+        let status = objects.route(&name).map(|route| Arc::new(entries(&route)));
+        statuses.routes.extend(status.map(|status| (name, status)));
+        return;
+    }
+    // No other kind has an Accepted condition that depends on translation.
+    let (conditions, generation) = match kind {
+        GatewaySpec::KIND => {
+            let Some(gateway) = objects.gateways.get(key) else { return };
+            let present = || Arc::new(gateway.status.clone().unwrap_or_default());
+            let status = statuses.gateways.entry(key.clone()).or_insert_with(present);
+            (&mut Arc::make_mut(status).conditions, gateway.metadata.generation)
+        }
+        ListenerSetSpec::KIND => {
+            let Some(set) = objects.listener_sets.get(key) else { return };
+            let present = || Arc::new(set.status.clone().unwrap_or_default());
+            let status = statuses.listener_sets.entry(key.clone()).or_insert_with(present);
+            (&mut Arc::make_mut(status).conditions, set.metadata.generation)
+        }
+        _ => return,
+    };
+    conditions.retain(|condition| condition.kind != "Accepted");
+    conditions.insert(0, internal_error(generation));
+}
+
+fn internal_error(generation: Option<i64>) -> Condition {
+    Condition {
+        kind: "Accepted".into(),
+        status: ConditionStatus::False,
+        reason: "InternalError".into(),
+        message: "A bug of Postern keeps this object from being translated; its last good state, if any, is still served: \
+                  change the object, and please report this with the operator's log"
+            .into(),
+        observed_generation: generation.or(Some(1)),
+        last_transition_time: None,
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,248 @@
+//! Poisoned objects, marked in their metadata, among objects that translate well.
+
+use std::fmt::Write;
+use std::sync::Arc;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_config::RouteKind;
+use postern_translate::kinds::AnyObject;
+use serde_json::Value;
+
+use super::*;
+use crate::scenarios::{condition, gateway_is, start};
+use postern_controller_support::Cluster;
+
+/// Objects with this `generateName` make translation panic.
+const PANICS: &str = "panics";
+
+pub fn panic_if_poisoned(snapshot: &Snapshot) {
+    let objects = &snapshot.objects;
+    let panics = |metadata: &ObjectMeta| {
+        assert_ne!(metadata.generate_name.as_deref(), Some(PANICS), "for the test");
+    };
+    objects.http_routes.values().for_each(|it| panics(&it.metadata));
+    objects.gateways.values().for_each(|it| panics(&it.metadata));
+    objects.services.values().for_each(|it| panics(&it.metadata));
+    if !objects.http_routes.is_empty() {
+        objects.backend_tls_policies.values().for_each(|it| panics(&it.metadata));
+    }
+}
+
+/// Two Gateways, one with a hundred routes and one with one.
+fn shop() -> String {
+    let mut yaml = String::from(
+        "apiVersion: gateway.networking.k8s.io/v1\nkind: GatewayClass\nmetadata: {name: postern}\n\
+         spec: {controllerName: postern.dev/gateway-controller}\n",
+    );
+    for (name, routes) in [("web", 100), ("other", 1)] {
+        let _ = write!(
+            yaml,
+            "---\napiVersion: gateway.networking.k8s.io/v1\nkind: Gateway\nmetadata: {{name: {name}, namespace: shop}}\n\
+             spec: {{gatewayClassName: postern, listeners: [{{name: http, port: 80, protocol: HTTP}}]}}\n\
+             ---\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}, namespace: shop}}\nspec: {{ports: [{{port: 80}}]}}\n"
+        );
+        (0..routes).for_each(|number| yaml.push_str(&route(name, number, "")));
+    }
+    yaml
+}
+
+fn route(gateway: &str, number: u32, metadata: &str) -> String {
+    format!(
+        "---\napiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\n\
+         metadata: {{name: {gateway}-{number}, namespace: shop, generation: 7{metadata}}}\n\
+         spec: {{parentRefs: [{{name: {gateway}}}], hostnames: [h{number}.test], rules: [{{}}]}}\n"
+    )
+}
+
+fn snapshot(yaml: &str) -> Snapshot {
+    let mut snapshot = Snapshot::default();
+    for document in serde_saphyr::from_multiple::<Value>(yaml).expect("the test's YAML is right") {
+        let api_version = document["apiVersion"].as_str().expect("a version");
+        let group = api_version.split_once('/').map_or("", |(group, _)| group);
+        let kind = document["kind"].as_str().expect("a kind").to_owned();
+        let object = AnyObject::parse(group, &kind, &document).expect("a kind that we read");
+        snapshot.objects.insert(object.expect("an object"));
+    }
+    snapshot
+}
+
+fn key(name: &str) -> ObjectKey {
+    ObjectKey::new("shop", name)
+}
+
+/// Returns the routes that a Gateway serves.
+fn served(guarded: &Guarded, gateway: &str) -> Vec<RouteName> {
+    let translation = guarded.translation.as_ref().expect("a translation");
+    translation
+        .plans
+        .get(&key(gateway))
+        .map(|plan| plan.config.routes.keys().cloned().collect())
+        .unwrap_or_default()
+}
+
+fn poison(mut snapshot: Snapshot, kind: &str, name: &str) -> Snapshot {
+    let objects = &mut snapshot.objects;
+    let metadata = match kind {
+        "Gateway" => &mut Arc::make_mut(objects.gateways.get_mut(&key(name)).expect("it")).metadata,
+        "Service" => &mut Arc::make_mut(objects.services.get_mut(&key(name)).expect("it")).metadata,
+        _ => &mut Arc::make_mut(objects.http_routes.get_mut(&key(name)).expect("it")).metadata,
+    };
+    metadata.generation = Some(8);
+    metadata.generate_name = Some(PANICS.into());
+    snapshot
+}
+
+#[test]
+fn poisoned_route_without_a_good_state_is_left_out() {
+    let snapshot = poison(snapshot(&shop()), "HTTPRoute", "web-42");
+    let guarded = guarded(&mut Translator::default(), snapshot, &ObjectSet::default(), &Suspects::default());
+    assert_eq!(guarded.suspects.names, [("HTTPRoute", key("web-42"))]);
+    assert_eq!((served(&guarded, "web").len(), served(&guarded, "other").len()), (99, 1));
+    let statuses = guarded.translation.expect("a translation").statuses.routes;
+    let name = RouteName { key: key("web-42"), kind: RouteKind::Http };
+    let told = &statuses[&name].parents[0].conditions[0];
+    assert_eq!(
+        (told.kind.as_str(), told.status, told.observed_generation),
+        ("Accepted", ConditionStatus::False, Some(8))
+    );
+    let fine = statuses.values().filter(|it| it.parents[0].conditions[0].status == ConditionStatus::True);
+    assert_eq!(fine.count(), 100);
+}
+
+#[test]
+fn poisoned_backend_tls_policy_leaves_no_backend_in_cleartext() {
+    let policy = "---\napiVersion: gateway.networking.k8s.io/v1\nkind: BackendTLSPolicy\n\
+                  metadata: {name: tls, namespace: shop, generateName: panics}\n\
+                  spec: {targetRefs: [{group: \"\", kind: Service, name: web}], validation: {hostname: web.test}}\n";
+    let route = route("web", 100, "").replace("[{}]", "[{backendRefs: [{name: web, port: 80}]}]");
+    let snapshot = snapshot(&[shop(), route, policy.into()].concat());
+    let guarded = guarded(&mut Translator::default(), snapshot, &ObjectSet::default(), &Suspects::default());
+    assert_eq!(guarded.suspects.names, [("BackendTLSPolicy", key("tls"))]);
+    assert_eq!(served(&guarded, "web").len(), 101);
+    let plans = guarded.translation.expect("a translation").plans;
+    assert!(plans.values().all(|plan| plan.config.backends.is_empty()));
+}
+
+#[test]
+fn poisoned_object_keeps_its_last_good_state() {
+    let former = snapshot(&shop());
+    for (kind, name) in [("HTTPRoute", "web-42"), ("Gateway", "other"), ("Service", "web")] {
+        let guarded = guarded(
+            &mut Translator::default(),
+            poison(former.clone(), kind, name),
+            &former.objects,
+            &Suspects::default(),
+        );
+        assert_eq!(guarded.suspects.names, [(kind, key(name))]);
+        assert_eq!((served(&guarded, "web").len(), served(&guarded, "other").len()), (100, 1), "{kind}");
+    }
+}
+
+#[test]
+fn poisoned_objects_are_remembered_until_they_are_mended() {
+    let former = snapshot(&shop());
+    let name = ("HTTPRoute", key("web-42"));
+    let one = poison(former.clone(), "HTTPRoute", "web-42");
+    let suspects = Suspects::new(vec![name.clone()], &one.objects);
+    let mut translator = Translator::default();
+    let again = guarded(&mut translator, one.clone(), &former.objects, &suspects);
+    assert_eq!(again.suspects.names, suspects.names);
+    let two = poison(one, "HTTPRoute", "web-77");
+    let two = guarded(&mut translator, two, &former.objects, &suspects);
+    assert_eq!(two.suspects.names, [name, ("HTTPRoute", key("web-77"))]);
+    assert!(guarded(&mut translator, former.clone(), &former.objects, &suspects).suspects.names.is_empty());
+}
+
+#[test]
+fn changes_beside_a_poisoned_object_are_translated_incrementally() {
+    let (former, mut translator) = (snapshot(&shop()), Translator::default());
+    translator.translate(&former);
+    let poisoned = poison(former.clone(), "HTTPRoute", "web-42");
+    let before = guarded(&mut translator, poisoned.clone(), &former.objects, &Suspects::default());
+    let mut changed = poisoned;
+    let route = changed.objects.http_routes.get_mut(&key("web-1")).expect("it");
+    Arc::make_mut(route).metadata.generation = Some(9);
+    let after = guarded(&mut translator, changed, &before.objects, &before.suspects);
+    assert_eq!(after.suspects.names, [("HTTPRoute", key("web-42"))]);
+    let [before, after] = [before, after].map(|it| it.translation.expect("a translation").statuses.routes);
+    let is_kept = |name: &str| {
+        let name = RouteName { key: key(name), kind: RouteKind::Http };
+        Arc::ptr_eq(&before[&name], &after[&name])
+    };
+    assert_eq!([is_kept("web-1"), is_kept("web-2")], [false, true], "all routes were translated again");
+}
+
+#[test]
+fn poisoned_gateway_affects_no_other() {
+    let guarded = guarded(
+        &mut Translator::default(),
+        poison(snapshot(&shop()), "Gateway", "other"),
+        &ObjectSet::default(),
+        &Suspects::default(),
+    );
+    assert_eq!(guarded.suspects.names, [("Gateway", key("other"))]);
+    assert_eq!(served(&guarded, "web").len(), 100);
+    let statuses = guarded.translation.expect("a translation").statuses.gateways;
+    assert_eq!(statuses[&key("other")].conditions[0].reason, "InternalError");
+}
+
+#[tokio::test]
+async fn poisoned_route_is_reported_and_all_others_converge() {
+    let cluster = Cluster::default();
+    cluster.put(&shop());
+    let running = start(&cluster);
+    let of = |it: &Cluster, number: u32| {
+        let route = it.get("httproutes", "shop", &format!("web-{number}"));
+        let parent = &route["status"]["parents"][0]["conditions"];
+        let is_current = parent[0]["observedGeneration"] == route["metadata"]["generation"];
+        (condition(parent, "Accepted"), is_current)
+    };
+    let is_fine = |it: &Cluster, number: u32| of(it, number) == ("True/Accepted".into(), true);
+    running.until("all are accepted", |it| (0..100).all(|number| is_fine(it, number))).await;
+    cluster.put(&route("web", 42, ", generateName: panics").replace("h42.test", "changed.test"));
+    running.until("it is named", |it| of(it, 42) == ("False/InternalError".into(), true)).await;
+    assert!(running.telemetry.panics.get() > 0);
+    for number in (0..100).filter(|number| *number != 42) {
+        cluster.put(&route("web", number, "").replace(".test", ".changed"));
+    }
+    running
+        .until("the others converge", |it| (0..100).filter(|it| *it != 42).all(|number| is_fine(it, number)))
+        .await;
+    running.at_rest().await;
+    // A Gateway that is poisoned keeps its workload.
+    cluster.change("gateways", "shop", "web", |it| {
+        it["metadata"]["generateName"] = PANICS.into();
+        it["spec"]["listeners"][0]["port"] = 81.into();
+    });
+    running.until("it is named, too", |it| gateway_is(it, "Accepted", "False/InternalError")).await;
+    running.at_rest().await;
+    assert!(!cluster.get("deployments", "shop", "web-postern").is_null());
+    cluster.change("gateways", "shop", "web", |it| {
+        it["metadata"]["generateName"] = Value::Null;
+        it["spec"]["listeners"][0]["port"] = 80.into();
+    });
+    cluster.put(&route("web", 42, ""));
+    running
+        .until("all is well again", |it| is_fine(it, 42) && gateway_is(it, "Accepted", "True/Accepted"))
+        .await;
+}
+
+#[tokio::test]
+async fn poisoned_gateway_keeps_its_workload_when_the_operator_restarts() {
+    let cluster = Cluster::default();
+    cluster.put(&shop());
+    let running = start(&cluster);
+    let is_there = |it: &Cluster| !it.get("deployments", "shop", "other-postern").is_null();
+    running.until("there is a Deployment", is_there).await;
+    running.at_rest().await;
+    drop(running);
+    cluster.change("gateways", "shop", "other", |it| {
+        it["metadata"]["generateName"] = PANICS.into();
+    });
+    let running = start(&cluster);
+    let told =
+        |it: &Cluster| condition(&it.get("gateways", "shop", "other")["status"]["conditions"], "Accepted");
+    running.until("it is named", |it| told(it) == "False/InternalError").await;
+    running.at_rest().await;
+    assert!(is_there(&cluster));
+}

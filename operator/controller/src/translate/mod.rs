@@ -1,0 +1,207 @@
+//! Translates after every change, one translation at a time, off the event loop.
+
+pub mod cpu_share;
+pub mod guarded;
+pub mod observe;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Instant;
+
+use postern_config::{ObjectKey, SharedMap};
+use postern_translate::api::{Kind, XBackendSpec};
+use postern_translate::kinds::ObjectSet;
+use postern_translate::snapshot::{Observed, Settings, Snapshot};
+use postern_translate::{Notes, Translation, Translator};
+use tokio::sync::watch;
+use tokio::sync::watch::error::RecvError;
+use tokio::time::{self, timeout};
+
+use crate::telemetry::Telemetry;
+use crate::translate::cpu_share::Budget;
+use crate::translate::guarded::{Suspects, guarded};
+use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
+use crate::watch::ClusterState;
+
+/// The desired state, with the state of the cluster that it was translated from.
+#[derive(Clone, Debug, Default)]
+pub struct DesiredState {
+    /// The watched objects.
+    pub cluster: Arc<ClusterState>,
+    /// Configurations, workloads and statuses.
+    pub translation: Arc<Translation>,
+}
+
+/// The inputs of translation. Each change of one starts another.
+pub struct Inputs {
+    /// The controller name, and what workloads are made of.
+    pub settings: Settings,
+    /// The watched objects; `None` until all have been listed.
+    pub cluster: watch::Receiver<Option<Arc<ClusterState>>>,
+    /// Acknowledgements of data planes.
+    pub acknowledged: watch::Receiver<Acknowledgements>,
+    /// Errors of applying workloads.
+    pub workload_errors: watch::Receiver<WorkloadErrors>,
+}
+
+/// The consumers of translation.
+pub struct Outputs {
+    /// For those who write to the cluster.
+    pub desired: watch::Sender<Option<Arc<DesiredState>>>,
+    /// For those who only read configuration.
+    pub translations: watch::Sender<Option<Arc<Translation>>>,
+}
+
+/// Translates after every change until an input ends. In a storm, changes wait for each other, for as long as `budget` says.
+pub async fn run(mut inputs: Inputs, outputs: Outputs, mut budget: Budget, telemetry: Telemetry) {
+    let (mut last, mut seen, mut observed) = (Last::default(), Reports::default(), SharedMap::default());
+    while let Some(namespaces) = inputs.next(&seen, &budget).await {
+        let Some(cluster) = inputs.cluster.borrow_and_update().clone() else { continue };
+        let reports = Reports {
+            cluster: cluster.clone(),
+            acknowledged: inputs.acknowledged.borrow_and_update().clone(),
+            workload_errors: inputs.workload_errors.borrow_and_update().clone(),
+        };
+        reports.observe(&inputs.settings.controller_name, &seen, &mut observed);
+        seen = reports;
+        let snapshot = Snapshot {
+            objects: cluster.objects.clone(),
+            absent_kinds: cluster.absent_kinds(),
+            settings: Settings {
+                channel: cluster.channel,
+                crds: Some(cluster.crds.clone()),
+                ..inputs.settings.clone()
+            },
+            observed: Observed::Known(observed.clone()),
+            obstacles: obstacles(&seen.workload_errors),
+        };
+        // Our own status writes come back as changes; they need no new translation.
+        let is_known = last.translation.is_some() && last.revision == cluster.revision;
+        if !is_known || !last.has_same_observations(&snapshot) {
+            // By the clock of the pauses: where it stands still in tests, a slow machine makes nobody wait.
+            let (began, is_first) = (time::Instant::now(), last.translation.is_none());
+            let (revision, telemetry) = (cluster.revision, telemetry.clone());
+            let task = tokio::task::spawn_blocking(move || {
+                last.translate(revision, snapshot, &telemetry);
+                last
+            });
+            // A panic that nothing guards against loses what was kept.
+            last = task.await.unwrap_or_default();
+            // The first translation makes everything, and is no sign of a storm.
+            if !is_first {
+                budget.spend(&namespaces, began.elapsed(), time::Instant::now());
+            }
+        }
+        let Some(translation) = last.translation.clone() else { continue };
+        outputs.translations.send_replace(Some(translation.clone()));
+        outputs.desired.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
+    }
+}
+
+impl Inputs {
+    /// Waits for changes until it is their turn; returns the namespaces that they are in, or `None` once an input has ended.
+    async fn next(&mut self, seen: &Reports, budget: &Budget) -> Option<BTreeSet<String>> {
+        self.changed().await.ok()?;
+        loop {
+            let namespaces = self.changed_namespaces(seen);
+            let wait = budget.wait(&namespaces, time::Instant::now());
+            // Even the shortest sleep takes up to a millisecond.
+            if wait.is_zero() {
+                return Some(namespaces);
+            }
+            // What changes meanwhile may be in a namespace that has an earlier turn.
+            match timeout(wait, self.changed()).await {
+                Ok(changed) => changed.ok()?,
+                Err(_) => return Some(namespaces),
+            }
+        }
+    }
+
+    async fn changed(&mut self) -> Result<(), RecvError> {
+        tokio::select! {
+            changed = self.cluster.changed() => changed,
+            changed = self.acknowledged.changed() => changed,
+            changed = self.workload_errors.changed() => changed,
+        }
+    }
+
+    /// Returns the namespaces in which anything is not as it was read last.
+    fn changed_namespaces(&self, seen: &Reports) -> BTreeSet<String> {
+        let cluster = self.cluster.borrow();
+        let (acknowledged, errors) = (self.acknowledged.borrow(), self.workload_errors.borrow());
+        let of_objects = cluster.iter().flat_map(|cluster| cluster.recent.since(&seen.cluster.recent));
+        let of_gateways = acknowledged.changed_keys(&seen.acknowledged).map(|gateway| &gateway.namespace);
+        let of_workloads = errors.changed_keys(&seen.workload_errors).map(|(_, owner)| &owner.namespace);
+        of_objects.chain(of_gateways).chain(of_workloads).cloned().collect()
+    }
+}
+
+/// The last translation, and what it was made from.
+#[derive(Default)]
+struct Last {
+    /// The revision of the objects.
+    revision: u64,
+    observed: Observed,
+    obstacles: BTreeMap<ObjectKey, String>,
+    objects: ObjectSet,
+    translator: Translator,
+    suspects: Suspects,
+    translation: Option<Arc<Translation>>,
+    /// The remarks that were logged.
+    logged: Notes,
+}
+
+impl Last {
+    fn has_same_observations(&self, snapshot: &Snapshot) -> bool {
+        self.observed == snapshot.observed && self.obstacles == snapshot.obstacles
+    }
+
+    /// Translates a snapshot, unless nothing that changed since is of any concern.
+    fn translate(&mut self, revision: u64, snapshot: Snapshot, telemetry: &Telemetry) {
+        self.revision = revision;
+        if self.translation.is_some()
+            && self.has_same_observations(&snapshot)
+            && !self.translator.is_affected(&snapshot)
+        {
+            telemetry.traces.ignored(revision);
+            return;
+        }
+        (self.observed, self.obstacles) = (snapshot.observed.clone(), snapshot.obstacles.clone());
+        let began = Instant::now();
+        let guarded = guarded(&mut self.translator, snapshot, &self.objects, &self.suspects);
+        telemetry.translations.observe(began.elapsed().as_secs_f64());
+        telemetry.traces.translated(revision, began);
+        for (kind, object) in &guarded.suspects.names {
+            telemetry.panics.inc();
+            if !self.suspects.names.contains(&(*kind, object.clone())) {
+                tracing::error!(kind, %object, "object makes translation panic, keeping its last good state: please report this");
+            }
+        }
+        self.suspects = guarded.suspects;
+        // Without a new one, the last one stays in force.
+        let Some(translation) = guarded.translation else { return };
+        self.objects = guarded.objects;
+        log_notes(&translation.notes, &mut self.logged);
+        if self.translation.as_ref().is_none_or(|before| before.expiries != translation.expiries) {
+            telemetry.set_expiries(&translation.expiries);
+        }
+        let translation = Arc::new(translation);
+        telemetry.count_objects_of(translation.clone());
+        self.translation = Some(translation);
+    }
+}
+
+/// Returns the errors that are about XBackends.
+fn obstacles(errors: &WorkloadErrors) -> BTreeMap<ObjectKey, String> {
+    let of_x_backends = errors.iter().filter(|((kind, _), _)| *kind == XBackendSpec::KIND);
+    let first = of_x_backends.filter_map(|((_, key), errors)| Some((key, errors.values().next()?)));
+    first.map(|(key, error)| (key.clone(), error.clone())).collect()
+}
+
+/// Logs each note once for as long as it holds.
+fn log_notes(notes: &Notes, logged: &mut Notes) {
+    for note in notes.since(logged) {
+        tracing::info!(kind = note.kind, object = %note.object, "{}", note.message);
+    }
+    logged.clone_from(notes);
+}

@@ -1,0 +1,206 @@
+//! What the cluster reports back for each Gateway: addresses of its Service, ready pods, and acknowledgements of data planes.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use kube::api::DynamicObject;
+use postern_config::{Change, ObjectKey, ResourceKey, RouteName, SharedMap};
+use postern_translate::api::{Condition, ConditionStatus, Gateway, GatewaySpec, Kind, ListenerSet};
+use postern_translate::kinds::ObjectSet;
+use postern_translate::snapshot::{ObservedGateway, RequestedAddresses};
+use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
+
+use crate::object::ObjectRef;
+use crate::watch::ClusterState;
+
+/// Acknowledgements of all data planes of one Gateway, combined.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct Acknowledged {
+    /// The generation of the Gateway that all of them serve.
+    pub generation: Option<i64>,
+    /// The generations of its ListenerSets that all of them serve.
+    pub listener_sets: Generations,
+    /// Listeners that could not be opened, with the reason.
+    pub failed_listeners: BTreeMap<String, String>,
+    /// Listeners of which a part was refused, with the reason.
+    pub refused_listeners: BTreeMap<String, String>,
+    /// Routes of which a part or a backend was refused, with the reason.
+    pub refused_routes: BTreeMap<RouteName, String>,
+    /// Refused resources, with the reason.
+    pub refused: BTreeMap<ResourceKey, String>,
+}
+
+/// Generations of the ListenerSets of a Gateway.
+pub type Generations = Arc<BTreeMap<ObjectKey, i64>>;
+
+/// Acknowledgements by Gateway.
+pub type Acknowledgements = SharedMap<ObjectKey, Acknowledged>;
+
+/// Errors of applying objects, by the Gateway or XBackend that they are for and by the object itself.
+pub type WorkloadErrors = SharedMap<ObjectRef, BTreeMap<ObjectRef, String>>;
+
+/// All that the cluster and data planes report at one instant.
+#[derive(Default)]
+pub struct Reports {
+    /// The watched objects.
+    pub cluster: Arc<ClusterState>,
+    /// What data planes have acknowledged.
+    pub acknowledged: Acknowledgements,
+    /// Errors of applying workloads.
+    pub workload_errors: WorkloadErrors,
+}
+
+impl Reports {
+    /// Brings up to date what the controller of this name has `observed` of every Gateway in the reports `before`.
+    pub fn observe(
+        &self,
+        controller: &str,
+        before: &Self,
+        observed: &mut SharedMap<ObjectKey, ObservedGateway>,
+    ) {
+        let objects = &self.cluster.objects;
+        let programmed = |set: &ListenerSet| last_programmed_generation(&set.status.as_ref()?.conditions);
+        let sets = LazyCell::new(|| listener_sets(objects, programmed));
+        for key in self.concerned_gateways(before) {
+            let now = objects.gateways.get(&key).map(|gateway| {
+                let status = gateway.status.as_ref();
+                let acknowledged = self.acknowledged.get(&key).cloned().unwrap_or_else(|| Acknowledged {
+                    generation: status.and_then(|status| last_programmed_generation(&status.conditions)),
+                    listener_sets: sets.get(&key).cloned().unwrap_or_default(),
+                    ..Acknowledged::default()
+                });
+                self.of_gateway(controller, &key, gateway, acknowledged)
+            });
+            observed.set(&key, now);
+        }
+    }
+
+    /// Returns the Gateways of which anything else may be reported than `before`.
+    fn concerned_gateways(&self, before: &Self) -> BTreeSet<ObjectKey> {
+        let (old, new) = (&before.cluster.objects, &self.cluster.objects);
+        let mut keys = BTreeSet::from_iter(old.gateways.changed_keys(&new.gateways).cloned());
+        if old.gateway_classes != new.gateway_classes {
+            keys.extend(new.gateways.keys().cloned());
+        }
+        keys.extend(old.listener_sets.changes(&new.listener_sets).flat_map(parents));
+        let services = old.services.changes(&new.services).flat_map(|change| change.values());
+        let managed =
+            before.cluster.managed.changes(&self.cluster.managed).flat_map(|change| change.values());
+        keys.extend(services.map(|it| &it.metadata).chain(managed.map(|it| &it.metadata)).flat_map(owners));
+        keys.extend(before.acknowledged.changed_keys(&self.acknowledged).cloned());
+        keys.extend(before.workload_errors.changed_keys(&self.workload_errors).map(|(_, key)| key.clone()));
+        keys
+    }
+
+    fn of_gateway(
+        &self,
+        controller: &str,
+        key: &ObjectKey,
+        gateway: &Gateway,
+        acknowledged: Acknowledged,
+    ) -> ObservedGateway {
+        let name = workload_name(&self.cluster, key, gateway);
+        let deployment = deployment(&self.cluster, &name, gateway);
+        let is_ready = deployment.is_some_and(|deployment| ready_replicas(deployment) > 0);
+        let (addresses, further) = workload::addresses(&self.cluster.objects, &name, gateway);
+        let errors = self.workload_errors.get(&(GatewaySpec::KIND, key.clone()));
+        let (obstacles, obstacle) = address_obstacles(errors, &workload::other_services(&name, gateway));
+        ObservedGateway {
+            has_workload: deployment.is_some_and(|deployment| is_made_by(controller, deployment)),
+            addresses,
+            requested: Some(RequestedAddresses { further, obstacles }),
+            acknowledged_generation: acknowledged.generation.filter(|_| is_ready),
+            acknowledged_listener_sets: acknowledged.listener_sets,
+            failed_listeners: acknowledged.failed_listeners,
+            refused_listeners: acknowledged.refused_listeners,
+            refused_routes: acknowledged.refused_routes,
+            obstacle,
+        }
+    }
+}
+
+/// Returns the Gateways that a ListenerSet names before a change and after it.
+pub fn parents(change: Change<'_, ObjectKey, Arc<ListenerSet>>) -> impl Iterator<Item = ObjectKey> {
+    change.values().filter_map(move |set| set.spec.parent_ref.gateway(&change.key.namespace))
+}
+
+/// Returns the names of an object's owners.
+pub fn owners(metadata: &ObjectMeta) -> impl Iterator<Item = ObjectKey> {
+    let namespace = metadata.namespace.as_deref().unwrap_or_default();
+    metadata.owner_references.iter().flatten().map(move |owner| ObjectKey::new(namespace, &owner.name))
+}
+
+/// Divides the errors of a Gateway's workload: those of Services for single addresses, by their places, and the first of all others.
+fn address_obstacles(
+    errors: Option<&BTreeMap<ObjectRef, String>>,
+    services: &[ObjectKey],
+) -> (BTreeMap<usize, String>, Option<String>) {
+    let (mut of_addresses, mut other) = (BTreeMap::new(), None);
+    for ((kind, object), error) in errors.into_iter().flatten() {
+        match services.iter().position(|service| *kind == "Service" && service == object) {
+            Some(index) => _ = of_addresses.insert(index, error.clone()),
+            None => _ = other.get_or_insert_with(|| error.clone()),
+        }
+    }
+    (of_addresses, other)
+}
+
+/// Returns a generation of each ListenerSet, by the Gateway that it names.
+pub fn listener_sets(
+    objects: &ObjectSet,
+    generation: impl Fn(&ListenerSet) -> Option<i64>,
+) -> BTreeMap<ObjectKey, Generations> {
+    let mut by_gateway: BTreeMap<ObjectKey, Generations> = BTreeMap::new();
+    for (key, set) in &objects.listener_sets {
+        let gateway = set.spec.parent_ref.gateway(&key.namespace);
+        if let (Some(gateway), Some(generation)) = (gateway, generation(set)) {
+            Arc::make_mut(by_gateway.entry(gateway).or_default()).insert(key.clone(), generation);
+        }
+    }
+    by_gateway
+}
+
+/// Returns the generation that was programmed when the status was written. It holds while no data plane is connected:
+/// they keep serving, so an operator that restarts marks no Gateway as down.
+pub fn last_programmed_generation(conditions: &[Condition]) -> Option<i64> {
+    let programmed = conditions.iter().find(|condition| condition.kind == "Programmed")?;
+    programmed.observed_generation.filter(|_| programmed.status == ConditionStatus::True)
+}
+
+/// Returns the name that the objects of a Gateway's workload have in common. It is made from the name of the class; while that
+/// class does not exist, the Gateway keeps the workload of its last one, whatever its name.
+pub fn workload_name(cluster: &ClusterState, key: &ObjectKey, gateway: &Gateway) -> ObjectKey {
+    let class = gateway.spec.gateway_class_name.as_str();
+    let name = ObjectKey::new(key.namespace.as_str(), workload::name(&key.name, class));
+    let has_class = cluster.objects.gateway_classes.contains_key(&ObjectKey::new("", class));
+    if has_class || deployment(cluster, &name, gateway).is_some() {
+        return name;
+    }
+    let deployments = cluster.managed.range(("Deployment", ObjectKey::new(key.namespace.as_str(), ""))..);
+    let mut deployments =
+        deployments.take_while(|((kind, it), _)| *kind == "Deployment" && it.namespace == key.namespace);
+    let last = deployments.find(|(_, deployment)| workload::is_of(&deployment.metadata, gateway));
+    last.map_or(name, |((_, last), _)| last.clone())
+}
+
+fn deployment<'a>(
+    cluster: &'a ClusterState,
+    name: &ObjectKey,
+    gateway: &Gateway,
+) -> Option<&'a DynamicObject> {
+    let deployment = cluster.managed.get(&("Deployment", name.clone()))?;
+    workload::is_of(&deployment.metadata, gateway).then_some(deployment)
+}
+
+fn is_made_by(controller: &str, object: &DynamicObject) -> bool {
+    let annotations = object.metadata.annotations.as_ref();
+    annotations
+        .and_then(|annotations| annotations.get(CONTROLLER_ANNOTATION))
+        .is_some_and(|it| it == controller)
+}
+
+fn ready_replicas(deployment: &DynamicObject) -> u64 {
+    deployment.data["status"]["readyReplicas"].as_u64().unwrap_or_default()
+}

@@ -1,0 +1,350 @@
+//! The state of the cluster: every kind that we read is watched, and a burst of changes is published as one.
+
+mod batch;
+mod debounce;
+pub mod discover;
+mod recent;
+mod reflector;
+mod scopes;
+mod state;
+mod trim;
+
+use std::collections::BTreeMap;
+use std::pin::pin;
+use std::sync::Arc;
+
+use batch::batched;
+use debounce::Debounce;
+use discover::Discovered;
+use futures::StreamExt;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use kube::Client;
+use kube::api::DynamicObject;
+use kube::core::discovery::ApiResource;
+use postern_config::ObjectKey;
+use postern_translate::kinds::KindInfo;
+use postern_translate::snapshot::{Absence, Scope, Settings};
+use reflector::{Event, Parsed, WatchEvent, reflect};
+pub use state::ClusterState;
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinHandle;
+use tokio::time::{Instant, sleep_until};
+
+use crate::telemetry::{KindLabel, Telemetry};
+
+/// A kind that workloads consist of.
+pub struct ManagedKind {
+    /// The API group.
+    pub group: &'static str,
+    /// The version that we write.
+    pub version: &'static str,
+    /// As in `kind:`
+    pub kind: &'static str,
+    /// Whether Gateways can run without it.
+    pub is_optional: bool,
+}
+
+/// The kinds that workloads consist of; only objects with our label are watched.
+pub const MANAGED_KINDS: [ManagedKind; 7] = [
+    ManagedKind { group: "apps", version: "v1", kind: "Deployment", is_optional: false },
+    ManagedKind { group: "", version: "v1", kind: "ConfigMap", is_optional: false },
+    ManagedKind { group: "", version: "v1", kind: "Service", is_optional: false },
+    ManagedKind { group: "", version: "v1", kind: "ServiceAccount", is_optional: false },
+    ManagedKind { group: "autoscaling", version: "v2", kind: "HorizontalPodAutoscaler", is_optional: true },
+    ManagedKind { group: "policy", version: "v1", kind: "PodDisruptionBudget", is_optional: true },
+    ManagedKind { group: "networking.k8s.io", version: "v1", kind: "NetworkPolicy", is_optional: true },
+];
+
+/// A kind, watched either as an input of translation or as a part of workloads.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub struct WatchTarget {
+    /// As in `kind:`
+    pub kind: &'static str,
+    /// Whether only objects with our label are watched.
+    pub managed: bool,
+}
+
+/// Watches what the settings ask for until the runtime ends. The first [`ClusterState`] is published when every kind has been
+/// listed; those that are optional and that we may not read are left out.
+pub async fn run(
+    client: Client,
+    settings: Settings,
+    sender: watch::Sender<Option<Arc<ClusterState>>>,
+    telemetry: Telemetry,
+) {
+    let (events_to, mut events) = mpsc::channel(1024);
+    let mut discovered = discover::start(client.clone(), settings.hosts.ingresses, telemetry.clone());
+    let mut store = Store {
+        client,
+        secrets: settings.secrets,
+        events: events_to,
+        watches: BTreeMap::new(),
+        state: ClusterState::default(),
+        epoch: 0,
+        has_started: false,
+        telemetry,
+    };
+    let mut debounce = Debounce::default();
+    loop {
+        let deadline = debounce.deadline();
+        tokio::select! {
+            Some(found) = discovered.recv() => {
+                store.follow(found);
+                debounce.changed(Instant::now());
+            }
+            Some(event) = events.recv() => match (event.event.is_churn(), store.apply(event)) {
+                (_, false) => {}
+                (true, true) => debounce.churned(Instant::now()),
+                (false, true) => debounce.changed(Instant::now()),
+            },
+            () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
+                // Events that are queued already belong to this batch.
+                for _ in 0..events.len() {
+                    events.try_recv().into_iter().for_each(|event| _ = store.apply(event));
+                }
+                let arrived = debounce.flush(Instant::now());
+                store.has_started |= store.is_complete();
+                if store.has_started {
+                    store.state.add_arrival(arrived);
+                    sender.send_replace(Some(Arc::new(store.state.clone())));
+                }
+            }
+        }
+    }
+}
+
+/// Applies the events of all watches to one state.
+struct Store {
+    client: Client,
+    secrets: Option<Vec<Scope>>,
+    events: mpsc::Sender<WatchEvent>,
+    watches: BTreeMap<WatchTarget, Watch>,
+    state: ClusterState,
+    epoch: u64,
+    /// Whether a state has been published.
+    has_started: bool,
+    telemetry: Telemetry,
+}
+
+struct Watch {
+    resource: ApiResource,
+    epoch: u64,
+    /// The objects of a list that is under way; they replace the known ones once it is complete.
+    listed: Vec<Parsed>,
+    is_synced: bool,
+    /// Why it cannot be listed. What was listed before is kept.
+    unread: Option<Absence>,
+    task: JoinHandle<()>,
+}
+
+impl Store {
+    /// Starts watches of new kinds, and ends those of kinds that are gone. Where a kind is served in another version now, its
+    /// objects are kept until they have been listed in that one.
+    fn follow(&mut self, Discovered { resources: found, channel, crds }: Discovered) {
+        self.state.revision += u64::from((self.state.channel, &self.state.crds) != (channel, &crds));
+        (self.state.channel, self.state.crds) = (channel, crds);
+        let ended: Vec<WatchTarget> = self
+            .watches
+            .iter()
+            .filter(|(target, watch)| found.get(target) != Some(&watch.resource))
+            .map(|(target, _)| *target)
+            .collect();
+        for target in ended {
+            if let Some(watch) = self.watches.remove(&target) {
+                watch.task.abort();
+            }
+            self.take_back(target);
+            if !found.contains_key(&target) {
+                self.clear(target);
+            }
+        }
+        for (target, resource) in &found {
+            if !self.watches.contains_key(target) {
+                self.start(*target, resource.clone());
+            }
+        }
+        self.state.resources = found.into_iter().map(|(target, resource)| (target.kind, resource)).collect();
+    }
+
+    fn start(&mut self, target: WatchTarget, resource: ApiResource) {
+        self.epoch += 1;
+        let epoch = self.epoch;
+        let reflect = |scope| reflect(self.client.clone(), target, &resource, scope).boxed();
+        let stream = match self.secrets.as_ref().filter(|_| target.kind == "Secret") {
+            Some(all) => scopes::join(
+                all.iter().map(|scope| (scope.clone(), reflect(Some(scope)))).collect(),
+                self.telemetry.clone(),
+            )
+            .boxed(),
+            None => reflect(None),
+        };
+        let events = self.events.clone();
+        let task = tokio::spawn(async move {
+            let mut stream = pin!(batched(stream, Event::is_churn));
+            while let Some(event) = stream.next().await {
+                if events.send(WatchEvent { target, epoch, event }).await.is_err() {
+                    return;
+                }
+            }
+        });
+        let watch = Watch { resource, epoch, listed: Vec::new(), is_synced: false, unread: None, task };
+        self.watches.insert(target, watch);
+    }
+
+    /// Applies an event; returns whether the state has changed.
+    fn apply(&mut self, event: WatchEvent) -> bool {
+        let WatchEvent { target, epoch, event } = event;
+        // A watch that has ended may have left events in the queue.
+        let Some(watch) = self.watches.get_mut(&target).filter(|watch| watch.epoch == epoch) else {
+            return false;
+        };
+        match event {
+            Event::Init => watch.listed.clear(),
+            Event::InitApply(object) => watch.listed.push(object),
+            Event::InitDone => {
+                watch.is_synced = true;
+                let listed = std::mem::take(&mut watch.listed);
+                if watch.unread.take().is_some() {
+                    tracing::info!(kind = target.kind, "can read the kind now");
+                    self.take_back(target);
+                }
+                self.clear(target);
+                listed.into_iter().for_each(|object| _ = self.insert(target, object));
+                return true;
+            }
+            Event::Apply(object) => {
+                if let Parsed::Input(object) = &object {
+                    let ClusterState { objects, revision, .. } = &self.state;
+                    self.telemetry.traces.changed(target.kind, object, objects, revision + 1);
+                }
+                return self.insert(target, object);
+            }
+            Event::Delete(key) => {
+                self.remove(target, key);
+                return true;
+            }
+            Event::Unread(absence) => return self.leave_out(target, absence),
+        }
+        false
+    }
+
+    /// Says that a kind cannot be read, and what follows from it. Returns whether the state has changed.
+    fn leave_out(&mut self, target: WatchTarget, absence: Absence) -> bool {
+        // While required kinds fail as well, the API server has an outage, and nothing follows for this one.
+        let is_outage = absence == Absence::Failing
+            && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
+        let can_do_without = self.can_do_without(target);
+        let Some(watch) = self.watches.get_mut(&target) else { return false };
+        if is_outage || watch.unread == Some(absence) || watch.is_synced && absence == Absence::Failing {
+            return false;
+        }
+        watch.unread = Some(absence);
+        let is_left_out = !watch.is_synced && can_do_without;
+        let consequence = match (watch.is_synced, is_left_out) {
+            (true, _) => "its objects are served as they were",
+            (false, true) => "everything is served as if it had no objects",
+            (false, false) => "nothing can be served safely without it: this replica does not become ready",
+        };
+        let (kind, group, plural) = (target.kind, &watch.resource.group, &watch.resource.plural);
+        if absence == Absence::Forbidden {
+            tracing::warn!(
+                kind,
+                "may not list and watch `{plural}` of API group `{group}`, and {consequence}: permit it in a ClusterRole"
+            );
+            self.telemetry.forbidden.get_or_create(&KindLabel { kind }).set(1);
+        } else {
+            tracing::warn!(
+                kind,
+                "the API server fails to list `{plural}` of API group `{group}`, and {consequence}"
+            );
+        }
+        if is_left_out {
+            self.state.revision += 1;
+            let of_absence = match absence {
+                Absence::Forbidden => &mut self.state.forbidden_kinds,
+                _ => &mut self.state.failing_kinds,
+            };
+            of_absence.insert(kind);
+        }
+        is_left_out
+    }
+
+    /// Takes back what [`Self::leave_out`] has said.
+    fn take_back(&mut self, target: WatchTarget) {
+        self.telemetry.forbidden.remove(&KindLabel { kind: target.kind });
+        self.state.forbidden_kinds.remove(target.kind);
+        self.state.failing_kinds.remove(target.kind);
+    }
+
+    /// Adds an object; returns whether the state has changed.
+    fn insert(&mut self, target: WatchTarget, object: Parsed) -> bool {
+        match object {
+            Parsed::Input(object) => {
+                let is_unchanged = self.state.objects.is_unchanged(&object);
+                // Controllers elect their leaders with ConfigMaps, and write them every few seconds.
+                if is_unchanged && matches!(target.kind, "ConfigMap" | "Secret") {
+                    return false;
+                }
+                if !is_unchanged {
+                    self.state.revision += 1;
+                    self.state.recent.add(target.kind, &object.key());
+                }
+                self.state.objects.insert(object);
+            }
+            Parsed::Managed(key, object) => {
+                let before = self.state.managed.insert((target.kind, key.clone()), object.clone());
+                // Their controllers write them every few seconds. Others are applied by their version, which has to be known.
+                let is_busy = ["HorizontalPodAutoscaler", "PodDisruptionBudget"].contains(&target.kind);
+                if is_busy && before.is_some_and(|before| is_same(&before, &object)) {
+                    return false;
+                }
+                self.state.recent.add(target.kind, &key);
+            }
+            Parsed::Malformed(key) => self.remove(target, key),
+        }
+        true
+    }
+
+    fn remove(&mut self, target: WatchTarget, key: ObjectKey) {
+        self.state.recent.add(target.kind, &key);
+        if target.managed {
+            self.state.managed.remove(&(target.kind, key));
+        } else {
+            self.state.revision += 1;
+            self.telemetry.traces.deleted(target.kind, &key, &self.state.objects, self.state.revision);
+            self.state.objects.remove(target.kind, &key);
+        }
+    }
+
+    fn clear(&mut self, target: WatchTarget) {
+        if target.managed {
+            self.state.managed.retain(|(kind, _), _| *kind != target.kind);
+        } else {
+            self.state.revision += 1;
+            self.state.objects.clear(target.kind);
+        }
+    }
+
+    /// Returns whether everything else can be served safely where a kind cannot be read. A kind that has been installed since the
+    /// first state was published is no more needed than before.
+    fn can_do_without(&self, target: WatchTarget) -> bool {
+        if target.managed {
+            return MANAGED_KINDS.iter().any(|managed| managed.kind == target.kind && managed.is_optional);
+        }
+        self.has_started || KindInfo::find(target.kind).is_some_and(KindInfo::is_optional)
+    }
+
+    /// Returns whether the state can be published. Once one has been, no kind stops the others any more.
+    fn is_complete(&self) -> bool {
+        let is_settled = |(target, watch): (&WatchTarget, &Watch)| {
+            watch.is_synced || watch.unread.is_some() && self.can_do_without(*target)
+        };
+        self.has_started || !self.watches.is_empty() && self.watches.iter().all(is_settled)
+    }
+}
+
+/// Returns whether two states of an object have nothing but their versions apart.
+fn is_same(one: &DynamicObject, other: &DynamicObject) -> bool {
+    let unversioned = |it: &DynamicObject| ObjectMeta { resource_version: None, ..it.metadata.clone() };
+    one.data == other.data && unversioned(one) == unversioned(other)
+}

@@ -1,0 +1,67 @@
+//! The watched objects at one instant, and when they arrived.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use kube::api::DynamicObject;
+use kube::core::discovery::ApiResource;
+use postern_config::SharedMap;
+use postern_translate::kinds::{KINDS, ObjectSet};
+use postern_translate::snapshot::{Absence, Channel};
+use tokio::time::Instant;
+
+use super::recent::RecentChanges;
+use crate::object::ObjectRef;
+
+/// All watched objects at one instant.
+#[derive(Clone, Debug, Default)]
+pub struct ClusterState {
+    /// Grows with every change of `objects` that is more than a status.
+    pub revision: u64,
+    /// When the latest revisions arrived, the newest last. Who reads this state may have skipped those before it.
+    pub arrivals: VecDeque<(u64, Instant)>,
+    /// Where anything changed lately.
+    pub recent: RecentChanges,
+    /// The objects that translation reads.
+    pub objects: ObjectSet,
+    /// The objects that we manage: workloads of Gateways, and Services of XBackends.
+    pub managed: SharedMap<ObjectRef, Arc<DynamicObject>>,
+    /// The API resource of each kind that the cluster serves.
+    pub resources: SharedMap<&'static str, ApiResource>,
+    /// The kinds that are served without their objects, since we may not read them.
+    pub forbidden_kinds: BTreeSet<&'static str>,
+    /// The same where the API server fails to list them.
+    pub failing_kinds: BTreeSet<&'static str>,
+    /// The channel of the Gateway API's CRDs.
+    pub channel: Channel,
+    /// The release that the CRD of each kind of the Gateway API is from.
+    pub crds: BTreeMap<&'static str, String>,
+}
+
+/// Maximum number of remembered arrivals. There is one every few milliseconds at most, and no state waits for seconds.
+const MAX_ARRIVALS: usize = 1_000;
+
+impl ClusterState {
+    /// Returns when the first change after a revision arrived.
+    pub fn changed_after(&self, revision: u64) -> Option<Instant> {
+        self.arrivals.iter().find(|(with_change, _)| *with_change > revision).map(|(_, arrived)| *arrived)
+    }
+
+    /// Remembers when the first change since the last published state arrived, if any was more than a status.
+    pub(super) fn add_arrival(&mut self, arrived: Option<Instant>) {
+        let is_new = self.arrivals.back().is_none_or(|(latest, _)| *latest < self.revision);
+        let Some(arrived) = arrived.filter(|_| is_new) else { return };
+        if self.arrivals.len() == MAX_ARRIVALS {
+            self.arrivals.pop_front();
+        }
+        self.arrivals.push_back((self.revision, arrived));
+    }
+
+    /// Returns the kinds of which we see no object, whether there are any or not.
+    pub fn absent_kinds(&self) -> BTreeMap<&'static str, Absence> {
+        let missing = KINDS.iter().map(|info| info.kind).filter(|kind| !self.resources.contains_key(kind));
+        let forbidden = self.forbidden_kinds.iter().map(|kind| (*kind, Absence::Forbidden));
+        let failing = self.failing_kinds.iter().map(|kind| (*kind, Absence::Failing));
+        missing.map(|kind| (kind, Absence::NotInstalled)).chain(forbidden).chain(failing).collect()
+    }
+}

@@ -1,0 +1,241 @@
+//! Trims objects to what is used of them before they are kept. Anybody who may create objects decides how large they are, and a few
+//! hundred Secrets of a mebibyte would otherwise fill the operator's memory.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
+use kube::api::DynamicObject;
+use postern_translate::api::{GatewaySpec, Kind, ListenerSetSpec, XBackendSpec};
+use postern_translate::workload::CA_KEY;
+use postern_translate::{
+    AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_CERTIFICATE_ENTRY,
+};
+use serde_json::{Map, Value};
+
+use super::WatchTarget;
+
+/// The longest annotation of an Ingress that is kept, in bytes: what is longer is a snippet for nginx, of which the name says enough.
+const MAX_ANNOTATION: usize = 1024;
+/// The annotation in which `kubectl apply` keeps the whole object.
+const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// Removes what neither translation nor the comparison with the desired state reads.
+pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
+    let DynamicObject { metadata, data, .. } = object;
+    let written = metadata.managed_fields.take();
+    metadata.owner_references.iter_mut().for_each(Vec::shrink_to_fit);
+    if [ListenerSetSpec::KIND, "Ingress"].contains(&target.kind) {
+        metadata.managed_fields = written.map(status_writers);
+    }
+    match (target.managed, target.kind) {
+        // Anybody may set our label. Without such an owner the object is not ours, and nothing else of it matters.
+        (true, _) if !is_of_gateway_or_x_backend(metadata) => {
+            *data = Value::Object(Map::new());
+            (metadata.annotations, metadata.labels) = (None, None);
+        }
+        (true, "ConfigMap") => {
+            keep(data, &["data"]);
+            data.get_mut("data").into_iter().for_each(|data| keep(data, &[CA_KEY]));
+        }
+        // Nobody reads their status, which changes every few seconds.
+        (true, "HorizontalPodAutoscaler" | "PodDisruptionBudget") => keep(data, &["spec"]),
+        (true, _) => {}
+        (false, kind) => {
+            match &mut metadata.annotations {
+                Some(annotations) if ["Ingress", "IngressClass"].contains(&kind) => {
+                    annotations.retain(|name, _| name.contains("ingress"));
+                    annotations.values_mut().for_each(|it| shorten(it, MAX_ANNOTATION));
+                }
+                annotations => *annotations = None,
+            }
+            // Those of all others are for people and their tools, and may be longer than the rest.
+            if !["EndpointSlice", "Namespace"].contains(&kind) {
+                metadata.labels = None;
+            }
+            trim_input(kind, data);
+        }
+    }
+    if let Some(annotations) = &mut metadata.annotations {
+        annotations.remove(LAST_APPLIED);
+    }
+}
+
+/// Keeps who wrote the status, and when. In that of a ListenerSet or an Ingress, nothing else tells whose it is.
+fn status_writers(written: Vec<ManagedFieldsEntry>) -> Vec<ManagedFieldsEntry> {
+    let of_status = written.into_iter().filter(|it| it.subresource.as_deref() == Some("status"));
+    let mut kept = Vec::from_iter(of_status.map(|it| ManagedFieldsEntry { fields_v1: None, ..it }));
+    kept.shrink_to_fit();
+    kept
+}
+
+fn is_of_gateway_or_x_backend(metadata: &ObjectMeta) -> bool {
+    let mut owners = metadata.owner_references.iter().flatten();
+    owners.any(|owner| [GatewaySpec::KIND, XBackendSpec::KIND].contains(&owner.kind.as_str()))
+}
+
+fn trim_input(kind: &str, data: &mut Value) {
+    match kind {
+        "EndpointSlice" => {
+            for endpoint in data.get_mut("endpoints").and_then(Value::as_array_mut).into_iter().flatten() {
+                keep(endpoint, &["addresses", "conditions"]);
+            }
+        }
+        // Its labels say it all.
+        "Namespace" => *data = Value::Object(Map::new()),
+        "Secret" => {
+            keep(data, &["data", "type"]);
+            if let Some(entries) = data.get_mut("data") {
+                keep(entries, &[&CERTIFICATE_ENTRIES[..], &[HEADERS_ENTRY]].concat());
+                // Four characters of Base64 are three bytes.
+                truncate(entries, (MAX_CERTIFICATE_ENTRY / 3 + 1) * 4);
+            }
+        }
+        "ConfigMap" => {
+            keep(data, &["data"]);
+            if let Some(entries) = data.get_mut("data") {
+                keep(entries, &[AUTHORITY_ENTRY]);
+                truncate(entries, MAX_AUTHORITY_ENTRY + 4);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Removes all fields of a mapping but these.
+fn keep(mapping: &mut Value, fields: &[&str]) {
+    if let Some(mapping) = mapping.as_object_mut() {
+        mapping.retain(|field, _| fields.contains(&field.as_str()));
+    }
+}
+
+/// Cuts off what is longer than certificates may be. What is left is longer still, so that translation refuses it.
+fn truncate(entries: &mut Value, max: usize) {
+    for (_, entry) in entries.as_object_mut().into_iter().flatten() {
+        if let Value::String(text) = entry {
+            shorten(text, max);
+        }
+    }
+}
+
+fn shorten(text: &mut String, max: usize) {
+    if text.len() > max {
+        *text = text[..text.floor_char_boundary(max)].to_owned();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use base64::Engine;
+    use base64::engine::general_purpose::STANDARD;
+    use postern_translate::kinds::{AnyObject, KINDS};
+    use postern_translate::snapshot::{Infrastructure, Snapshot};
+    use postern_translate::translate;
+    use serde_json::json;
+
+    use super::*;
+
+    /// Adds an object to a snapshot as the watch does, trimmed or not.
+    fn insert(snapshot: &mut Snapshot, document: &Value, is_trimmed: bool) {
+        let Some(info) = KINDS.iter().find(|info| document["kind"] == info.kind) else { return };
+        let mut object: DynamicObject = serde_json::from_value(document.clone()).expect("an object");
+        // The API server returns these as `data`.
+        for (name, text) in object.data["stringData"].take().as_object().into_iter().flatten() {
+            object.data["data"][name] = STANDARD.encode(text.as_str().expect("a string")).into();
+        }
+        if is_trimmed {
+            trim(WatchTarget { kind: info.kind, managed: false }, &mut object);
+        }
+        let value = serde_json::to_value(&object).expect("an object");
+        if let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &value) {
+            snapshot.objects.insert(object);
+        }
+    }
+
+    #[test]
+    fn trimmed_objects_translate_as_whole_ones() {
+        let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("../translate/tests/golden");
+        let mut objects = 0;
+        for entry in golden.read_dir().expect("golden inputs") {
+            let path = entry.expect("a file").path();
+            if !path.to_string_lossy().ends_with(".in.yaml") {
+                continue;
+            }
+            let text = std::fs::read_to_string(&path).expect("a file");
+            let documents: Vec<Value> = serde_saphyr::from_multiple(&text).expect("YAML");
+            let mut whole = Snapshot::default();
+            whole.settings.infrastructure = Some(Infrastructure::default());
+            whole.settings.hosts.ingresses = true;
+            let mut trimmed = whole.clone();
+            for document in documents.iter().filter(|document| document["metadata"].is_object()) {
+                insert(&mut whole, document, false);
+                insert(&mut trimmed, document, true);
+                objects += 1;
+            }
+            assert_eq!(translate(&trimmed), translate(&whole), "{}", path.display());
+        }
+        assert!(objects > 300, "{objects}");
+    }
+
+    #[test]
+    fn labels_are_kept_where_they_mean_something() {
+        for (kind, is_kept) in
+            [("HTTPRoute", false), ("Service", false), ("EndpointSlice", true), ("Namespace", true)]
+        {
+            let object =
+                json!({ "metadata": { "name": "a", "labels": { "a": "b" }, "annotations": { "a": "b" } } });
+            let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
+            trim(WatchTarget { kind, managed: false }, &mut object);
+            assert_eq!(
+                (object.metadata.labels.is_some(), object.metadata.annotations),
+                (is_kept, None),
+                "{kind}"
+            );
+        }
+    }
+
+    #[test]
+    fn ingresses_keep_the_annotations_that_are_about_ingresses() {
+        let annotations = json!({ "kubernetes.io/ingress.class": "a", LAST_APPLIED: "{}", "note": "b",
+            "nginx.ingress.kubernetes.io/server-snippet": "QUJD".repeat(1000) });
+        let object = json!({ "metadata": { "name": "a", "annotations": annotations } });
+        let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
+        trim(WatchTarget { kind: "Ingress", managed: false }, &mut object);
+        let kept = object.metadata.annotations.unwrap_or_default();
+        let kept: Vec<(&str, usize)> =
+            kept.iter().map(|(name, value)| (name.as_str(), value.len())).collect();
+        let snippet = ("nginx.ingress.kubernetes.io/server-snippet", MAX_ANNOTATION);
+        assert_eq!(kept, [("kubernetes.io/ingress.class", 1), snippet]);
+    }
+
+    #[test]
+    fn secrets_keep_their_certificates_alone() {
+        let long = "QUJD".repeat(400_000);
+        let mut secret: DynamicObject = serde_json::from_value(json!({
+            "apiVersion": "v1", "kind": "Secret", "type": "Opaque",
+            "metadata": { "name": "a", "annotations": { LAST_APPLIED: long }, "labels": { "a": "b" } },
+            "data": { "tls.crt": "QUJD", "tls.key": long, "password": long },
+        }))
+        .expect("a Secret");
+        trim(WatchTarget { kind: "Secret", managed: false }, &mut secret);
+        assert_eq!(secret.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
+        assert_eq!(secret.data["data"]["tls.crt"], "QUJD");
+        assert_eq!(secret.data["data"]["password"], Value::Null);
+        let key = secret.data["data"]["tls.key"].as_str().expect("a key");
+        assert!(key.len() / 4 * 3 > MAX_CERTIFICATE_ENTRY && key.len() < 2 * MAX_CERTIFICATE_ENTRY);
+    }
+
+    #[test]
+    fn config_maps_keep_their_authorities_alone() {
+        let long = "\u{e4}".repeat(400_000);
+        let mut map: DynamicObject = serde_json::from_value(json!({
+            "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "a", "labels": { "a": "b" } },
+            "data": { "ca.crt": long, "settings": long }, "binaryData": { "more": long },
+        }))
+        .expect("a ConfigMap");
+        trim(WatchTarget { kind: "ConfigMap", managed: false }, &mut map);
+        assert_eq!(map.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
+        let kept = map.data["data"]["ca.crt"].as_str().expect("the authorities").len();
+        assert!(kept > MAX_AUTHORITY_ENTRY && kept < 2 * MAX_AUTHORITY_ENTRY, "{kept}");
+        assert_eq!((&map.data["data"]["settings"], &map.data["binaryData"]), (&Value::Null, &Value::Null));
+    }
+}

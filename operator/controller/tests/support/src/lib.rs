@@ -1,0 +1,7 @@
+//! Test doubles for the controller: an API server in memory, and a collector of traces.
+
+mod api_server;
+pub mod collector;
+pub mod shop;
+
+pub use api_server::{Answer, Cluster, Key, failure, is_managed};
