@@ -7,13 +7,13 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use axum::extract::Request;
+use postern_controller_support::Cluster;
 use serde_json::json;
 use tokio::net::TcpListener;
 use tokio::time::{Instant, sleep};
 
 use crate::CHANGES;
 use crate::worlds::World;
-use postern_controller_support::Cluster;
 
 /// Between two changes. The status of one has been written and watched by then, unless the operator is still busy.
 const CALM: Duration = Duration::from_millis(60);

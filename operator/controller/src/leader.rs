@@ -62,7 +62,7 @@ impl Election {
     }
 
     /// Tries once to acquire or renew the Lease, and publishes whether we lead.
-    pub async fn acquire_or_renew(&mut self, leads: &watch::Sender<bool>) {
+    async fn acquire_or_renew(&mut self, leads: &watch::Sender<bool>) {
         let held = match timeout(RETRY_PERIOD, self.attempt()).await {
             Ok(Ok(held)) => held,
             Ok(Err(error)) => {
@@ -167,5 +167,56 @@ impl Election {
             self.leases.replace(&self.name, &PostParams::default(), &lease).await?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use postern_controller_support::Cluster;
+    use tokio::sync::oneshot;
+    use tokio::time::advance;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn replica_that_is_not_ready_leaves_the_lease_to_others() {
+        let cluster = Cluster::default();
+        let election = Election::new(cluster.client(), "postern-system", "postern", "one");
+        let ((ready_to, ready), (leads_to, leads), (stop_to, stop)) =
+            (oneshot::channel(), watch::channel(false), watch::channel(false));
+        let running = tokio::spawn(election.run(async { _ = ready.await }, leads_to, stop));
+        sleep(Duration::from_secs(60)).await;
+        assert!(cluster.get("leases", "postern-system", "postern").is_null());
+        ready_to.send(()).expect("it waits");
+        sleep(Duration::from_secs(1)).await;
+        assert!(*leads.borrow());
+        stop_to.send_replace(true);
+        running.await.expect("it ends");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn leader_election_waits_until_the_lease_has_expired_by_its_own_clock() {
+        let cluster = Cluster::default();
+        let elections =
+            ["one", "two"].map(|name| Election::new(cluster.client(), "postern-system", "postern", name));
+        let [(one_to, one), (two_to, two)] = [watch::channel(false), watch::channel(false)];
+        let [mut first, mut second] = elections;
+        first.acquire_or_renew(&one_to).await;
+        second.acquire_or_renew(&two_to).await;
+        assert!(*one.borrow() && !*two.borrow());
+
+        // While the API server is down the first gives up in time, and the second cannot know.
+        cluster.down(true);
+        advance(Duration::from_secs(11)).await;
+        first.acquire_or_renew(&one_to).await;
+        assert!(!*one.borrow(), "a holder that cannot renew stops before another may begin");
+        cluster.down(false);
+        second.acquire_or_renew(&two_to).await;
+        assert!(!*two.borrow());
+        advance(Duration::from_secs(5)).await;
+        second.acquire_or_renew(&two_to).await;
+        assert!(*two.borrow());
+        first.acquire_or_renew(&one_to).await;
+        assert!(!*one.borrow());
     }
 }

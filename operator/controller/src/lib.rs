@@ -1,14 +1,25 @@
 //! The controller: watches a cluster, translates its objects, and writes workloads, statuses and Events back.
+//!
+//! [`Operator::start`] runs all of it. A change passes through `watch` and `translate`, and then through `apply` (workloads),
+//! `channel` (configuration of data planes) and `status` at the same time.
 
-pub mod apply;
+mod apply;
 pub mod channel;
-pub mod client;
-pub mod leader;
+mod client;
+mod leader;
 mod object;
+mod operator;
 mod queue;
-#[cfg(test)]
-mod scenarios;
-pub mod status;
-pub mod telemetry;
-pub mod translate;
-pub mod watch;
+mod status;
+mod telemetry;
+mod translate;
+mod watch;
+
+pub use client::client;
+pub use operator::{DataPlanes, Leadership, Operator, Options};
+pub use status::conditions;
+pub use telemetry::Telemetry;
+pub use translate::DesiredState;
+pub use translate::observe::{Acknowledged, Acknowledgements, last_programmed_generation, listener_sets};
+pub use watch::discover::{Discovered, discover};
+pub use watch::{ClusterState, MANAGED_KINDS, ManagedKind, WatchTarget};

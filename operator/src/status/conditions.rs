@@ -1,6 +1,6 @@
 //! Finds the conditions that report a problem.
 
-use postern_controller::status::conditions::is_healthy;
+use postern_controller::conditions::is_healthy;
 use postern_translate::api::{Condition, GatewaySpec, Kind, ParentReference};
 use postern_translate::{Conditions, Part, Statuses};
 

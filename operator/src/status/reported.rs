@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
+use postern_controller::{last_programmed_generation, listener_sets};
 use postern_translate::api::{Condition, Gateway};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{Observed, ObservedGateway};
@@ -11,7 +12,6 @@ use postern_translate::{Part, Statuses};
 
 use super::conditions::{Finding, subject, summary};
 use super::stamp::{self, is_ours};
-use postern_controller::translate::observe::{last_programmed_generation, listener_sets};
 
 /// Conditions of what data planes, networks and the operator's release do, which does not follow from objects.
 const OBSERVED: [&str; 3] = ["AddressesAssigned", "Programmed", "SupportedVersion"];

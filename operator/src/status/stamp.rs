@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use k8s_openapi::jiff::Timestamp;
 use postern_config::ObjectKey;
-pub use postern_controller::status::conditions::now;
-use postern_controller::status::conditions::set_transition_times;
+pub use postern_controller::conditions::now;
+use postern_controller::conditions::set_transition_times;
 use postern_translate::Statuses;
 use postern_translate::api::{Condition, ListenerStatus, PolicyStatus, RouteStatus, StatusEntry};
 use postern_translate::kinds::{ObjectSet, Objects};

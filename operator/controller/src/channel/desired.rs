@@ -163,9 +163,18 @@ fn replace(all: &mut DesiredConfigs, some: SomeConfigs) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use postern_config::{Authority, Config, Digest, ResourceKey};
+    use postern_controller_support::Cluster;
+    use postern_controller_support::shop::{SHOP, route};
+    use postern_translate::snapshot::Snapshot;
+    use postern_translate::translate;
+    use tokio::time::{sleep, timeout};
 
     use super::*;
+    use crate::telemetry::Telemetry;
+    use crate::watch::ClusterState;
 
     #[test]
     fn update_is_made_once_for_all_data_planes_with_the_configuration_before() {
@@ -182,5 +191,42 @@ mod tests {
             1,
             "one that holds something else gets its own"
         );
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn propagation_is_measured_from_the_first_change_that_waits_for_translation() {
+        let (cluster, gateway) = (Cluster::default(), ObjectKey::new("shop", "web"));
+        cluster.put(SHOP);
+        let (state_to, mut state) = watch::channel(None);
+        tokio::spawn(crate::watch::run(cluster.client(), Default::default(), state_to, Telemetry::default()));
+        let (current_to, current) = watch::channel(None);
+        let (desired_to, mut desired) = watch::channel(None);
+        let (_, sessions) = watch::channel(Some(SessionSecrets::new([])));
+        let tracker = Tracker::new(watch::Sender::default(), Telemetry::default());
+        tokio::spawn(publish(current, sessions, desired_to, tracker));
+        let mut translate_with = async |routes: usize| {
+            let has_them = |it: &Option<Arc<ClusterState>>| {
+                it.as_ref().is_some_and(|state| state.objects.http_routes.len() == routes)
+            };
+            let cluster = state.wait_for(has_them).await.expect("it is watched").clone().expect("a state");
+            let snapshot = Snapshot { objects: cluster.objects.clone(), ..Snapshot::default() };
+            let translation = Arc::new(translate(&snapshot));
+            current_to.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
+            sleep(Duration::from_millis(1)).await;
+            desired
+                .borrow_and_update()
+                .as_ref()
+                .and_then(|all| all[&gateway].borrow().since)
+                .expect("it is measured")
+        };
+        let limit = Duration::from_secs(20);
+        timeout(limit, translate_with(1)).await.expect("the first state is translated");
+
+        let began = Instant::now();
+        cluster.put(&route(0));
+        sleep(Duration::from_secs(5)).await;
+        cluster.put(&route(1));
+        let since = timeout(limit, translate_with(3)).await.expect("both routes are translated");
+        assert!(since - began < Duration::from_secs(5), "{:?}", since - began);
     }
 }

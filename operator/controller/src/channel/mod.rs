@@ -1,9 +1,13 @@
 //! The channel to data planes: authenticates them, pushes their configuration, and tracks what they acknowledge.
 
-pub mod ca;
-pub mod desired;
-pub mod identity;
+mod ca;
+mod desired;
+mod identity;
 mod pending;
-pub mod push;
-pub mod session_keys;
-pub mod tracker;
+mod push;
+mod session_keys;
+mod tracker;
+
+pub use ca::Authority;
+pub(crate) use ca::CaRotator;
+pub use push::{IDLE_TIMEOUT, serve};

@@ -146,8 +146,9 @@ fn is_warning(condition: &Condition) -> Option<bool> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use postern_controller_support::Cluster;
+
+    use super::*;
 
     #[tokio::test(start_paused = true)]
     async fn burst_of_one_namespace_leaves_room_in_the_queue() {

@@ -1,7 +1,10 @@
 //! Reports to the users of a cluster: writes statuses and publishes Events.
 
 pub mod conditions;
-pub mod events;
+mod events;
 mod merge;
 pub mod refusals;
-pub mod write;
+mod write;
+
+pub use events::Events;
+pub use write::StatusWriter;

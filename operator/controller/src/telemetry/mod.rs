@@ -1,17 +1,13 @@
 //! The metrics, probes and traces of the operator.
 
+mod admin;
 mod objects;
 mod traces;
 
-use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
-use axum::Router;
-use axum::http::{StatusCode, header};
-use axum::response::IntoResponse;
-use axum::routing::get;
+use postern_common::ProcessStats;
 use postern_config::{ObjectKey, SharedMap};
-use postern_dataplane::ProcessStats;
 use postern_translate::Translation;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeMetric, text};
@@ -22,10 +18,10 @@ use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::Registry;
-use tokio::net::TcpListener;
 use tokio::sync::watch;
 
-use crate::telemetry::traces::Traces;
+pub use self::admin::serve;
+use self::traces::Traces;
 
 /// All metrics and traces of the operator. Clones share them.
 #[derive(Clone, Debug)]
@@ -254,40 +250,6 @@ impl Telemetry {
         text::encode(&mut to, &registry).expect("a String takes everything");
         to
     }
-}
-
-/// Serves `/metrics`, `/healthz` and `/readyz` until the runtime ends; returns the address. Ready means that all objects have
-/// been listed and translated.
-///
-/// Fails when the address cannot be bound.
-pub async fn serve(
-    address: SocketAddr,
-    telemetry: Telemetry,
-    translations: watch::Receiver<Option<Arc<Translation>>>,
-) -> std::io::Result<SocketAddr> {
-    /// OpenMetrics 1.0.0, section "Content type".
-    const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
-    let listener = TcpListener::bind(address).await?;
-    let bound = listener.local_addr()?;
-    let readyz = move || {
-        let is_ready = translations.borrow().is_some();
-        async move {
-            match is_ready {
-                true => (StatusCode::OK, "ready\n"),
-                false => {
-                    (StatusCode::SERVICE_UNAVAILABLE, "the objects of the cluster have not been listed yet\n")
-                }
-            }
-        }
-    };
-    let metrics =
-        move || async move { ([(header::CONTENT_TYPE, OPENMETRICS)], telemetry.text()).into_response() };
-    let app = Router::new()
-        .route("/healthz", get(|| async { "ok\n" }))
-        .route("/readyz", get(readyz))
-        .route("/metrics", get(metrics));
-    tokio::spawn(async move { axum::serve(listener, app).await });
-    Ok(bound)
 }
 
 #[cfg(test)]

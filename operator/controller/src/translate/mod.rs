@@ -44,16 +44,13 @@ pub struct Inputs {
     pub workload_errors: watch::Receiver<WorkloadErrors>,
 }
 
-/// The consumers of translation.
-pub struct Outputs {
-    /// For those who write to the cluster.
-    pub desired: watch::Sender<Option<Arc<DesiredState>>>,
-    /// For those who only read configuration.
-    pub translations: watch::Sender<Option<Arc<Translation>>>,
-}
-
 /// Translates after every change until an input ends. In a storm, changes wait for each other, for as long as `budget` says.
-pub async fn run(mut inputs: Inputs, outputs: Outputs, mut budget: Budget, telemetry: Telemetry) {
+pub async fn run(
+    mut inputs: Inputs,
+    desired: watch::Sender<Option<Arc<DesiredState>>>,
+    mut budget: Budget,
+    telemetry: Telemetry,
+) {
     let (mut last, mut seen, mut observed) = (Last::default(), Reports::default(), SharedMap::default());
     while let Some(namespaces) = inputs.next(&seen, &budget).await {
         let Some(cluster) = inputs.cluster.borrow_and_update().clone() else { continue };
@@ -93,8 +90,7 @@ pub async fn run(mut inputs: Inputs, outputs: Outputs, mut budget: Budget, telem
             }
         }
         let Some(translation) = last.translation.clone() else { continue };
-        outputs.translations.send_replace(Some(translation.clone()));
-        outputs.desired.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
+        desired.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
     }
 }
 
@@ -204,4 +200,53 @@ fn log_notes(notes: &Notes, logged: &mut Notes) {
         tracing::info!(kind = note.kind, object = %note.object, "{}", note.message);
     }
     logged.clone_from(notes);
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use postern_controller_support::Cluster;
+    use postern_controller_support::shop::{SHOP, route, route_in};
+    use tokio::time::sleep;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn change_is_translated_at_once_while_another_namespace_storms() {
+        let cluster = Cluster::default();
+        cluster.put(SHOP);
+        let (state_to, state) = watch::channel(None);
+        tokio::spawn(crate::watch::run(cluster.client(), Default::default(), state_to, Telemetry::default()));
+        let (desired_to, mut desired) = watch::channel(None);
+        let (_acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
+        let (_errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
+        let inputs = Inputs { settings: Settings::default(), cluster: state, acknowledged, workload_errors };
+        // By the clock of the test, translations take no time. After this one, changes of its namespace wait for a second.
+        let mut budget = Budget::default();
+        let stormy = BTreeSet::from(["stormy".to_owned()]);
+        budget.spend(&stormy, Duration::from_millis(200), time::Instant::now());
+        tokio::spawn(run(inputs, desired_to, budget, Telemetry::default()));
+        let limit = Duration::from_secs(20);
+        let has = |routes: usize| {
+            move |it: &Option<Arc<DesiredState>>| {
+                it.as_ref().is_some_and(|it| it.cluster.objects.http_routes.len() == routes)
+            }
+        };
+        timeout(limit, desired.wait_for(has(1)))
+            .await
+            .expect("in time")
+            .expect("the first state is translated");
+
+        cluster.put(&route_in("stormy", 0));
+        sleep(Duration::from_millis(300)).await;
+        assert!(has(1)(&desired.borrow()), "a change in the storm waits");
+        let began = time::Instant::now();
+        cluster.put(&route(0));
+        timeout(limit, desired.wait_for(has(3)))
+            .await
+            .expect("in time")
+            .expect("both changes are translated");
+        assert!(began.elapsed() < Duration::from_millis(100), "{:?}", began.elapsed());
+    }
 }

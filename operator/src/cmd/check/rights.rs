@@ -7,14 +7,13 @@ use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::authorization::v1::{ResourceAttributes, SubjectAccessReview, SubjectAccessReviewSpec};
 use kube::api::{Api, PostParams};
 use kube::{Client, ResourceExt};
+use postern_controller::{Discovered, MANAGED_KINDS, discover};
 use postern_translate::kinds::KindInfo;
 use postern_translate::snapshot::Scope;
 
 use super::installation::unread;
 use super::report::{Check, Problem};
 use crate::input::Input;
-use postern_controller::watch::MANAGED_KINDS;
-use postern_controller::watch::discover::{Discovered, discover};
 
 const NAME: &str = "operator's rights";
 /// Questions at a time.

@@ -1,13 +1,13 @@
-//! `postern operator`: starts the tasks that watch a cluster, translate, apply workloads, push configuration
-//! and write statuses.
+//! `postern operator`: runs the controller with the settings of the command line.
 
 mod settings;
 
 use std::fmt::Display;
-use std::sync::Arc;
+use std::net::SocketAddr;
 
 use kube::Client;
 use postern_config::ObjectKey;
+use postern_controller::{DataPlanes, Leadership, Operator, Options, Telemetry, client};
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
@@ -16,19 +16,6 @@ use tokio::sync::watch;
 use self::settings::LogFormat;
 pub use self::settings::Settings;
 use crate::output::failure::{Failure, Message, Verdict};
-use postern_controller::apply::Applier;
-use postern_controller::channel::ca::CaRotator;
-use postern_controller::channel::identity::TokenReviewer;
-use postern_controller::channel::push;
-use postern_controller::client::client;
-use postern_controller::leader::Election;
-use postern_controller::status::events::Events;
-use postern_controller::status::refusals;
-use postern_controller::status::write::StatusWriter;
-use postern_controller::telemetry::{self, Telemetry};
-use postern_controller::translate::cpu_share::Budget;
-use postern_controller::translate::observe::{Acknowledgements, WorkloadErrors};
-use postern_controller::translate::{self, DesiredState, Inputs, Outputs};
 
 /// Runs until SIGTERM or SIGINT.
 pub fn run(settings: Settings) -> Result<Verdict, Failure> {
@@ -59,93 +46,51 @@ async fn operate(settings: Settings) -> Result<Verdict, Failure> {
         }
     };
     run_tasks(&settings, client, &telemetry, shutdown).await?;
-    telemetry.traces.stop().await;
     Ok(Verdict::Success)
 }
 
-/// Starts all tasks, waits for `shutdown`, and gives up the Lease.
+/// Runs an operator until `shutdown`. Fails if one of its addresses cannot be bound.
 async fn run_tasks(
     settings: &Settings,
     client: Client,
     telemetry: &Telemetry,
     shutdown: impl Future<Output = ()>,
 ) -> Result<(), Failure> {
-    let (state_to, state) = watch::channel(None);
-    let (desired_to, desired) = watch::channel(None);
-    let (translations_to, translations) = watch::channel(None);
-    let (errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
-    let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
-    let (ca_to, ca) = watch::channel(None);
-    let (tls_to, tls) = watch::channel(None);
-    let (sessions_to, sessions) = watch::channel(None);
-    let (leads_to, leads) = watch::channel(!settings.leader_election);
-    let (stop_to, stop) = watch::channel(false);
-
-    let bound = telemetry::serve(settings.admin, telemetry.clone(), translations).await;
-    let bound =
-        bound.map_err(|error| failed(&format!("cannot serve --admin at {}", settings.admin), error))?;
-    let channel = TcpListener::bind(settings.channel_address).await.map_err(|error| {
-        failed(&format!("cannot serve --channel-address at {}", settings.channel_address), error)
-    })?;
+    let (admin, bound) = bind("--admin", settings.admin).await?;
+    let (channel, _) = bind("--channel-address", settings.channel_address).await?;
     tracing::info!(admin = %bound, controller = settings.controller_name, "started");
 
-    tokio::spawn(postern_controller::watch::run(
-        client.clone(),
-        settings.translation(),
-        state_to,
-        telemetry.clone(),
-    ));
-    let events = Events::new(client.clone(), &settings.controller_name, &settings.name);
-    let refusals = refusals::run(acknowledged.clone(), desired.clone(), leads.clone(), events.clone());
-    tokio::spawn(refusals);
-    let inputs = Inputs { settings: settings.translation(), cluster: state, acknowledged, workload_errors };
-    let outputs = Outputs { desired: desired_to, translations: translations_to };
-    tokio::spawn(translate::run(inputs, outputs, Budget::default(), telemetry.clone()));
-
-    let secret = format!("{}-authority", settings.own_name());
-    let names = settings.channel_names();
-    let rotator = CaRotator::new(client.clone(), &settings.namespace, &secret, names, leads.clone());
-    tokio::spawn(rotator.run(tls_to, ca_to, sessions_to));
-    let reviews = TokenReviewer::new(client.clone(), desired.clone());
-    let channel =
-        push::serve(channel, tls, reviews, desired.clone(), sessions, acknowledged_to, telemetry.clone());
-    tokio::spawn(channel);
-
-    let rollouts = settings.concurrent_rollouts.get();
-    let applier = Applier::new(client.clone(), &settings.controller_name, rollouts, telemetry.clone());
-    tokio::spawn(applier.run(desired.clone(), leads.clone(), ca, errors_to));
-    let writer = StatusWriter::new(client.clone(), &settings.controller_name, events, telemetry.clone());
-    tokio::spawn(writer.run(desired.clone(), leads.clone()));
-    tokio::spawn(show_lead(leads, telemetry.clone()));
-
-    // Without an election, keep the sender: the writers end with it.
-    let mut election = None;
-    if settings.leader_election {
-        let candidate = Election::new(client, &settings.namespace, settings.lease(), &settings.name);
-        election = Some(tokio::spawn(candidate.run(has_state(desired), leads_to, stop)));
-    }
+    let always = watch::Sender::new(true);
+    let leadership = match settings.leader_election {
+        true => Leadership::Lease { namespace: settings.namespace.clone(), name: settings.lease().into() },
+        false => Leadership::External(always.subscribe()),
+    };
+    let options = Options {
+        translation: settings.translation(),
+        replica: settings.name.clone(),
+        concurrent_rollouts: settings.concurrent_rollouts.get(),
+        leadership,
+        data_planes: DataPlanes::Served {
+            listener: channel,
+            names: settings.channel_names(),
+            namespace: settings.namespace.clone(),
+            secret: format!("{}-authority", settings.own_name()),
+        },
+        admin: Some(admin),
+    };
+    let operator = Operator::start(client, options, telemetry);
     shutdown.await;
     tracing::info!("stopping");
-    stop_to.send_replace(true);
-    if let Some(election) = election {
-        let _ = election.await;
-    }
+    operator.stop().await;
     Ok(())
 }
 
-/// Waits until the objects of the cluster have been listed and translated.
-async fn has_state(mut desired: watch::Receiver<Option<Arc<DesiredState>>>) {
-    // The sender is gone when the operator ends.
-    let _ = desired.wait_for(Option::is_some).await;
-}
-
-async fn show_lead(mut leads: watch::Receiver<bool>, telemetry: Telemetry) {
-    loop {
-        telemetry.leads.set(i64::from(*leads.borrow_and_update()));
-        if leads.changed().await.is_err() {
-            return;
-        }
-    }
+/// Binds the address of a flag. Returns the listener and its address, in which port 0 is replaced by the real one.
+async fn bind(flag: &str, address: SocketAddr) -> Result<(TcpListener, SocketAddr), Failure> {
+    let bound = TcpListener::bind(address).await.and_then(|listener| Ok((listener.local_addr()?, listener)));
+    let (local, listener) =
+        bound.map_err(|error| failed(&format!("cannot serve {flag} at {address}"), error))?;
+    Ok((listener, local))
 }
 
 /// Starts logging to standard error, at level `info` unless `RUST_LOG` says otherwise.
@@ -176,10 +121,10 @@ mod tests {
     use std::time::Duration;
 
     use clap::{Args, Command, FromArgMatches};
-
-    use super::*;
     use postern_controller_support::Cluster;
     use postern_controller_support::shop::{SHOP, gateway_is, has_workload};
+
+    use super::*;
 
     #[tokio::test(start_paused = true)]
     async fn workloads_and_statuses_are_written_with_leader_election_and_without() {

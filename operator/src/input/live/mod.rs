@@ -16,6 +16,7 @@ use kube::api::{Api, DynamicObject};
 use kube::core::discovery::ApiResource;
 use kube::{Client, ResourceExt};
 use postern_config::ObjectKey;
+use postern_controller::{WatchTarget, discover};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ReferenceGrantSpec};
 use postern_translate::kinds::{AnyObject, KINDS, KindInfo, ObjectSet};
 use postern_translate::snapshot::{Absence, Channel, Claim, Infrastructure, Settings, Snapshot};
@@ -27,8 +28,6 @@ use super::{Input, note_messages, slices};
 use crate::output;
 use crate::output::failure::Failure;
 use crate::status::reported;
-use postern_controller::watch::WatchTarget;
-use postern_controller::watch::discover::discover;
 
 /// Requests for single objects at a time.
 const MAX_CONCURRENT: usize = 16;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
+use postern_controller_support::Cluster;
 use postern_translate::api::{GROUP, GatewayStatus};
 use postern_translate::kinds::AnyObject;
 use serde_json::{Value, json};
@@ -16,7 +17,6 @@ use crate::status::events::Events;
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
 use crate::watch::ClusterState;
-use postern_controller_support::Cluster;
 
 fn writer() -> StatusWriter {
     let client = Cluster::default().client();

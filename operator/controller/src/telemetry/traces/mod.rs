@@ -176,7 +176,7 @@ impl Traces {
     }
 
     /// Sends the traces that are over by now.
-    pub(crate) fn send_finished(&self, now: Instant) {
+    fn send_finished(&self, now: Instant) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = tracer.changes();
         let finished = changes.traces.extract_if(.., |trace| trace.is_over(now));
@@ -239,3 +239,6 @@ impl fmt::Debug for Traces {
         to.debug_struct("Traces").field("is_started", &self.0.get().is_some()).finish()
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -236,4 +236,4 @@ fn internal_error(generation: Option<i64>) -> Condition {
 }
 
 #[cfg(test)]
-mod tests;
+pub mod tests;

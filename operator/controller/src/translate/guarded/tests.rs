@@ -9,11 +9,9 @@ use postern_translate::kinds::AnyObject;
 use serde_json::Value;
 
 use super::*;
-use crate::scenarios::{condition, gateway_is, start};
-use postern_controller_support::Cluster;
 
 /// Objects with this `generateName` make translation panic.
-const PANICS: &str = "panics";
+pub const PANICS: &str = "panics";
 
 pub fn panic_if_poisoned(snapshot: &Snapshot) {
     let objects = &snapshot.objects;
@@ -29,7 +27,7 @@ pub fn panic_if_poisoned(snapshot: &Snapshot) {
 }
 
 /// Two Gateways, one with a hundred routes and one with one.
-fn shop() -> String {
+pub fn shop() -> String {
     let mut yaml = String::from(
         "apiVersion: gateway.networking.k8s.io/v1\nkind: GatewayClass\nmetadata: {name: postern}\n\
          spec: {controllerName: postern.dev/gateway-controller}\n",
@@ -46,7 +44,7 @@ fn shop() -> String {
     yaml
 }
 
-fn route(gateway: &str, number: u32, metadata: &str) -> String {
+pub fn route(gateway: &str, number: u32, metadata: &str) -> String {
     format!(
         "---\napiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\n\
          metadata: {{name: {gateway}-{number}, namespace: shop, generation: 7{metadata}}}\n\
@@ -184,65 +182,4 @@ fn poisoned_gateway_affects_no_other() {
     assert_eq!(served(&guarded, "web").len(), 100);
     let statuses = guarded.translation.expect("a translation").statuses.gateways;
     assert_eq!(statuses[&key("other")].conditions[0].reason, "InternalError");
-}
-
-#[tokio::test]
-async fn poisoned_route_is_reported_and_all_others_converge() {
-    let cluster = Cluster::default();
-    cluster.put(&shop());
-    let running = start(&cluster);
-    let of = |it: &Cluster, number: u32| {
-        let route = it.get("httproutes", "shop", &format!("web-{number}"));
-        let parent = &route["status"]["parents"][0]["conditions"];
-        let is_current = parent[0]["observedGeneration"] == route["metadata"]["generation"];
-        (condition(parent, "Accepted"), is_current)
-    };
-    let is_fine = |it: &Cluster, number: u32| of(it, number) == ("True/Accepted".into(), true);
-    running.until("all are accepted", |it| (0..100).all(|number| is_fine(it, number))).await;
-    cluster.put(&route("web", 42, ", generateName: panics").replace("h42.test", "changed.test"));
-    running.until("it is named", |it| of(it, 42) == ("False/InternalError".into(), true)).await;
-    assert!(running.telemetry.panics.get() > 0);
-    for number in (0..100).filter(|number| *number != 42) {
-        cluster.put(&route("web", number, "").replace(".test", ".changed"));
-    }
-    running
-        .until("the others converge", |it| (0..100).filter(|it| *it != 42).all(|number| is_fine(it, number)))
-        .await;
-    running.at_rest().await;
-    // A Gateway that is poisoned keeps its workload.
-    cluster.change("gateways", "shop", "web", |it| {
-        it["metadata"]["generateName"] = PANICS.into();
-        it["spec"]["listeners"][0]["port"] = 81.into();
-    });
-    running.until("it is named, too", |it| gateway_is(it, "Accepted", "False/InternalError")).await;
-    running.at_rest().await;
-    assert!(!cluster.get("deployments", "shop", "web-postern").is_null());
-    cluster.change("gateways", "shop", "web", |it| {
-        it["metadata"]["generateName"] = Value::Null;
-        it["spec"]["listeners"][0]["port"] = 80.into();
-    });
-    cluster.put(&route("web", 42, ""));
-    running
-        .until("all is well again", |it| is_fine(it, 42) && gateway_is(it, "Accepted", "True/Accepted"))
-        .await;
-}
-
-#[tokio::test]
-async fn poisoned_gateway_keeps_its_workload_when_the_operator_restarts() {
-    let cluster = Cluster::default();
-    cluster.put(&shop());
-    let running = start(&cluster);
-    let is_there = |it: &Cluster| !it.get("deployments", "shop", "other-postern").is_null();
-    running.until("there is a Deployment", is_there).await;
-    running.at_rest().await;
-    drop(running);
-    cluster.change("gateways", "shop", "other", |it| {
-        it["metadata"]["generateName"] = PANICS.into();
-    });
-    let running = start(&cluster);
-    let told =
-        |it: &Cluster| condition(&it.get("gateways", "shop", "other")["status"]["conditions"], "Accepted");
-    running.until("it is named", |it| told(it) == "False/InternalError").await;
-    running.at_rest().await;
-    assert!(is_there(&cluster));
 }

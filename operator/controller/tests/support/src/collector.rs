@@ -81,3 +81,8 @@ pub fn attribute(span: &Span, key: &str) -> Option<String> {
 pub fn has_failed(span: &Span) -> bool {
     span.status.as_ref().is_some_and(|status| status.code == StatusCode::Error as i32)
 }
+
+/// Returns the children of a span.
+pub fn below<'a>(parent: &Span, spans: &'a [Span]) -> Vec<&'a Span> {
+    spans.iter().filter(|span| span.parent_span_id == parent.span_id).collect()
+}

@@ -5,6 +5,7 @@ mod kinds;
 mod owners;
 mod response;
 mod server;
+mod wait;
 mod watches;
 
 use std::collections::BTreeMap;

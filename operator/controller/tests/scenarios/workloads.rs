@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use postern_controller_support::Cluster;
 use serde_json::json;
 use tokio::time::sleep;
 
 use super::{SHOP, gateway_is, has_no_workload, has_workload, shop, start};
-use postern_controller_support::Cluster;
 
 /// A foreign ServiceAccount with the name of ours.
 const ACCOUNT: &str = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: web-postern, namespace: shop}";

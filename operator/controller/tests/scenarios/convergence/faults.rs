@@ -9,9 +9,8 @@ use futures::future;
 use http::{Method, Request, StatusCode};
 use kube::Client;
 use kube::client::Body;
-use tokio::time::{Instant, sleep};
-
 use postern_controller_support::{Answer, Cluster, failure};
+use tokio::time::{Instant, sleep};
 
 /// The way from operators to an API server. Clones share it.
 #[derive(Clone)]

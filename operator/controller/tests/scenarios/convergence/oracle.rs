@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::ObjectKey;
+use postern_controller_support::{Cluster, Key, is_managed};
 use postern_translate::Translation;
 use serde_json::{Value, json};
-
-use postern_controller_support::{Cluster, Key, is_managed};
 
 /// Fields that may differ: times, versions, and whether a rollout had to prove something.
 const IGNORED: [&str; 4] = ["lastTransitionTime", "managedFields", "postern.dev/watched", "resourceVersion"];

@@ -16,6 +16,8 @@ use std::time::Duration;
 
 use faults::Faults;
 use postern_config::ObjectKey;
+use postern_controller::{Acknowledged, Acknowledgements, listener_sets};
+use postern_controller_support::Cluster;
 use postern_translate::snapshot::Hosts;
 use serde_json::{Value, json};
 use tokio::runtime;
@@ -23,8 +25,6 @@ use tokio::time::{Instant, sleep};
 use users::Users;
 
 use super::{CONTROLLER, Running, SHOP, start_with};
-use crate::translate::observe::{Acknowledged, Acknowledgements, listener_sets};
-use postern_controller_support::Cluster;
 
 /// How many random runs there are, unless FAULT_RUNS says so.
 const RUNS: u64 = 20;

@@ -1,9 +1,9 @@
 //! Rollouts: a new release reaches a few Gateways at a time, and no further one after a failure.
 
+use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 
 use super::{SHOP, start, start_release};
-use postern_controller_support::Cluster;
 
 const GATEWAYS: [&str; 5] = ["a", "b", "c", "d", "e"];
 

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use postern_config::ResourceKey;
+use postern_controller::Acknowledged;
+use postern_controller_support::Cluster;
 use serde_json::Value;
 
 use super::status::{EXTRA, listener_set_is};
 use super::{condition, gateway_is, shop};
-use crate::translate::observe::Acknowledged;
-use postern_controller_support::Cluster;
 
 /// Returns the kind and the note of each Event about a refusal.
 fn refusals(cluster: &Cluster) -> Vec<(String, String)> {

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::{Running, SHOP, gateway_is, has_workload, start};
-use postern_controller_support::Cluster;
 
 /// Sets the `parametersRef` of the Gateway `shop/web`.
 fn refer(cluster: &Cluster) {

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::{gateway_is, shop};
-use postern_controller_support::Cluster;
 
 fn set_image(deployment: &mut Value, image: &str) {
     deployment["spec"]["template"]["spec"]["containers"][0]["image"] = image.into();

@@ -17,6 +17,8 @@ use http_body_util::{BodyExt, Full};
 use kube::client::Body;
 use postern_config::wire::{self, ClientState, Report, Update};
 use postern_config::{Config, Inventory, ObjectKey, Version};
+use postern_controller::channel::{Authority, serve};
+use postern_controller::{Acknowledged, Acknowledgements, ClusterState, DesiredState, Telemetry};
 use postern_dataplane::Channel;
 use postern_translate::{Plan, Translation};
 use rustls::pki_types::pem::PemObject;
@@ -30,14 +32,6 @@ use tokio::task::JoinHandle;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tonic::{Status, Streaming};
-
-use crate::channel::ca::Authority;
-use crate::channel::identity::TokenReviewer;
-use crate::channel::push::serve;
-use crate::telemetry::Telemetry;
-use crate::translate::DesiredState;
-use crate::translate::observe::{Acknowledged, Acknowledgements};
-use crate::watch::ClusterState;
 
 /// Time limit for each step, generous enough for a busy machine.
 const STEP_TIMEOUT: Duration = Duration::from_secs(20);
@@ -71,10 +65,16 @@ impl World {
         let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
         let (_, tls) = watch::channel(Some(authority.server_config().expect("a certificate")));
         let (_, sessions) = watch::channel(Some(authority.session_secrets()));
-        let reviews = TokenReviewer::new(api_server(), seen.clone());
         let telemetry = Telemetry::default();
-        let operator =
-            tokio::spawn(serve(listener, tls, reviews, seen, sessions, acknowledged_to, telemetry.clone()));
+        let operator = tokio::spawn(serve(
+            listener,
+            tls,
+            api_server(),
+            seen,
+            sessions,
+            acknowledged_to,
+            telemetry.clone(),
+        ));
         Self { folder, address, current, acknowledged, operator, telemetry }
     }
 
@@ -216,13 +216,23 @@ impl Client {
         state: &ClientState,
         held: &Inventory,
     ) -> Result<Self, Status> {
-        let channel = world.channel(token);
-        let mut client = within("connecting", channel.connect(world.address)).await.expect("a connection");
+        Self::connect(&world.channel(token), world.address, !token.is_empty(), state, held).await
+    }
+
+    /// Subscribes at any operator, with the token of the channel or without one.
+    pub async fn connect(
+        channel: &Channel,
+        operator: SocketAddr,
+        has_token: bool,
+        state: &ClientState,
+        held: &Inventory,
+    ) -> Result<Self, Status> {
+        let mut client = within("connecting", channel.connect(operator)).await.expect("a connection");
         let (reports, mut sent) = mpsc::channel(8);
         let hello = wire::hello(state, held);
         let reports_out = stream::iter(hello).chain(stream::poll_fn(move |cx| sent.poll_recv(cx)));
         let mut request = tonic::Request::new(reports_out);
-        if !token.is_empty() {
+        if has_token {
             request.metadata_mut().insert("authorization", channel.credential().expect("a token"));
         }
         let updates = within("subscribing", client.subscribe(request)).await?.into_inner();
@@ -306,7 +316,7 @@ fn jwt(name: &str) -> String {
     format!("e30.{}.signature", URL_SAFE_NO_PAD.encode(claims.to_string()))
 }
 
-/// Answers TokenReviewer, and nothing else.
+/// Answers TokenReviews, and nothing else.
 fn api_server() -> kube::Client {
     let service = tower::service_fn(async |request: Request<Body>| {
         assert_eq!(request.uri().path(), "/apis/authentication.k8s.io/v1/tokenreviews");

@@ -11,6 +11,7 @@ use std::time::{Duration, SystemTime};
 use futures::{Stream, future, stream};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use kube::Client;
 use postern_config::wire::{
     self, ConfigServer, ConfigService, HeldResources, MAX_MESSAGE_SIZE, Malformed, Report, Update,
 };
@@ -25,7 +26,7 @@ use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::channel::desired::{DesiredConfig, DesiredConfigs, publish};
-use crate::channel::identity::{Authenticate, Denied, Identity};
+use crate::channel::identity::{Authenticate, Denied, Identity, TokenReviewer};
 use crate::channel::pending::{Guest, Lobby};
 use crate::channel::session_keys::SessionSecrets;
 use crate::channel::tracker::{Peer, Tracker};
@@ -40,7 +41,7 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 const HELLO_TIMEOUT: Duration = Duration::from_secs(10);
 const ACK_TIMEOUT: Duration = Duration::from_secs(30);
 /// Time limit for a connection without an authenticated stream.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
+pub const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// HTTP/2 keep-alive: how often a silent peer is pinged, and how long it has to answer.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -53,17 +54,18 @@ const MAX_REPORTS_PER_SECOND: u32 = 1000;
 
 /// Serves configuration until the runtime ends.
 ///
-/// `tls` is read for every connection; until it is known, connections are closed. What data planes acknowledge is sent to
-/// `acknowledged`.
+/// `tls` is read for every connection; until it is known, connections are closed. `client` reviews the tokens of data planes.
+/// What they acknowledge is sent to `acknowledged`.
 pub async fn serve(
     listener: TcpListener,
     tls: watch::Receiver<Option<Arc<ServerConfig>>>,
-    authenticate: impl Authenticate,
+    client: Client,
     current: watch::Receiver<Option<Arc<DesiredState>>>,
     sessions: watch::Receiver<Option<SessionSecrets>>,
     acknowledged: watch::Sender<Acknowledgements>,
     telemetry: Telemetry,
 ) {
+    let authenticate = TokenReviewer::new(client, current.clone());
     let tracker = Tracker::new(acknowledged, telemetry);
     let (desired_to, desired) = watch::channel(None);
     let shared = Arc::new(Shared { authenticate, desired, tracker: Arc::clone(&tracker) });
@@ -354,6 +356,3 @@ impl ReportRateLimit {
         Ok(())
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,6 +1,5 @@
 //! Bursts of changes: every route gets its status, and `attachedRoutes` is written at a limited rate.
 
-use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -8,25 +7,14 @@ use futures::FutureExt;
 use http::{Method, Request, StatusCode};
 use kube::Client;
 use kube::client::Body;
-use postern_config::ObjectKey;
 use postern_controller_support::shop::{route, route_in};
-use postern_translate::snapshot::{Hosts, Settings, Snapshot};
-use postern_translate::translate;
+use postern_controller_support::{Cluster, failure};
+use postern_translate::snapshot::Hosts;
 use postern_translate::workload::CONTROLLER_ANNOTATION;
 use serde_json::json;
-use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use super::{CONTROLLER, Running, SHOP, has_no_workload, has_workload, shop, start, start_with};
-use crate::channel::desired::publish;
-use crate::channel::session_keys::SessionSecrets;
-use crate::channel::tracker::Tracker;
-use crate::telemetry::Telemetry;
-use crate::translate::cpu_share::Budget;
-use crate::translate::observe::{Acknowledgements, WorkloadErrors};
-use crate::translate::{self, DesiredState, Inputs, Outputs};
-use crate::watch::{self as cluster_watch, ClusterState};
-use postern_controller_support::{Cluster, failure};
 
 #[tokio::test]
 async fn attached_routes_are_written_at_a_limited_rate_during_a_burst() {
@@ -210,74 +198,4 @@ async fn objects_that_no_gateway_needs_are_not_translated() {
     let desired = running.desired.borrow().clone().expect("a translation");
     assert!(desired.cluster.objects.services.len() > 50, "they are seen");
     assert_eq!(translations(&running), before);
-}
-
-#[tokio::test(start_paused = true)]
-async fn change_is_translated_at_once_while_another_namespace_storms() {
-    let cluster = Cluster::default();
-    cluster.put(SHOP);
-    let (state_to, state) = watch::channel(None);
-    tokio::spawn(cluster_watch::run(cluster.client(), Default::default(), state_to, Telemetry::default()));
-    let (desired_to, mut desired) = watch::channel(None);
-    let (_acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
-    let (_errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
-    let inputs = Inputs { settings: Settings::default(), cluster: state, acknowledged, workload_errors };
-    let outputs = Outputs { desired: desired_to, translations: watch::Sender::default() };
-    // By the clock of the test, translations take no time. After this one, changes of its namespace wait for a second.
-    let mut budget = Budget::default();
-    let stormy = BTreeSet::from(["stormy".to_owned()]);
-    budget.spend(&stormy, Duration::from_millis(200), tokio::time::Instant::now());
-    tokio::spawn(translate::run(inputs, outputs, budget, Telemetry::default()));
-    let limit = Duration::from_secs(20);
-    let has = |routes: usize| {
-        move |it: &Option<Arc<DesiredState>>| {
-            it.as_ref().is_some_and(|it| it.cluster.objects.http_routes.len() == routes)
-        }
-    };
-    timeout(limit, desired.wait_for(has(1))).await.expect("in time").expect("the first state is translated");
-
-    cluster.put(&route_in("stormy", 0));
-    sleep(Duration::from_millis(300)).await;
-    assert!(has(1)(&desired.borrow()), "a change in the storm waits");
-    let began = tokio::time::Instant::now();
-    cluster.put(&route(0));
-    timeout(limit, desired.wait_for(has(3))).await.expect("in time").expect("both changes are translated");
-    assert!(began.elapsed() < Duration::from_millis(100), "{:?}", began.elapsed());
-}
-
-#[tokio::test(start_paused = true)]
-async fn propagation_is_measured_from_the_first_change_that_waits_for_translation() {
-    let (cluster, gateway) = (Cluster::default(), ObjectKey::new("shop", "web"));
-    cluster.put(SHOP);
-    let (state_to, mut state) = watch::channel(None);
-    tokio::spawn(cluster_watch::run(cluster.client(), Default::default(), state_to, Telemetry::default()));
-    let (current_to, current) = watch::channel(None);
-    let (desired_to, mut desired) = watch::channel(None);
-    let (_, sessions) = watch::channel(Some(SessionSecrets::new([])));
-    let tracker = Tracker::new(watch::Sender::default(), Telemetry::default());
-    tokio::spawn(publish(current, sessions, desired_to, tracker));
-    let mut translate_with = async |routes: usize| {
-        let has_them = |it: &Option<Arc<ClusterState>>| {
-            it.as_ref().is_some_and(|state| state.objects.http_routes.len() == routes)
-        };
-        let cluster = state.wait_for(has_them).await.expect("it is watched").clone().expect("a state");
-        let snapshot = Snapshot { objects: cluster.objects.clone(), ..Snapshot::default() };
-        let translation = Arc::new(translate(&snapshot));
-        current_to.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
-        sleep(Duration::from_millis(1)).await;
-        desired
-            .borrow_and_update()
-            .as_ref()
-            .and_then(|all| all[&gateway].borrow().since)
-            .expect("it is measured")
-    };
-    let limit = Duration::from_secs(20);
-    timeout(limit, translate_with(1)).await.expect("the first state is translated");
-
-    let began = tokio::time::Instant::now();
-    cluster.put(&route(0));
-    sleep(Duration::from_secs(5)).await;
-    cluster.put(&route(1));
-    let since = timeout(limit, translate_with(3)).await.expect("both routes are translated");
-    assert!(since - began < Duration::from_secs(5), "{:?}", since - began);
 }

@@ -1,16 +1,17 @@
 //! Tests of the channel between an operator and data planes, over real sockets, with an API server that reviews tokens.
 
 mod log_level;
-mod world;
+pub mod world;
 
 use std::time::Duration;
 
-use super::IDLE_TIMEOUT;
 use postern_config::wire::{self, ClientState};
 use postern_config::{
     Backend, BackendKey, Certificate, Config, Digest, Inventory, Listener, ObjectKey, PrivateKey, Protocol,
     Route, RouteName, VersionedConfig,
 };
+use postern_controller::Acknowledged;
+use postern_controller::channel::IDLE_TIMEOUT;
 use postern_dataplane::{Binds, Plane, Settings, Subscriber, install_crypto};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
@@ -221,9 +222,7 @@ async fn data_plane_ahead_of_this_replica_keeps_its_generation() {
         ..Client::state(&update)
     };
     client.report(wire::report(&state)).await;
-    let is_kept = |state: &crate::translate::observe::Acknowledged| {
-        state.generation == Some(1) && !state.failed_listeners.is_empty()
-    };
+    let is_kept = |state: &Acknowledged| state.generation == Some(1) && !state.failed_listeners.is_empty();
     world.acknowledged(|state| state.is_some_and(is_kept)).await;
 }
 
@@ -235,9 +234,8 @@ async fn a_port_that_cannot_be_opened_is_reported_by_listener() {
     let update = client.update().await;
     let state = ClientState { failed: [(80.into(), "in use".into())].into(), ..Client::state(&update) };
     client.report(wire::report(&state)).await;
-    let is_named = |state: &crate::translate::observe::Acknowledged| {
-        state.failed_listeners.get("web").map(String::as_str) == Some("in use")
-    };
+    let is_named =
+        |state: &Acknowledged| state.failed_listeners.get("web").map(String::as_str) == Some("in use");
     world.acknowledged(|state| state.is_some_and(is_named)).await;
 }
 
@@ -260,7 +258,7 @@ async fn refused_certificate_is_reported_and_the_previous_one_is_kept() {
     world.generation(1).await;
 
     world.publish(2, with_key(with_endpoints(listens(80), 1), &chain, "no key"), Config::default());
-    let refuses = |state: &crate::translate::observe::Acknowledged| {
+    let refuses = |state: &Acknowledged| {
         state.generation == Some(2) && state.refused.keys().any(|it| it.to_string() == "certificate/shop/tls")
     };
     world.acknowledged(|state| state.is_some_and(refuses)).await;
@@ -309,7 +307,7 @@ async fn refusals_are_reported_by_listener_and_route_with_the_release_of_the_dat
     let state = ClientState { release: "0.0.9".into(), refused: refused.into(), ..Client::state(&update) };
     client.report(wire::report(&state)).await;
     let why = |key: &str| format!("{key}: unknown field `x` (data plane 0.0.9)");
-    let is_reported = |state: &crate::translate::observe::Acknowledged| {
+    let is_reported = |state: &Acknowledged| {
         state.refused_listeners.get("web") == Some(&why("listener/web"))
             && state.refused_routes.get(&name) == Some(&why("route/HTTPRoute/shop/app"))
             && state.refused_routes.get(&login) == Some(&why("backend/shop/a:80"))

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::addresses::EXPERIMENTAL;
 use super::{Running, SHOP, condition, gateway_is, has_no_workload, has_workload, shop, start};
-use postern_controller_support::Cluster;
 
 const CLASS: &str = "apiVersion: gateway.networking.k8s.io/v1\nkind: GatewayClass\nmetadata: {name: postern}\n\
                      spec: {controllerName: postern.dev/gateway-controller}";

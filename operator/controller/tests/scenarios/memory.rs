@@ -1,9 +1,9 @@
 //! The memory of the operator: what others store in their objects is not kept.
 
+use postern_controller_support::Cluster;
 use serde_json::json;
 
 use super::{SHOP, parents, start};
-use postern_controller_support::Cluster;
 
 /// How many large objects of each kind there are, and how large each is.
 const COUNT: usize = 100;

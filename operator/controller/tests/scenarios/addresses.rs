@@ -1,9 +1,9 @@
 //! Addresses: those that a Gateway asks for, with Services of their own where they need one, and their routability where it exists.
 
+use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 
 use super::{SHOP, condition, gateway_is, shop, start};
-use postern_controller_support::Cluster;
 
 /// The CRD of Gateways with experimental fields.
 pub(super) const EXPERIMENTAL: &str = r#"

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use postern_controller_support::Cluster;
 use postern_translate::snapshot::Hosts;
 use serde_json::{Value, json};
 
 use super::{Running, SHOP, condition, start_with};
-use postern_controller_support::Cluster;
 
 const INGRESS: &str = r#"
 apiVersion: networking.k8s.io/v1

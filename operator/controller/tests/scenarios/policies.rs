@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::{SHOP, condition, start};
-use postern_controller_support::Cluster;
 
 const POLICY: &str = r#"
 apiVersion: gateway.networking.k8s.io/v1

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use http::StatusCode;
+use postern_controller_support::Cluster;
 use serde_json::json;
 use tokio::time::sleep;
 
 use super::{Running, SHOP, condition, parents, shop, start};
-use postern_controller_support::Cluster;
 
 #[tokio::test]
 async fn missing_kind_stops_no_other() {

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use postern_controller::Acknowledged;
+use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::{SHOP, condition, gateway_is, parents, shop, start};
-use crate::translate::observe::Acknowledged;
-use postern_controller_support::Cluster;
 
 #[tokio::test]
 async fn programmed_waits_for_an_address_and_an_acknowledgement() {

@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use postern_config::ObjectKey;
+use postern_controller_support::Cluster;
 use postern_translate::workload::pod_selector_name;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use super::{CONTROLLER, Running, SHOP, condition, gateway_is, shop, start};
-use postern_controller_support::Cluster;
 
 const X_BACKEND: &str = "
 apiVersion: gateway.networking.x-k8s.io/v1alpha1
