@@ -19,11 +19,8 @@ use tokio::time::{Instant, timeout};
 
 use super::jobs::Jobs;
 use super::{Applier, TIMEOUT, delete_params, next_backoff};
-use crate::object::ObjectRef;
+use crate::object::{ObjectRef, gateway_api_owner};
 use crate::translate::DesiredState;
-
-/// What the API groups of the Gateway API begin with. Others have a kind `Gateway`, too.
-const GROUPS: &str = "gateway.networking.";
 
 /// The deletions that are under way, and those that have failed.
 #[derive(Default)]
@@ -149,10 +146,7 @@ impl Applier {
     ) -> Verdict<'a> {
         let annotations = metadata.annotations.as_ref();
         let is_ours = annotations.and_then(|all| all.get(CONTROLLER_ANNOTATION)) == Some(&self.controller);
-        let mut owners =
-            metadata.owner_references.iter().flatten().filter(|it| it.api_version.starts_with(GROUPS));
-        let owner =
-            owners.find(|owner| [GatewaySpec::KIND, XBackendSpec::KIND].contains(&owner.kind.as_str()));
+        let owner = gateway_api_owner(metadata);
         let Some(owner) = owner.filter(|_| is_ours && metadata.deletion_timestamp.is_none()) else {
             return Verdict::Keep;
         };

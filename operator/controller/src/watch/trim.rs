@@ -1,9 +1,9 @@
 //! Trims objects to what is used of them before they are kept. Anybody who may create objects decides how large they are, and a few
 //! hundred Secrets of a mebibyte would otherwise fill the operator's memory.
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
 use kube::api::DynamicObject;
-use postern_translate::api::{GatewaySpec, Kind, ListenerSetSpec, XBackendSpec};
+use postern_translate::api::{Kind, ListenerSetSpec};
 use postern_translate::workload::CA_KEY;
 use postern_translate::{
     AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_CERTIFICATE_ENTRY,
@@ -11,6 +11,7 @@ use postern_translate::{
 use serde_json::{Map, Value};
 
 use super::WatchTarget;
+use crate::object::gateway_api_owner;
 
 /// The longest annotation of an Ingress that is kept, in bytes: what is longer is a snippet for nginx, of which the name says enough.
 const MAX_ANNOTATION: usize = 1024;
@@ -27,7 +28,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     }
     match (target.managed, target.kind) {
         // Anybody may set our label. Without such an owner the object is not ours, and nothing else of it matters.
-        (true, _) if !is_of_gateway_or_x_backend(metadata) => {
+        (true, _) if gateway_api_owner(metadata).is_none() => {
             *data = Value::Object(Map::new());
             (metadata.annotations, metadata.labels) = (None, None);
         }
@@ -64,11 +65,6 @@ fn status_writers(written: Vec<ManagedFieldsEntry>) -> Vec<ManagedFieldsEntry> {
     let mut kept = Vec::from_iter(of_status.map(|it| ManagedFieldsEntry { fields_v1: None, ..it }));
     kept.shrink_to_fit();
     kept
-}
-
-fn is_of_gateway_or_x_backend(metadata: &ObjectMeta) -> bool {
-    let mut owners = metadata.owner_references.iter().flatten();
-    owners.any(|owner| [GatewaySpec::KIND, XBackendSpec::KIND].contains(&owner.kind.as_str()))
 }
 
 fn trim_input(kind: &str, data: &mut Value) {
@@ -127,6 +123,7 @@ mod tests {
 
     use base64::Engine;
     use base64::engine::general_purpose::STANDARD;
+    use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
     use postern_translate::kinds::{AnyObject, KINDS};
     use postern_translate::snapshot::{Infrastructure, Snapshot};
     use postern_translate::translate;
@@ -190,6 +187,22 @@ mod tests {
                 (is_kept, None),
                 "{kind}"
             );
+        }
+    }
+
+    #[test]
+    fn managed_objects_are_kept_only_for_owners_of_the_gateway_api() {
+        for (api_version, kind, is_kept) in [
+            ("gateway.networking.k8s.io/v1", "Gateway", true),
+            ("gateway.networking.x-k8s.io/v1alpha1", "XBackend", true),
+            ("gateway.networking.k8s.io/v1", "HTTPRoute", false),
+            ("networking.istio.io/v1", "Gateway", false),
+        ] {
+            let owner = json!({ "apiVersion": api_version, "kind": kind, "name": "web", "uid": "1" });
+            let object = json!({ "metadata": { "name": "a", "ownerReferences": [owner] }, "spec": {} });
+            let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
+            trim(WatchTarget { kind: "Deployment", managed: true }, &mut object);
+            assert_eq!(object.data.get("spec").is_some(), is_kept, "{kind} of {api_version}");
         }
     }
 

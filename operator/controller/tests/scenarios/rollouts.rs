@@ -107,3 +107,24 @@ async fn paused_deployments_keep_no_other_from_an_upgrade() {
     let running = start_release(&cluster, "example.com/postern:2");
     running.until("two that run are upgraded", |it| upgraded(it) == ["a", "b", "c", "d"]).await;
 }
+
+#[tokio::test]
+async fn paused_deployment_waits_after_a_failed_rollout() {
+    let cluster = Cluster::default();
+    run_first_release(&cluster, &GATEWAYS).await;
+    let running = start_release(&cluster, "example.com/postern:2");
+    running.until("two are upgraded", |it| upgraded(it) == ["a", "b"]).await;
+    let stuck = json!({ "type": "Progressing", "status": "False", "reason": "ProgressDeadlineExceeded" });
+    set_status(&cluster, "b", &json!({ "replicas": 2, "updatedReplicas": 1, "conditions": [stuck] }));
+    running.at_rest().await;
+
+    cluster.change("deployments", "shop", "e-postern", |it| it["spec"]["paused"] = true.into());
+    running.at_rest().await;
+    assert_eq!(upgraded(&cluster), ["a", "b"], "it would run the failed release as soon as it is resumed");
+    let metrics = running.telemetry.text();
+    assert!(metrics.contains("postern_waiting_rollouts 3"), "{metrics}");
+
+    // `a` and `c` take both turns, and the paused one needs none.
+    complete(&cluster, "b");
+    running.until("it is upgraded before `d`", |it| upgraded(it) == ["a", "b", "c", "e"]).await;
+}
