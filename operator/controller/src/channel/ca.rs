@@ -1,4 +1,4 @@
-//! The certificate authority of the channel: data planes trust the operator by it, and it is rotated without interruption.
+//! The CA by which data planes trust the operator, and its rotation without interruption.
 //!
 //! It is stored in a Secret in the operator's namespace. The leader creates and rotates it, and every replica reads it. A new CA
 //! is trusted for an hour before it signs anything, which is longer than a ConfigMap takes to reach every pod, and an old one

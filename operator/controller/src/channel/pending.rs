@@ -1,5 +1,5 @@
-//! Connections of data planes on which nobody has been let in yet. When they are too many, those of whoever has most of them have to
-//! go: a flood from one pod keeps no other from showing its token.
+//! Limits the connections that have not authenticated yet. When there are too many, the oldest one of the address that has the most
+//! is evicted, so that a flood from one pod keeps no other pod from presenting its token.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::net::IpAddr;
@@ -7,78 +7,78 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::oneshot;
 
-/// Maximum number of these connections.
-const MAX_GUESTS: usize = 1024;
+/// Maximum number of pending connections.
+const MAX_PENDING: usize = 1024;
 
-/// All connections that wait.
+/// All connections that have not authenticated yet.
 #[derive(Debug, Default)]
-pub struct Lobby(Mutex<Guests>);
+pub struct PendingConnections(Mutex<State>);
 
 #[derive(Debug, Default)]
-struct Guests {
-    /// By address, the oldest first. A sender is dropped to send its connection away.
+struct State {
+    /// By address, the oldest first. A sender is dropped to evict its connection.
     of_addresses: BTreeMap<IpAddr, VecDeque<(u64, oneshot::Sender<()>)>>,
     count: usize,
     next: u64,
 }
 
-/// A place in the lobby. Whoever drops it has left, or was let in.
+/// One pending connection. Drop it when the connection has ended or authenticated.
 #[derive(Debug)]
-pub struct Guest {
-    lobby: Arc<Lobby>,
+pub struct Pending {
+    connections: Arc<PendingConnections>,
     address: IpAddr,
     number: u64,
     stays: oneshot::Receiver<()>,
 }
 
-impl Lobby {
-    /// Takes in a connection. Where there is no place, another one has to go: the oldest of the address with the most.
-    pub fn enter(self: &Arc<Self>, address: IpAddr) -> Guest {
-        let mut guests = self.lock();
-        if guests.count >= MAX_GUESTS {
-            let most = guests.of_addresses.iter().max_by_key(|(_, guests)| guests.len());
+impl PendingConnections {
+    /// Adds a connection. At the limit, this evicts the oldest connection of the address that has the most.
+    pub fn add(self: &Arc<Self>, address: IpAddr) -> Pending {
+        let mut state = self.lock();
+        if state.count >= MAX_PENDING {
+            let most = state.of_addresses.iter().max_by_key(|(_, queue)| queue.len());
             if let Some((address, number)) = most.and_then(|(address, all)| Some((*address, all.front()?.0)))
             {
-                guests.remove(address, number);
+                state.remove(address, number);
             }
         }
         let (sender, stays) = oneshot::channel();
-        let number = guests.next;
-        guests.next += 1;
-        guests.count += 1;
-        guests.of_addresses.entry(address).or_default().push_back((number, sender));
-        Guest { lobby: Arc::clone(self), address, number, stays }
+        let number = state.next;
+        state.next += 1;
+        state.count += 1;
+        state.of_addresses.entry(address).or_default().push_back((number, sender));
+        Pending { connections: Arc::clone(self), address, number, stays }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Guests> {
+    fn lock(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Guests {
+impl State {
     fn remove(&mut self, address: IpAddr, number: u64) {
-        let Some(guests) = self.of_addresses.get_mut(&address) else { return };
-        if let Some(place) = guests.iter().position(|(it, _)| *it == number) {
-            guests.remove(place);
+        let Some(queue) = self.of_addresses.get_mut(&address) else { return };
+        if let Some(place) = queue.iter().position(|(it, _)| *it == number) {
+            queue.remove(place);
             self.count -= 1;
         }
-        if guests.is_empty() {
+        if queue.is_empty() {
             self.of_addresses.remove(&address);
         }
     }
 }
 
-impl Guest {
-    /// Returns once the connection has to go.
-    pub async fn sent_away(&mut self) {
+impl Pending {
+    /// Returns once the connection is evicted.
+    pub async fn evicted(&mut self) {
         // Nothing is ever sent.
         let _ = (&mut self.stays).await;
     }
 }
 
-impl Drop for Guest {
+impl Drop for Pending {
     fn drop(&mut self) {
-        self.lobby.lock().remove(self.address, self.number);
+        self.connections.lock().remove(self.address, self.number);
     }
 }
 
@@ -90,21 +90,21 @@ mod tests {
 
     #[test]
     fn flood_of_connections_from_one_address_keeps_no_other_out() {
-        let lobby = Arc::new(Lobby::default());
+        let connections = Arc::new(PendingConnections::default());
         let address = |last: u8| IpAddr::from([10, 0, 0, last]);
-        let mut others: Vec<Guest> = (1..=5).map(|last| lobby.enter(address(last))).collect();
-        let mut flood: Vec<Guest> = (0..2 * MAX_GUESTS).map(|_| lobby.enter(address(9))).collect();
-        others.push(lobby.enter(address(6)));
-        let stays = |guest: &mut Guest| guest.sent_away().now_or_never().is_none();
+        let mut others: Vec<Pending> = (1..=5).map(|last| connections.add(address(last))).collect();
+        let mut flood: Vec<Pending> = (0..2 * MAX_PENDING).map(|_| connections.add(address(9))).collect();
+        others.push(connections.add(address(6)));
+        let stays = |pending: &mut Pending| pending.evicted().now_or_never().is_none();
         assert!(others.iter_mut().all(stays));
-        let left = flood.iter_mut().filter_map(|guest| stays(guest).then_some(guest.number));
+        let left = flood.iter_mut().filter_map(|pending| stays(pending).then_some(pending.number));
         let left: Vec<u64> = left.collect();
-        assert_eq!(left.len(), MAX_GUESTS - others.len());
+        assert_eq!(left.len(), MAX_PENDING - others.len());
         assert!(
-            left.is_sorted() && left.last() == Some(&(2 * MAX_GUESTS as u64 + 4)),
-            "the oldest have to go"
+            left.is_sorted() && left.last() == Some(&(2 * MAX_PENDING as u64 + 4)),
+            "the oldest are evicted"
         );
         drop((others, flood));
-        assert_eq!(lobby.lock().count, 0);
+        assert_eq!(connections.lock().count, 0);
     }
 }

@@ -27,14 +27,14 @@ use tonic::{Request, Response, Status, Streaming};
 
 use crate::channel::desired::{DesiredConfig, DesiredConfigs, publish};
 use crate::channel::identity::{Authenticate, Denied, Identity, TokenReviewer};
-use crate::channel::pending::{Guest, Lobby};
+use crate::channel::pending::{Pending, PendingConnections};
 use crate::channel::session_keys::SessionSecrets;
 use crate::channel::tracker::{Peer, Tracker};
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
 use crate::translate::observe::Acknowledgements;
 
-/// Maximum number of open connections, those on which nobody has been let in yet included.
+/// Maximum number of open connections, including those that have not authenticated yet.
 const MAX_CONNECTIONS: usize = 4096;
 /// Time limits for the TLS handshake, for a data plane's first report, and for its acknowledgement of an update.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -78,7 +78,7 @@ async fn accept<A: Authenticate>(
     shared: Arc<Shared<A>>,
 ) {
     let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
-    let lobby = Arc::new(Lobby::default());
+    let unauthenticated = Arc::new(PendingConnections::default());
     // Dropped, and thereby closed, with this loop.
     let mut connections = JoinSet::new();
     loop {
@@ -91,12 +91,12 @@ async fn accept<A: Authenticate>(
         };
         let Some(tls) = tls.borrow().clone() else { continue };
         let shared = Arc::clone(&shared);
-        let guest = lobby.enter(peer.ip());
+        let pending = unauthenticated.add(peer.ip());
         connections.spawn(async move {
             let (streams_to, streams) = watch::channel(0);
             let served = tokio::select! {
                 served = connection(stream, tls, shared, streams_to) => served,
-                () = has_to_go(guest, streams) => Err(io::Error::other("too many connections without a token")),
+                () = is_evicted(pending, streams) => Err(io::Error::other("too many connections without a token")),
             };
             if let Err(error) = served {
                 tracing::debug!(%error, "connection of a data plane failed");
@@ -106,14 +106,14 @@ async fn accept<A: Authenticate>(
     }
 }
 
-/// Returns once the connection has to make room for others. None has to on which a stream was authenticated.
-async fn has_to_go(mut guest: Guest, mut streams: watch::Receiver<usize>) {
-    let is_let_in = async { streams.wait_for(|count| *count > 0).await.is_ok() };
+/// Returns once the connection has to make room for others. Authenticated connections are never evicted.
+async fn is_evicted(mut pending: Pending, mut streams: watch::Receiver<usize>) {
+    let is_authenticated = async { streams.wait_for(|count| *count > 0).await.is_ok() };
     tokio::select! {
-        () = guest.sent_away() => return,
-        _ = is_let_in => {}
+        () = pending.evicted() => return,
+        _ = is_authenticated => {}
     }
-    drop(guest);
+    drop(pending);
     future::pending().await
 }
 

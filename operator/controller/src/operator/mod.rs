@@ -13,7 +13,7 @@ use crate::channel::{self, CaRotator};
 use crate::leader::Election;
 use crate::status::{Events, StatusWriter, refusals};
 use crate::telemetry::{self, Telemetry};
-use crate::translate::cpu_share::Budget;
+use crate::translate::cpu_share::CpuShare;
 use crate::translate::observe::{Acknowledgements, WorkloadErrors};
 use crate::translate::{self, DesiredState, Inputs};
 
@@ -112,7 +112,7 @@ impl Operator {
         tokio::spawn(crate::watch::run(client.clone(), settings.clone(), cluster_to, telemetry.clone()));
         tokio::spawn(refusals::run(acknowledged.clone(), desired.clone(), leads.clone(), events.clone()));
         let inputs = Inputs { settings, cluster, acknowledged, workload_errors };
-        tokio::spawn(translate::run(inputs, desired_to, Budget::default(), telemetry.clone()));
+        tokio::spawn(translate::run(inputs, desired_to, CpuShare::default(), telemetry.clone()));
         let applier = Applier::new(client.clone(), &controller, concurrent_rollouts, telemetry.clone());
         tokio::spawn(applier.run(desired.clone(), leads.clone(), ca, errors_to));
         let writer = StatusWriter::new(client, &controller, events, telemetry.clone());

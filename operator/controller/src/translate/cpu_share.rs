@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 /// The time that translations have taken lately.
 #[derive(Debug, Default)]
-pub struct Budget {
+pub struct CpuShare {
     /// The debt of each namespace, which is gone two seconds after its last translation. Those without any are left out.
     namespaces: BTreeMap<String, Duration>,
     /// The debt of all together.
@@ -31,7 +31,7 @@ const OF_ALL: Limit = Limit { burst: Duration::from_secs(1), share: 2 };
 /// Maximum time that a change waits.
 const MAX_WAIT: Duration = Duration::from_secs(1);
 
-impl Budget {
+impl CpuShare {
     /// Records a translation that ended now, of changes in these namespaces.
     pub fn spend(&mut self, namespaces: &BTreeSet<String>, took: Duration, now: Instant) {
         let since = self.since(now);
@@ -102,12 +102,12 @@ mod tests {
     /// Translates as often as possible for ten seconds, each time changes in the namespaces that `changed` returns for the number of
     /// the translation; returns how much time that takes.
     fn storm(took: Duration, changed: impl Fn(u32) -> BTreeSet<String>) -> Duration {
-        let (mut budget, start) = (Budget::default(), Instant::now());
+        let (mut cpu_share, start) = (CpuShare::default(), Instant::now());
         let (mut now, mut count) = (start, 0);
         while now < start + 10_000 * MS {
             let namespaces = changed(count);
-            now += budget.wait(&namespaces, now) + took;
-            budget.spend(&namespaces, took, now);
+            now += cpu_share.wait(&namespaces, now) + took;
+            cpu_share.spend(&namespaces, took, now);
             count += 1;
         }
         count * took
@@ -115,10 +115,10 @@ mod tests {
 
     #[test]
     fn changes_after_a_calm_are_translated_one_by_one() {
-        let (mut budget, mut now, one) = (Budget::default(), Instant::now(), namespaces([1]));
+        let (mut cpu_share, mut now, one) = (CpuShare::default(), Instant::now(), namespaces([1]));
         for _ in 0..100 {
-            assert_eq!(budget.wait(&one, now), Duration::ZERO);
-            budget.spend(&one, 5 * MS, now + 5 * MS);
+            assert_eq!(cpu_share.wait(&one, now), Duration::ZERO);
+            cpu_share.spend(&one, 5 * MS, now + 5 * MS);
             now += 100 * MS;
         }
     }
@@ -141,28 +141,28 @@ mod tests {
 
     #[test]
     fn calm_namespace_waits_for_no_storm_in_another() {
-        let (mut budget, mut now, took) = (Budget::default(), Instant::now(), 30 * MS);
+        let (mut cpu_share, mut now, took) = (CpuShare::default(), Instant::now(), 30 * MS);
         let (stormy, both) = (namespaces([1]), namespaces([1, 2]));
         for _ in 0..100 {
             let edit = now + 200 * MS;
-            while now + budget.wait(&stormy, now) < edit {
-                now += budget.wait(&stormy, now) + took;
-                budget.spend(&stormy, took, now);
+            while now + cpu_share.wait(&stormy, now) < edit {
+                now += cpu_share.wait(&stormy, now) + took;
+                cpu_share.spend(&stormy, took, now);
             }
             now = now.max(edit);
-            assert_eq!(budget.wait(&both, now), Duration::ZERO);
+            assert_eq!(cpu_share.wait(&both, now), Duration::ZERO);
             now += took;
-            budget.spend(&both, took, now);
+            cpu_share.spend(&both, took, now);
         }
-        assert!(budget.wait(&stormy, now) > Duration::ZERO);
+        assert!(cpu_share.wait(&stormy, now) > Duration::ZERO);
     }
 
     #[test]
     fn no_change_waits_longer_than_a_second() {
-        let (mut budget, now) = (Budget::default(), Instant::now());
-        budget.spend(&namespaces([1]), 60_000 * MS, now);
+        let (mut cpu_share, now) = (CpuShare::default(), Instant::now());
+        cpu_share.spend(&namespaces([1]), 60_000 * MS, now);
         for changed in [namespaces([1]), namespaces([2]), namespaces([])] {
-            assert_eq!(budget.wait(&changed, now), MAX_WAIT);
+            assert_eq!(cpu_share.wait(&changed, now), MAX_WAIT);
         }
     }
 }

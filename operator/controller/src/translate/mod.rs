@@ -18,7 +18,7 @@ use tokio::sync::watch::error::RecvError;
 use tokio::time::{self, timeout};
 
 use crate::telemetry::Telemetry;
-use crate::translate::cpu_share::Budget;
+use crate::translate::cpu_share::CpuShare;
 use crate::translate::guarded::{Suspects, guarded};
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
@@ -44,15 +44,15 @@ pub struct Inputs {
     pub workload_errors: watch::Receiver<WorkloadErrors>,
 }
 
-/// Translates after every change until an input ends. In a storm, changes wait for each other, for as long as `budget` says.
+/// Translates after every change until an input ends. In a storm, changes wait for each other, for as long as `cpu_share` says.
 pub async fn run(
     mut inputs: Inputs,
     desired: watch::Sender<Option<Arc<DesiredState>>>,
-    mut budget: Budget,
+    mut cpu_share: CpuShare,
     telemetry: Telemetry,
 ) {
     let (mut last, mut seen, mut observed) = (Last::default(), Reports::default(), SharedMap::default());
-    while let Some(namespaces) = inputs.next(&seen, &budget).await {
+    while let Some(namespaces) = inputs.next(&seen, &cpu_share).await {
         let Some(cluster) = inputs.cluster.borrow_and_update().clone() else { continue };
         let reports = Reports {
             cluster: cluster.clone(),
@@ -86,7 +86,7 @@ pub async fn run(
             last = task.await.unwrap_or_default();
             // The first translation makes everything, and is no sign of a storm.
             if !is_first {
-                budget.spend(&namespaces, began.elapsed(), time::Instant::now());
+                cpu_share.spend(&namespaces, began.elapsed(), time::Instant::now());
             }
         }
         let Some(translation) = last.translation.clone() else { continue };
@@ -96,11 +96,11 @@ pub async fn run(
 
 impl Inputs {
     /// Waits for changes until it is their turn; returns the namespaces that they are in, or `None` once an input has ended.
-    async fn next(&mut self, seen: &Reports, budget: &Budget) -> Option<BTreeSet<String>> {
+    async fn next(&mut self, seen: &Reports, cpu_share: &CpuShare) -> Option<BTreeSet<String>> {
         self.changed().await.ok()?;
         loop {
             let namespaces = self.changed_namespaces(seen);
-            let wait = budget.wait(&namespaces, time::Instant::now());
+            let wait = cpu_share.wait(&namespaces, time::Instant::now());
             // Even the shortest sleep takes up to a millisecond.
             if wait.is_zero() {
                 return Some(namespaces);
@@ -223,10 +223,10 @@ mod tests {
         let (_errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
         let inputs = Inputs { settings: Settings::default(), cluster: state, acknowledged, workload_errors };
         // By the clock of the test, translations take no time. After this one, changes of its namespace wait for a second.
-        let mut budget = Budget::default();
+        let mut cpu_share = CpuShare::default();
         let stormy = BTreeSet::from(["stormy".to_owned()]);
-        budget.spend(&stormy, Duration::from_millis(200), time::Instant::now());
-        tokio::spawn(run(inputs, desired_to, budget, Telemetry::default()));
+        cpu_share.spend(&stormy, Duration::from_millis(200), time::Instant::now());
+        tokio::spawn(run(inputs, desired_to, cpu_share, Telemetry::default()));
         let limit = Duration::from_secs(20);
         let has = |routes: usize| {
             move |it: &Option<Arc<DesiredState>>| {

@@ -1,4 +1,4 @@
-//! The namespaces that changed last. Who reads a state of the cluster may have skipped those before it, and learns here where anything
+//! The namespaces that changed last. A reader of the cluster's state may have skipped earlier states, and learns here where anything
 //! changed since the one that was read last.
 
 use std::collections::VecDeque;
