@@ -12,6 +12,7 @@ mod operator;
 mod queue;
 mod status;
 mod telemetry;
+mod time_share;
 mod translate;
 mod watch;
 

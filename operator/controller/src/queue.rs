@@ -2,8 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
+use std::time::Duration;
+
+use postern_common::Backoff;
 
 use crate::object::ObjectRef;
+
+/// The delay before work that has failed is queued again.
+pub const RETRY_BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(30));
 
 /// Maximum amount of work that is under way, and of one namespace: one with a slow admission webhook leaves room for others.
 const MAX_BUSY: usize = 16;

@@ -31,6 +31,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::object::ObjectRef;
+use crate::queue::RETRY_BACKOFF;
 use crate::telemetry::{KindLabel, Telemetry, Write};
 use crate::translate::DesiredState;
 use crate::translate::observe::WorkloadErrors;
@@ -86,7 +87,7 @@ impl Applier {
         mut ca: watch::Receiver<Option<String>>,
         errors: watch::Sender<WorkloadErrors>,
     ) {
-        let (mut backoff, mut retry_at) = (None, None);
+        let (mut retries, mut retry_at) = (None::<u32>, None);
         let (mut work, mut found) = (Work::default(), WorkloadErrors::default());
         // The state of the last round, with its bundle.
         let mut last: Option<(Arc<DesiredState>, Option<String>)> = None;
@@ -103,7 +104,7 @@ impl Applier {
             let Some(newest) = newest.filter(|_| *leads.borrow_and_update()) else {
                 self.records = Arc::default();
                 work = Work::default();
-                (backoff, retry_at, last) = (None, None, None);
+                (retries, retry_at, last) = (None, None, None);
                 continue;
             };
             let bundle = ca.borrow_and_update().clone();
@@ -122,8 +123,9 @@ impl Applier {
                 known.clone_from(&found);
                 differs
             });
-            backoff = retry.then(|| next_backoff(backoff, is_retry));
-            retry_at = backoff.map(|backoff| Instant::now() + backoff);
+            // A round that a change started does not lengthen the delay, or a busy cluster would reach the maximum at once.
+            retries = retry.then(|| retries.map_or(0, |count| count.saturating_add(is_retry.into())));
+            retry_at = retries.map(|count| Instant::now() + RETRY_BACKOFF.delay(count));
             last = Some((newest, bundle));
         }
     }
@@ -313,16 +315,4 @@ fn is_same<K: PartialEq, V>(one: &BTreeMap<K, Arc<V>>, other: &BTreeMap<K, Arc<V
 /// Deletes an object in the background, and only the one with this uid.
 fn delete_params(uid: Option<String>) -> DeleteParams {
     DeleteParams::background().preconditions(Preconditions { uid, resource_version: None })
-}
-
-/// Returns how long to wait before failed writes are retried: exponentially longer after each retry that the timer
-/// started, and as long as before after one that a change started.
-fn next_backoff(last: Option<Duration>, timer_fired: bool) -> Duration {
-    const MIN: Duration = Duration::from_millis(250);
-    const MAX: Duration = Duration::from_secs(30);
-    match last {
-        Some(last) if timer_fired => (last * 2).min(MAX),
-        Some(last) => last,
-        None => MIN,
-    }
 }

@@ -7,7 +7,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures::FutureExt;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
@@ -18,8 +17,9 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use super::jobs::Jobs;
-use super::{Applier, TIMEOUT, delete_params, next_backoff};
+use super::{Applier, TIMEOUT, delete_params};
 use crate::object::{ObjectRef, gateway_api_owner};
+use crate::queue::RETRY_BACKOFF;
 use crate::translate::DesiredState;
 
 /// The deletions that are under way, and those that have failed.
@@ -27,8 +27,8 @@ use crate::translate::DesiredState;
 pub struct Prunes {
     /// By object, or by the owner that is missing.
     pub jobs: Jobs<Pruned>,
-    /// When each failed last, and how long it waits since.
-    failed: BTreeMap<ObjectRef, (Instant, Duration)>,
+    /// When each failed last, and how often it had been retried by then.
+    failed: BTreeMap<ObjectRef, (Instant, u32)>,
 }
 
 /// What came of a job.
@@ -74,7 +74,10 @@ impl Applier {
             if jobs.queue.contains(&name) {
                 // It may be about an earlier object of the name.
                 retry = true;
-            } else if failed.get(&name).is_none_or(|(at, backoff)| at.elapsed() >= *backoff) {
+            } else if failed
+                .get(&name)
+                .is_none_or(|(at, retries)| at.elapsed() >= RETRY_BACKOFF.delay(*retries))
+            {
                 let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
                 let namespace = name.1.namespace.clone();
                 let job = async move { this.delete_all(&desired, &namespace, orphans, &leads).await };
@@ -83,9 +86,9 @@ impl Applier {
         }
         let mut gone = Vec::new();
         for (name, pruned) in jobs.results().await {
-            let last = failed.remove(&name).map(|(_, backoff)| backoff);
+            let retries = failed.remove(&name).map_or(0, |(_, retries)| retries.saturating_add(1));
             if pruned.has_failed {
-                failed.insert(name, (Instant::now(), next_backoff(last, true)));
+                failed.insert(name, (Instant::now(), retries));
             }
             gone.extend(pruned.gone);
         }

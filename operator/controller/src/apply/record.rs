@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_common::Backoff;
 use tokio::time::Instant;
 
 use super::drift::Drift;
@@ -13,8 +14,7 @@ const WATCH_LAG: Duration = Duration::from_secs(5);
 /// Maximum number of times that the same state is applied again at once. After that another writer must be undoing it, and each
 /// apply waits twice as long as the one before.
 const MAX_IMMEDIATE: u32 = 5;
-const MIN_BACKOFF: Duration = Duration::from_secs(1);
-const MAX_BACKOFF: Duration = Duration::from_secs(300);
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
 /// Time after an apply in which the next one counts as a repetition.
 const MEMORY: Duration = Duration::from_secs(600);
 
@@ -95,9 +95,6 @@ impl ApplyRecord {
     }
 
     fn backoff(&self) -> Duration {
-        match self.repetitions.checked_sub(MAX_IMMEDIATE) {
-            Some(excess) => MIN_BACKOFF.saturating_mul(1 << excess.min(16)).min(MAX_BACKOFF),
-            None => Duration::ZERO,
-        }
+        self.repetitions.checked_sub(MAX_IMMEDIATE).map_or(Duration::ZERO, |excess| BACKOFF.delay(excess))
     }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::ObjectReference;
 use kube::Client;
 use kube::runtime::events::{Event, EventType, Recorder, Reporter};
+use postern_common::TokenBucket;
 use postern_translate::api::{Condition, ConditionStatus};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
@@ -39,19 +40,19 @@ const MAX_NOTE: usize = 1_000;
 const BURST: u32 = 200;
 const INTERVAL: Duration = Duration::from_secs(1);
 
-/// When each namespace that had Events lately may have a whole burst again.
+/// A token bucket for each namespace that had Events lately.
 #[derive(Default)]
-struct RateLimit(BTreeMap<Option<String>, Instant>);
+struct RateLimit(BTreeMap<Option<String>, TokenBucket>);
 
 impl RateLimit {
     fn admits(&mut self, regarding: &ObjectReference, now: Instant) -> bool {
-        self.0.retain(|_, recovered| *recovered > now);
-        let recovered = self.0.entry(regarding.namespace.clone()).or_insert(now);
-        let is_admitted = *recovered < now + BURST * INTERVAL;
-        if is_admitted {
-            *recovered += INTERVAL;
-        }
-        is_admitted
+        let now = now.into_std();
+        self.0.retain(|_, bucket| {
+            bucket.refill(now);
+            !bucket.is_full()
+        });
+        let new = || TokenBucket::new(BURST.into(), INTERVAL, now);
+        self.0.entry(regarding.namespace.clone()).or_insert_with(new).try_spend(1, now)
     }
 }
 

@@ -1,91 +1,64 @@
-//! Bounds the share of time that translation takes while changes come one after the other: the later ones are translated together.
-//! Each namespace has a share of its own, so that nobody waits for the changes of others.
+//! Limits the share of a core that translation takes while changes keep coming: later changes wait, and are translated together.
+//! Each namespace has a share of its own, so that it does not wait for the changes of others.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use tokio::time::Instant;
 
+use crate::time_share::TimeShare;
+
 /// The time that translations have taken lately.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct CpuShare {
-    /// The debt of each namespace, which is gone two seconds after its last translation. Those without any are left out.
-    namespaces: BTreeMap<String, Duration>,
-    /// The debt of all together.
-    all: Duration,
-    at: Option<Instant>,
+    /// The namespaces that had translations lately. Each is forgotten two seconds after its last one at the latest.
+    namespaces: BTreeMap<String, TimeShare>,
+    all: TimeShare,
 }
 
-/// How much time translations may take. Their debt is what they have taken, less the share that they may take in all the time since.
-struct Limit {
-    /// Debt from which on changes wait: a few after a calm are translated one by one.
-    burst: Duration,
-    /// In the long run, translations may take one part this many of a processor's time.
-    share: u32,
-}
-
-/// For translations with changes in the same namespace.
-const OF_NAMESPACE: Limit = Limit { burst: Duration::from_millis(100), share: 10 };
-/// For all translations: many namespaces may change in turns, as when a cluster is restored.
-const OF_ALL: Limit = Limit { burst: Duration::from_secs(1), share: 2 };
+/// Translations of changes in one namespace may take this long without waiting, and a tenth of a core in the long run.
+const NAMESPACE_BURST: Duration = Duration::from_millis(100);
+const NAMESPACE_SHARE: u32 = 10;
+/// The same for all translations together: many namespaces may change in turns, as when a cluster is restored.
+const TOTAL_BURST: Duration = Duration::from_secs(1);
+const TOTAL_SHARE: u32 = 2;
 /// Maximum time that a change waits.
 const MAX_WAIT: Duration = Duration::from_secs(1);
+
+impl Default for CpuShare {
+    fn default() -> Self {
+        Self { namespaces: BTreeMap::new(), all: TimeShare::new(TOTAL_BURST, TOTAL_SHARE, Instant::now()) }
+    }
+}
 
 impl CpuShare {
     /// Records a translation that ended now, of changes in these namespaces.
     pub fn spend(&mut self, namespaces: &BTreeSet<String>, took: Duration, now: Instant) {
-        let since = self.since(now);
-        self.namespaces.retain(|_, debt| {
-            *debt = OF_NAMESPACE.left(*debt, since);
-            !debt.is_zero()
-        });
-        self.all = OF_ALL.add(OF_ALL.left(self.all, since), took);
-        self.at = Some(now);
-        // Nobody can tell whose changes took the time. Those of a namespace that has cost much lately are the most likely ones.
+        let charge = |share: &mut TimeShare| {
+            share.spend(took, now);
+            share.limit_wait(MAX_WAIT);
+        };
+        charge(&mut self.all);
+        self.namespaces.retain(|_, share| !share.used(now).is_zero());
+        // It is unknown whose changes took the time. Those of a namespace that has cost much lately are the most likely ones.
         let costs_much = |namespace: &&String| {
-            self.namespaces.get(*namespace).is_some_and(|debt| *debt >= OF_NAMESPACE.burst / 2)
+            self.namespaces.get_mut(*namespace).is_some_and(|share| share.used(now) >= NAMESPACE_BURST / 2)
         };
         let mut payers: Vec<&String> = namespaces.iter().filter(costs_much).collect();
         if payers.is_empty() {
             payers.extend(namespaces);
         }
         for namespace in payers {
-            let debt = self.namespaces.entry(namespace.clone()).or_default();
-            *debt = OF_NAMESPACE.add(*debt, took);
+            let new = || TimeShare::new(NAMESPACE_BURST, NAMESPACE_SHARE, now);
+            charge(self.namespaces.entry(namespace.clone()).or_insert_with(new));
         }
     }
 
     /// Returns how long the next translation has to wait when anything changed in these namespaces: until the first of them has its
     /// turn. The changes of the others are translated with it.
     pub fn wait(&self, namespaces: &BTreeSet<String>, now: Instant) -> Duration {
-        let since = self.since(now);
-        let waits = namespaces.iter().map(|namespace| {
-            let debt = self.namespaces.get(namespace).copied().unwrap_or_default();
-            OF_NAMESPACE.wait(OF_NAMESPACE.left(debt, since))
-        });
-        waits.min().unwrap_or_default().max(OF_ALL.wait(OF_ALL.left(self.all, since)))
-    }
-
-    /// Returns the time since the last translation.
-    fn since(&self, now: Instant) -> Duration {
-        self.at.map_or(Duration::ZERO, |at| now.duration_since(at))
-    }
-}
-
-impl Limit {
-    /// Returns what is left of a debt after some time.
-    fn left(&self, debt: Duration, since: Duration) -> Duration {
-        debt.saturating_sub(since / self.share)
-    }
-
-    /// Adds a translation to a debt, which never makes anybody wait for too long.
-    fn add(&self, debt: Duration, took: Duration) -> Duration {
-        debt.saturating_add(took).min(self.burst + MAX_WAIT / self.share)
-    }
-
-    /// Returns how long changes wait with a debt.
-    fn wait(&self, debt: Duration) -> Duration {
-        debt.saturating_sub(self.burst) * self.share
+        let wait = |namespace| self.namespaces.get(namespace).map_or(Duration::ZERO, |share| share.wait(now));
+        namespaces.iter().map(wait).min().unwrap_or_default().max(self.all.wait(now))
     }
 }
 

@@ -8,6 +8,7 @@ use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
 use kube::runtime::watcher::{self, watcher};
 use kube::{Api, Client};
+use postern_common::Backoff;
 use postern_config::ObjectKey;
 use postern_translate::kinds::{AnyObject, KindInfo, key};
 use postern_translate::snapshot::{Absence, Scope};
@@ -175,8 +176,7 @@ fn is_forbidden(error: &watcher::Error) -> bool {
 /// Returns the pause after this many failures in a row: exponentially longer, with jitter, so that all watches do not reconnect
 /// at once.
 fn backoff(failures: u32) -> Duration {
-    let longest = FIRST_BACKOFF.saturating_mul(1 << failures.saturating_sub(1).min(10)).min(MAX_BACKOFF);
-    longest.mul_f64(0.5 + 0.5 * fastrand::f64())
+    Backoff::new(FIRST_BACKOFF, MAX_BACKOFF).with_jitter(0.5..1.0).delay(failures.saturating_sub(1))
 }
 
 /// Returns the selectors that the API server applies for us.

@@ -6,12 +6,14 @@ use std::fmt::Display;
 use std::net::SocketAddr;
 
 use kube::Client;
+use postern_common::log_filter;
 use postern_config::ObjectKey;
 use postern_controller::{DataPlanes, Leadership, Operator, Options, Telemetry, client};
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
+use tracing_subscriber::filter::LevelFilter;
 
 use self::settings::LogFormat;
 pub use self::settings::Settings;
@@ -95,9 +97,7 @@ async fn bind(flag: &str, address: SocketAddr) -> Result<(TcpListener, SocketAdd
 
 /// Starts logging to standard error, at level `info` unless `RUST_LOG` says otherwise.
 fn log(format: LogFormat) {
-    let filter = tracing_subscriber::EnvFilter::builder();
-    let info = tracing_subscriber::filter::LevelFilter::INFO;
-    let mut filter = filter.with_default_directive(info.into()).from_env_lossy();
+    let mut filter = log_filter("RUST_LOG", LevelFilter::INFO);
     // Callers of the client log its errors themselves, with their consequences.
     if !std::env::var("RUST_LOG").is_ok_and(|asked| asked.contains("kube")) {
         for module in ["kube_client=off", "kube_runtime=off"] {

@@ -20,14 +20,10 @@ use tokio::time::{Instant, sleep_until};
 use update::{Outcome, Patcher, StatusUpdate, Written};
 
 use crate::object::ObjectRef;
-use crate::queue::FairQueue;
+use crate::queue::{FairQueue, RETRY_BACKOFF};
 use crate::status::events::{Events, Notice};
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
-
-/// The pause after the first failure to write an object, and the longest. Each is twice as long as the one before.
-const FIRST_BACKOFF: Duration = Duration::from_millis(250);
-const MAX_BACKOFF: Duration = Duration::from_secs(30);
 
 /// Writes statuses.
 pub struct StatusWriter {
@@ -156,7 +152,7 @@ impl StatusWriter {
             }
             Outcome::Unchanged => _ = self.in_flight.remove(&name),
             Outcome::Failed(why) => {
-                let backoff = FIRST_BACKOFF.saturating_mul(1 << (failures - 1).min(16)).min(MAX_BACKOFF);
+                let backoff = RETRY_BACKOFF.delay(failures - 1);
                 self.compare_again(name, Due::At(Instant::now() + backoff), failures);
                 self.failed.get_or_insert((0, why)).0 += 1;
             }

@@ -9,13 +9,13 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use crate::object::ObjectRef;
+use crate::time_share::TimeShare;
 
 /// Statuses up to this many bytes never wait. That of a route has a thousand, and each listener as many.
 pub(super) const SMALL: usize = 16 * 1024;
-/// In the long run, a larger one of a namespace is under way for one part in this many of the time.
+/// Larger statuses of a namespace may take this long to write without a pause, and a tenth of the time in the long run.
+const BURST: Duration = Duration::from_secs(2);
 const SHARE: u32 = 10;
-/// For how long a namespace may have saved up.
-const BURST: Duration = Duration::from_secs(20);
 /// The most that one write counts. What takes longer is an outage.
 const MAX_WRITE: Duration = Duration::from_secs(2);
 
@@ -30,8 +30,7 @@ pub(super) struct Pace {
 struct Namespace {
     waiting: VecDeque<ObjectRef>,
     turn: Option<Turn>,
-    /// Until when it has used up its share.
-    spent_until: Instant,
+    share: TimeShare,
 }
 
 struct Turn {
@@ -52,7 +51,7 @@ impl Pace {
         let namespace = self.namespace(name);
         let is_admitted = match &namespace.turn {
             Some(turn) => turn.of == *name && (replaces || !turn.is_used),
-            None => namespace.waiting.is_empty() && namespace.pause(Instant::now()).is_zero(),
+            None => namespace.waiting.is_empty() && namespace.share.wait(Instant::now()).is_zero(),
         };
         if is_admitted {
             namespace.turn = Some(Turn { of: name.clone(), is_used: true });
@@ -66,7 +65,7 @@ impl Pace {
     pub(super) fn next_turns(&mut self, now: Instant) -> Vec<ObjectRef> {
         let mut names = Vec::new();
         for namespace in
-            self.namespaces.values_mut().filter(|it| it.turn.is_none() && it.pause(now).is_zero())
+            self.namespaces.values_mut().filter(|it| it.turn.is_none() && it.share.wait(now).is_zero())
         {
             let Some(name) = namespace.waiting.pop_front() else { continue };
             self.waiting.remove(&name);
@@ -79,7 +78,7 @@ impl Pace {
     /// Records how long the write of a large status has taken, which ends its turn.
     pub(super) fn spend(&mut self, name: &ObjectRef, took: Duration) {
         let namespace = self.namespace(name);
-        namespace.spent_until = namespace.spent_until.max(Instant::now()) + took.min(MAX_WRITE) * SHARE;
+        namespace.share.spend(took.min(MAX_WRITE), Instant::now());
         namespace.turn.take_if(|turn| turn.of == *name);
     }
 
@@ -89,22 +88,19 @@ impl Pace {
         let now = Instant::now();
         self.namespaces.retain(|_, namespace| {
             namespace.turn.take_if(|turn| !is_queued(&turn.of));
-            namespace.turn.is_some() || !namespace.waiting.is_empty() || namespace.spent_until > now
+            namespace.turn.is_some() || !namespace.waiting.is_empty() || !namespace.share.used(now).is_zero()
         });
         let pausing = self.namespaces.values().filter(|it| it.turn.is_none() && !it.waiting.is_empty());
-        pausing.map(|namespace| now + namespace.pause(now)).min()
+        pausing.map(|namespace| now + namespace.share.wait(now)).min()
     }
 
     fn namespace(&mut self, (_, key): &ObjectRef) -> &mut Namespace {
-        let new = || Namespace { waiting: VecDeque::new(), turn: None, spent_until: Instant::now() };
+        let new = || Namespace {
+            waiting: VecDeque::new(),
+            turn: None,
+            share: TimeShare::new(BURST, SHARE, Instant::now()),
+        };
         self.namespaces.entry(key.namespace.clone()).or_insert_with(new)
-    }
-}
-
-impl Namespace {
-    /// Returns how long it is until another turn may begin.
-    fn pause(&self, now: Instant) -> Duration {
-        self.spent_until.duration_since(now + BURST)
     }
 }
 

@@ -7,6 +7,7 @@ use k8s_openapi::api::core::v1::ObjectReference;
 use kube::api::{DynamicObject, Patch, PatchParams};
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
+use postern_common::Backoff;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -208,10 +209,8 @@ impl Patcher {
 
 /// Returns the pause after a conflict: none after the first, then exponentially longer.
 fn conflict_backoff(attempt: u32) -> Duration {
-    match attempt {
-        1 => Duration::ZERO,
-        attempt => Duration::from_millis(20 << attempt.min(6)),
-    }
+    const BACKOFF: Backoff = Backoff::new(Duration::from_millis(80), Duration::from_millis(1_280));
+    attempt.checked_sub(2).map_or(Duration::ZERO, |retries| BACKOFF.delay(retries))
 }
 
 /// Parses a status; one of another shape counts as empty.
