@@ -34,10 +34,12 @@ pub struct StatusWriter {
     in_flight: BTreeMap<ObjectRef, Written>,
     /// The state that the queue was filled from.
     last: Option<Arc<DesiredState>>,
-    /// Objects to compare again although nothing about them has changed.
-    again: BTreeMap<ObjectRef, Again>,
+    /// When to compare objects again although nothing about them has changed. Those that wait for a turn are in `pace` instead.
+    again: BTreeMap<ObjectRef, Instant>,
     /// When the next of them is due.
     wake_at: Option<Instant>,
+    /// How often writing an object has failed in a row, while it waits for another attempt.
+    failures: BTreeMap<ObjectRef, u32>,
     /// When numbers of attached objects were last written by themselves.
     counted_at: BTreeMap<ObjectRef, Instant>,
     /// Since when the status of an object waits for data planes to follow.
@@ -47,33 +49,6 @@ pub struct StatusWriter {
     pace: Pace,
     /// Failures that were not logged: how many, and the first.
     failed: Option<(usize, String)>,
-}
-
-/// When to compare an object again.
-struct Again {
-    due: Due,
-    /// How often writing it has failed in a row.
-    failures: u32,
-}
-
-#[derive(Clone, Copy)]
-enum Due {
-    At(Instant),
-    /// When [`Pace`] names it.
-    InTurn,
-}
-
-impl Due {
-    fn instant(self) -> Option<Instant> {
-        match self {
-            Self::At(instant) => Some(instant),
-            Self::InTurn => None,
-        }
-    }
-
-    fn has_come(self, now: Instant) -> bool {
-        self.instant().is_some_and(|at| at <= now)
-    }
 }
 
 impl StatusWriter {
@@ -87,6 +62,7 @@ impl StatusWriter {
             last: None,
             again: BTreeMap::new(),
             wake_at: None,
+            failures: BTreeMap::new(),
             counted_at: BTreeMap::new(),
             premature_since: BTreeMap::new(),
             unpublished: BTreeMap::new(),
@@ -104,7 +80,7 @@ impl StatusWriter {
         let mut writes = FuturesUnordered::new();
         loop {
             while let Some((name, update)) = self.queue.pop() {
-                let began = update.change.is_large.then(Instant::now);
+                let began = update.is_large.then(Instant::now);
                 let write = self.patcher.clone().write(name, update, leads.clone());
                 writes.push(write.map(move |written| (written, began.map(|began| began.elapsed()))));
             }
@@ -130,6 +106,7 @@ impl StatusWriter {
         self.queue.clear();
         self.in_flight.clear();
         self.again.clear();
+        self.failures.clear();
         self.premature_since.clear();
         self.unpublished.clear();
         (self.last, self.wake_at, self.pace) = (None, None, Pace::default());
@@ -153,7 +130,8 @@ impl StatusWriter {
             Outcome::Unchanged => _ = self.in_flight.remove(&name),
             Outcome::Failed(why) => {
                 let backoff = RETRY_BACKOFF.delay(failures - 1);
-                self.compare_again(name, Due::At(Instant::now() + backoff), failures);
+                self.failures.insert(name.clone(), failures);
+                self.compare_again(name, Instant::now() + backoff);
                 self.failed.get_or_insert((0, why)).0 += 1;
             }
         }
@@ -165,9 +143,9 @@ impl StatusWriter {
         self.wake_at = self.wake_at.into_iter().chain(next).min();
     }
 
-    fn compare_again(&mut self, name: ObjectRef, due: Due, failures: u32) {
-        self.again.insert(name, Again { due, failures });
-        self.wake_at = self.wake_at.into_iter().chain(due.instant()).min();
+    fn compare_again(&mut self, name: ObjectRef, due: Instant) {
+        self.again.insert(name, due);
+        self.wake_at = self.wake_at.into_iter().chain([due]).min();
     }
 }
 

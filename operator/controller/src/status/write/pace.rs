@@ -3,7 +3,7 @@
 //!
 //! Bytes do not tell that time: for each status, the API server validates the whole object anew, on a processor that we do not know.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -23,12 +23,12 @@ const MAX_WRITE: Duration = Duration::from_secs(2);
 #[derive(Default)]
 pub(super) struct Pace {
     namespaces: BTreeMap<String, Namespace>,
-    /// The objects that wait in any of them.
-    waiting: BTreeSet<ObjectRef>,
+    next_ticket: u64,
 }
 
 struct Namespace {
-    waiting: VecDeque<ObjectRef>,
+    /// The objects that wait, each with its ticket. The lowest ticket has the next turn.
+    waiting: BTreeMap<ObjectRef, u64>,
     turn: Option<Turn>,
     share: TimeShare,
 }
@@ -42,12 +42,14 @@ struct Turn {
 impl Pace {
     /// Returns whether an object waits for [`Self::next_turns`] to name it.
     pub(super) fn is_waiting(&self, name: &ObjectRef) -> bool {
-        self.waiting.contains(name)
+        self.namespaces.get(&name.1.namespace).is_some_and(|namespace| namespace.waiting.contains_key(name))
     }
 
     /// Returns whether a large status may be queued. If not, the object waits for its turn. `replaces` says that another
     /// write of the object is queued, and has not begun.
     pub(super) fn admit(&mut self, name: &ObjectRef, replaces: bool) -> bool {
+        let ticket = self.next_ticket;
+        self.next_ticket += 1;
         let namespace = self.namespace(name);
         let is_admitted = match &namespace.turn {
             Some(turn) => turn.of == *name && (replaces || !turn.is_used),
@@ -55,8 +57,8 @@ impl Pace {
         };
         if is_admitted {
             namespace.turn = Some(Turn { of: name.clone(), is_used: true });
-        } else if self.waiting.insert(name.clone()) {
-            self.namespace(name).waiting.push_back(name.clone());
+        } else {
+            namespace.waiting.entry(name.clone()).or_insert(ticket);
         }
         is_admitted
     }
@@ -67,8 +69,9 @@ impl Pace {
         for namespace in
             self.namespaces.values_mut().filter(|it| it.turn.is_none() && it.share.wait(now).is_zero())
         {
-            let Some(name) = namespace.waiting.pop_front() else { continue };
-            self.waiting.remove(&name);
+            let first = namespace.waiting.iter().min_by_key(|(_, ticket)| **ticket);
+            let Some(name) = first.map(|(name, _)| name.clone()) else { continue };
+            namespace.waiting.remove(&name);
             namespace.turn = Some(Turn { of: name.clone(), is_used: false });
             names.push(name);
         }
@@ -96,7 +99,7 @@ impl Pace {
 
     fn namespace(&mut self, (_, key): &ObjectRef) -> &mut Namespace {
         let new = || Namespace {
-            waiting: VecDeque::new(),
+            waiting: BTreeMap::new(),
             turn: None,
             share: TimeShare::new(BURST, SHARE, Instant::now()),
         };
@@ -128,7 +131,7 @@ mod tests {
             assert_eq!(pace.next_turns(Instant::now()), [set("a", number)]);
         }
         assert_eq!(pace.end_turns(|_| false), None);
-        assert!(pace.namespaces.is_empty() && pace.waiting.is_empty());
+        assert!(pace.namespaces.is_empty());
     }
 
     #[tokio::test(start_paused = true)]

@@ -11,7 +11,7 @@ use postern_translate::kinds::AnyObject;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use super::{Again, Due, Outcome, StatusWriter, Written};
+use super::{Outcome, StatusWriter, Written};
 use crate::object::ObjectRef;
 use crate::status::events::Events;
 use crate::telemetry::Telemetry;
@@ -59,8 +59,8 @@ async fn status_that_is_due_while_others_are_compared_is_written() {
     writer.compare(desired.clone());
     writer.queue.clear();
     // Gateways are compared first, and the routes take longer than this.
-    let due = Due::At(Instant::now() + Duration::from_millis(3));
-    writer.again.insert(gateway(), Again { due, failures: 1 });
+    let due = Instant::now() + Duration::from_millis(3);
+    writer.again.insert(gateway(), due);
     writer.compare(desired);
     assert!(writer.again.contains_key(&gateway()) || writer.queue.contains(&gateway()));
 }

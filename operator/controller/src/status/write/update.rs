@@ -38,6 +38,8 @@ pub struct StatusUpdate {
     pub generation: Option<i64>,
     /// The difference to write.
     pub change: StatusChange,
+    /// Whether the time of the write counts toward the limit on large statuses of its namespace.
+    pub is_large: bool,
     /// Computes the change again, based on another status.
     pub rebase: Box<dyn Fn(Value) -> Option<StatusChange> + Send + Sync>,
     /// The object, for Events.
@@ -56,8 +58,6 @@ pub struct StatusChange {
     pub is_deferrable: bool,
     /// Whether data planes will most likely have followed in a moment.
     pub is_premature: bool,
-    /// Whether it has to wait for its turn among the large ones of its namespace.
-    pub is_large: bool,
 }
 
 /// A write that succeeded.
@@ -107,9 +107,13 @@ impl StatusChange {
             notices: merged.notices(present),
             is_deferrable: merged.is_deferrable(present),
             is_premature: merged.is_premature(present),
-            is_large: patch.to_string().len() > SMALL,
             patch,
         })
+    }
+
+    /// Returns whether it has to wait for its turn among the large statuses of its namespace. This serializes the patch.
+    pub fn is_large(&self) -> bool {
+        self.patch.to_string().len() > SMALL
     }
 }
 

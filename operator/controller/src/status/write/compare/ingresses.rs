@@ -8,7 +8,7 @@ use k8s_openapi::api::core::v1::ObjectReference;
 use k8s_openapi::api::networking::v1::IngressStatus;
 use tokio::time::Instant;
 
-use super::{Due, StatusWriter, Target, regarding};
+use super::{StatusWriter, Target, regarding};
 use crate::object::ObjectRef;
 use crate::status::events::Notice;
 use crate::status::write::orphan::is_written_by_us;
@@ -54,7 +54,7 @@ impl StatusWriter {
             return;
         }
         if !self.again.contains_key(&name) {
-            self.compare_again(name.clone(), Due::At(Instant::now() + RETRY), 0);
+            self.compare_again(name.clone(), Instant::now() + RETRY);
         }
         self.unpublished.insert(name, rest);
     }

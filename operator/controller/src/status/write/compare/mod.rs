@@ -16,9 +16,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
+use super::StatusWriter;
 use super::orphan::orphaned;
 use super::update::{StatusChange, StatusUpdate, parse};
-use super::{Due, StatusWriter};
 use crate::object::ObjectRef;
 use crate::status::merge::Merge;
 use crate::translate::DesiredState;
@@ -26,7 +26,7 @@ use crate::translate::DesiredState;
 /// The shortest time between two writes of an object that change nothing but the numbers of what is attached.
 const COUNT_INTERVAL: Duration = Duration::from_millis(300);
 /// Time for data planes to follow an edit before the status says that they have not.
-const PATIENCE: Duration = Duration::from_secs(1);
+const DATA_PLANE_GRACE: Duration = Duration::from_secs(1);
 
 /// An object whose status may be ours to write.
 struct Target<'a, S> {
@@ -52,9 +52,7 @@ impl StatusWriter {
         if let Some((count, first)) = self.failed.take() {
             tracing::warn!(count, first, "could not write statuses, will retry");
         }
-        for name in self.pace.next_turns(began) {
-            self.again.entry(name).and_modify(|again| again.due = Due::At(began));
-        }
+        self.again.extend(self.pace.next_turns(began).into_iter().map(|name| (name, began)));
         let last = self.last.take().unwrap_or_default();
         self.classes(&last, &desired);
         self.gateways(&last, &desired);
@@ -63,10 +61,12 @@ impl StatusWriter {
         self.routes(&last, &desired);
         self.ingresses(&last, &desired);
         // What is left of these are objects that are gone.
-        self.again.retain(|_, again| !again.due.has_come(began));
-        self.wake_at = self.again.values().filter_map(|again| again.due.instant()).min();
-        self.premature_since.retain(|name, _| self.again.contains_key(name));
-        self.unpublished.retain(|name, _| self.again.contains_key(name));
+        self.again.retain(|_, due| *due > began);
+        self.wake_at = self.again.values().copied().min();
+        let comes_again = |name: &ObjectRef| self.again.contains_key(name) || self.pace.is_waiting(name);
+        self.failures.retain(|name, _| comes_again(name));
+        self.premature_since.retain(|name, _| comes_again(name));
+        self.unpublished.retain(|name, _| comes_again(name));
         self.end_turns();
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
         // The watch never returns a write to an object that was deleted right afterwards.
@@ -157,7 +157,7 @@ impl StatusWriter {
     /// Returns the objects that it is time to compare again.
     fn due(&self) -> impl Iterator<Item = &ObjectRef> {
         let now = Instant::now();
-        self.again.iter().filter(move |(_, again)| again.due.has_come(now)).map(|(name, _)| name)
+        self.again.iter().filter(move |(_, due)| **due <= now).map(|(name, _)| name)
     }
 
     /// Returns those of one kind.
@@ -168,7 +168,7 @@ impl StatusWriter {
     /// Returns whether it is time to compare an object again.
     fn is_due(&self, kind: &'static str, key: &ObjectKey) -> bool {
         let again = (!self.again.is_empty()).then(|| self.again.get(&(kind, key.clone()))).flatten();
-        again.is_some_and(|again| again.due.has_come(Instant::now()))
+        again.is_some_and(|due| *due <= Instant::now())
     }
 
     /// Queues the write of one object if its status differs. Without a desired status, the object is left alone.
@@ -187,26 +187,16 @@ impl StatusWriter {
     }
 
     /// Returns until when a change has to wait, if at all.
-    fn deferral(&mut self, name: &ObjectRef, change: &StatusChange) -> Option<Due> {
+    fn deferral(&mut self, name: &ObjectRef, change: &StatusChange) -> Option<Instant> {
         let now = Instant::now();
-        if change.is_deferrable {
-            let due = self.counted_at.get(name).map(|last| *last + COUNT_INTERVAL);
-            if due.is_some_and(|due| due > now) {
-                return due.map(Due::At);
-            }
+        let due = if change.is_deferrable {
+            *self.counted_at.get(name)? + COUNT_INTERVAL
         } else if change.is_premature {
-            let due = *self.premature_since.entry(name.clone()).or_insert(now) + PATIENCE;
-            if due > now {
-                return Some(Due::At(due));
-            }
-        }
-        if change.is_large && !self.pace.admit(name, self.queue.is_waiting(name)) {
-            return Some(Due::InTurn);
-        }
-        if change.is_deferrable {
-            self.counted_at.insert(name.clone(), now);
-        }
-        None
+            *self.premature_since.entry(name.clone()).or_insert(now) + DATA_PLANE_GRACE
+        } else {
+            return None;
+        };
+        (due > now).then_some(due)
     }
 
     /// Returns what to write to an object now, if anything.
@@ -218,10 +208,9 @@ impl StatusWriter {
     ) -> Option<StatusUpdate> {
         let Target { kind, key, metadata, status } = target;
         let name = (kind, key.clone());
-        let failures = self.again.remove(&name).map_or(0, |again| again.failures);
+        self.again.remove(&name);
         let (resource, wanted) = (desired.cluster.resources.get(kind)?, wanted?);
         if self.pace.is_waiting(&name) {
-            self.compare_again(name, Due::InTurn, failures);
             return None;
         }
         let written = self.in_flight.get(&name);
@@ -236,8 +225,15 @@ impl StatusWriter {
         };
         let change = StatusChange::between(&present, &*wanted, &self.controller)?;
         if let Some(until) = self.deferral(&name, &change) {
-            self.compare_again(name, until, failures);
+            self.compare_again(name, until);
             return None;
+        }
+        let is_large = change.is_large();
+        if is_large && !self.pace.admit(&name, self.queue.is_waiting(&name)) {
+            return None;
+        }
+        if change.is_deferrable {
+            self.counted_at.insert(name.clone(), Instant::now());
         }
         let controller = self.controller.clone();
         Some(StatusUpdate {
@@ -246,12 +242,13 @@ impl StatusWriter {
             base_version: written.map_or_else(|| metadata.resource_version.clone(), |it| it.version),
             generation: metadata.generation,
             change,
+            is_large,
             rebase: Box::new(move |present| {
                 let change = || StatusChange::between(&parse(present), &*wanted, &controller);
                 wanted.can_be_rebased().then(change).flatten()
             }),
             regarding: regarding(resource, kind, metadata),
-            failures,
+            failures: self.failures.remove(&name).unwrap_or_default(),
         })
     }
 }
