@@ -33,7 +33,7 @@ impl Running {
     /// Traces every change from now on.
     fn trace(&self, collector: Uri) {
         let service = ObjectKey::new("postern-system", "postern");
-        self.telemetry.traces.start(collector, 100, service, &self.telemetry).expect("a thread");
+        self.telemetry.traces.start(collector, 100, &service, &self.telemetry);
     }
 }
 

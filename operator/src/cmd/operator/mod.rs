@@ -34,8 +34,7 @@ async fn operate(settings: Settings) -> Result<Verdict, Failure> {
     let telemetry = Telemetry::default();
     if let Some(collector) = settings.tracing_endpoint.clone() {
         let service = ObjectKey::new(settings.namespace.as_str(), settings.own_name());
-        let started = telemetry.traces.start(collector, settings.tracing_sampling_rate, service, &telemetry);
-        started.map_err(|error| failed("cannot start the thread that sends traces", error))?;
+        telemetry.traces.start(collector, settings.tracing_sampling_rate, &service, &telemetry);
     }
     let client = client(&telemetry).await.map_err(|error| {
         let hint = "run it in a pod with a ServiceAccount, or set KUBECONFIG";

@@ -4,22 +4,24 @@
 //! Stages say in a line what happens, at the moments that metrics are made of. The life of a trace is decided here: it begins with
 //! an event that leads to a translation, and is sent as a whole once nothing follows any more.
 
+mod export;
+mod subscriber;
 mod trace;
 
 use std::fmt;
-use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use http::Uri;
 use postern_config::{ObjectKey, Version};
-use postern_dataplane::{Exporter, SpanQueue};
 use postern_translate::kinds::{AnyObject, ObjectSet};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
-use tokio::task::spawn_blocking;
 use tokio::time::sleep;
+use tracing::{Dispatch, dispatcher};
 
+use self::export::Exporter;
+use self::subscriber::subscriber;
 use self::trace::{Change, Trace};
 use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
@@ -33,7 +35,8 @@ struct Tracer {
     sampling_rate: u8,
     /// Whether this replica leads. Every replica translates each change, and hears of all data planes: one of them tells it.
     leads: Gauge,
-    queue: Arc<SpanQueue>,
+    /// Gets the spans of traces that are over.
+    subscriber: Dispatch,
     lost: Counter,
     changes: Mutex<Changes>,
     /// `None` once the operator stops.
@@ -59,23 +62,16 @@ const INTERVAL: Duration = Duration::from_secs(1);
 impl Traces {
     /// Traces so many of 100 changes, and sends the traces to the collector at `http://HOST:PORT`, as those of `service`.
     ///
-    /// Fails if the operating system provides no thread.
-    pub fn start(
-        &self,
-        collector: Uri,
-        sampling_rate: u8,
-        service: ObjectKey,
-        telemetry: &Telemetry,
-    ) -> io::Result<()> {
-        let lost = telemetry.spans_lost.clone();
-        let queue = SpanQueue::new(move |count| _ = lost.inc_by(count as u64));
+    /// Panics outside of a Tokio runtime.
+    pub fn start(&self, collector: Uri, sampling_rate: u8, service: &ObjectKey, telemetry: &Telemetry) {
+        let (exporter, queue) = Exporter::start(collector, service, telemetry.spans_lost.clone());
         let tracer = Tracer {
             sampling_rate,
             leads: telemetry.leads.clone(),
+            subscriber: subscriber(queue),
             lost: telemetry.spans_lost.clone(),
             changes: Mutex::default(),
-            exporter: Mutex::new(Some(Exporter::of_service(service, collector, &queue)?)),
-            queue,
+            exporter: Mutex::new(Some(exporter)),
         };
         // There is never another one.
         let _ = self.0.set(tracer);
@@ -86,7 +82,6 @@ impl Traces {
                 traces.send_finished(Instant::now());
             }
         });
-        Ok(())
     }
 
     /// Says that an object was created or changed. `objects` are those before, and `revision` is the one that has the change.
@@ -119,7 +114,7 @@ impl Traces {
         let mut changes = tracer.changes();
         let Changes { waiting, traces, .. } = &mut *changes;
         let translated = waiting.extract_if(.., |change| change.revision <= revision);
-        traces.extend(translated.map(|change| Trace::begin(change, began, &tracer.queue)));
+        traces.extend(translated.map(|change| Trace::begin(change, began)));
     }
 
     /// Says that the configurations of a revision are published now: what is pushed until the next call follows from changes since
@@ -145,7 +140,7 @@ impl Traces {
         let spans = 1 + data_planes;
         let mut changes = tracer.changes();
         let (mut room, (last, now)) = (changes.room(), changes.publishing);
-        let is_pushed = |trace: &&mut Trace| last < trace.revision && trace.revision <= now;
+        let is_pushed = |trace: &&mut Trace| last < trace.change.revision && trace.change.revision <= now;
         for trace in changes.traces.iter_mut().filter(is_pushed) {
             if spans <= room {
                 room -= spans;
@@ -168,7 +163,7 @@ impl Traces {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = tracer.changes();
         let has_room = changes.room() > 0;
-        match changes.traces.iter_mut().rfind(|trace| trace.object == *object) {
+        match changes.traces.iter_mut().rfind(|trace| trace.change.object == *object) {
             Some(trace) if has_room => trace.write_status(result, began),
             Some(_) => _ = tracer.lost.inc(),
             None => {}
@@ -178,20 +173,21 @@ impl Traces {
     /// Sends the traces that are over by now.
     fn send_finished(&self, now: Instant) {
         let Some(tracer) = self.0.get() else { return };
-        let mut changes = tracer.changes();
-        let finished = changes.traces.extract_if(.., |trace| trace.is_over(now));
-        finished.for_each(|trace| trace.end("timeout"));
-        tracer.queue.flush();
+        let finished = tracer.changes().traces.extract_if(.., |trace| trace.is_over(now)).collect();
+        tracer.end(finished, "timeout");
     }
 
     /// Sends all traces as they are, for an operator that stops. Returns after a second at most; what no collector has by then is
     /// counted as lost.
     pub async fn stop(&self) {
         let Some(tracer) = self.0.get() else { return };
-        tracer.end_all();
+        let Changes { waiting, traces, .. } = std::mem::take(&mut *tracer.changes());
+        tracer.lost.inc_by(waiting.len() as u64);
+        tracer.end(traces, "aborted");
         let exporter = tracer.exporter.lock().unwrap_or_else(PoisonError::into_inner).take();
-        // This joins a thread, which blocks, so it must not happen on the caller's runtime.
-        let _ = spawn_blocking(move || drop(exporter)).await;
+        if let Some(exporter) = exporter {
+            exporter.stop().await;
+        }
     }
 
     /// Returns the tracer if the next change is to be traced.
@@ -217,12 +213,11 @@ impl Tracer {
         changes.waiting.push(change);
     }
 
-    /// Ends the traces under way, and counts the changes that have none yet.
-    fn end_all(&self) {
-        let mut changes = self.changes();
-        changes.traces.drain(..).for_each(|trace| trace.end("aborted"));
-        self.lost.inc_by(changes.waiting.drain(..).count() as u64);
-        self.queue.flush();
+    /// Turns traces into spans. Acknowledgements that are still awaited have failed, with this `error.type`.
+    fn end(&self, traces: Vec<Trace>, error_type: &'static str) {
+        dispatcher::with_default(&self.subscriber, || {
+            traces.into_iter().for_each(|trace| trace.end(error_type))
+        });
     }
 }
 

@@ -1,11 +1,11 @@
-//! The trace of one change: its spans, and when it is over.
+//! The trace of one change: what has followed from it, when it is over, and the spans that it becomes.
 
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use postern_config::{ObjectKey, Version};
-use postern_dataplane::{Span, SpanQueue};
+use tracing::{Span, info_span};
 
+use super::subscriber::{END_FIELD, START_FIELD};
 use crate::object::ObjectRef;
 
 /// A change of an object.
@@ -18,31 +18,33 @@ pub(super) struct Change {
     pub(super) began: Instant,
 }
 
-/// The trace of a change that has been translated. Its spans are kept until it is over, when all are sent.
+/// What has followed from a change that has been translated. It becomes spans when it is over, because only then is it known when
+/// each of them has ended.
 pub(super) struct Trace {
-    pub(super) object: ObjectRef,
-    pub(super) revision: u64,
-    began: Instant,
-    root: Span,
-    /// The spans that have ended.
-    ended: Vec<Span>,
+    pub(super) change: Change,
+    translation: Step,
+    status_writes: Vec<Step>,
     pushes: Vec<Push>,
     /// When anything happened last.
     last: Instant,
+}
+
+/// Work that has ended.
+#[derive(Clone, Copy)]
+struct Step {
+    began: Instant,
+    ended: Instant,
+    /// The `error.type`, if it has failed.
+    error: Option<&'static str>,
 }
 
 /// A configuration on its way to the data planes of a Gateway.
 struct Push {
     gateway: ObjectKey,
     version: Version,
-    span: Span,
-    acknowledgements: Vec<Acknowledgement>,
-}
-
-struct Acknowledgement {
-    pod: String,
-    span: Span,
-    is_awaited: bool,
+    began: Instant,
+    /// The pod of each data plane, and when it acknowledged the configuration.
+    acknowledgements: Vec<(String, Option<Instant>)>,
 }
 
 /// A trace is over when nothing has happened for so long. The status of a Gateway waits a second for its data planes.
@@ -55,31 +57,20 @@ impl Trace {
     pub(super) const MIN_SPANS: usize = 2;
 
     /// Begins the trace of a change whose translation began at `translation` and ends now.
-    pub(super) fn begin(change: Change, translation: Instant, queue: &Arc<SpanQueue>) -> Self {
-        let Change { object, version, revision, began } = change;
-        let (kind, key) = &object;
-        let mut root = Span::root(began, queue);
-        root.rename(format!("reconcile {kind}"));
-        root.text("k8s.object.kind", kind);
-        if !key.namespace.is_empty() {
-            root.text("k8s.namespace.name", &key.namespace);
-        }
-        root.text("k8s.object.name", &key.name);
-        root.text("k8s.object.resource_version", &version);
-        let (ended, pushes) = (Vec::new(), Vec::new());
-        let mut trace = Self { object, revision, began, root, ended, pushes, last: Instant::now() };
-        let translated = trace.child("translate", translation);
-        trace.add(translated);
-        trace
+    pub(super) fn begin(change: Change, translation: Instant) -> Self {
+        let last = Instant::now();
+        let translation = Step { began: translation, ended: last, error: None };
+        Self { change, translation, status_writes: Vec::new(), pushes: Vec::new(), last }
     }
 
     /// Adds the write of the object's status, which ends now. `result` is `written`, or why it was not.
-    pub(super) fn write_status(&mut self, result: &str, began: Instant) {
-        let mut span = self.child("write status", began);
-        if result != "written" {
-            span.fail(result);
-        }
-        self.add(span);
+    pub(super) fn write_status(&mut self, result: &'static str, began: Instant) {
+        self.last = Instant::now();
+        self.status_writes.push(Step {
+            began,
+            ended: self.last,
+            error: (result != "written").then_some(result),
+        });
     }
 
     /// Adds a push to the data planes of a Gateway, by their pods.
@@ -89,31 +80,23 @@ impl Trace {
         version: &Version,
         pods: impl Iterator<Item = &'a str>,
     ) {
-        let began = Instant::now();
-        let mut push = self.child("push", began);
-        push.text("postern.gateway", &gateway.to_string());
-        let acknowledgement = |pod: &str| {
-            let mut span = push.child(began);
-            span.rename("acknowledge".into());
-            span.text("k8s.pod.name", pod);
-            Acknowledgement { pod: pod.into(), span, is_awaited: true }
-        };
-        let acknowledgements = pods.map(acknowledgement).collect();
-        let (gateway, version) = (gateway.clone(), version.clone());
-        self.pushes.push(Push { gateway, version, span: push, acknowledgements });
-        self.last = began;
+        self.last = Instant::now();
+        let acknowledgements = pods.map(|pod| (pod.into(), None)).collect();
+        self.pushes.push(Push {
+            gateway: gateway.clone(),
+            version: version.clone(),
+            began: self.last,
+            acknowledgements,
+        });
     }
 
-    /// Ends the acknowledgements of a Gateway's data planes that `has` says are there.
+    /// Records the acknowledgements of a Gateway's data planes. `has` tells whether a pod has had a version.
     pub(super) fn acknowledge(&mut self, gateway: &ObjectKey, has: impl Fn(&str, &Version) -> bool) {
         for push in self.pushes.iter_mut().filter(|push| push.gateway == *gateway) {
-            for it in push.acknowledgements.iter_mut().filter(|it| it.is_awaited) {
-                if has(&it.pod, &push.version) {
-                    it.is_awaited = false;
-                    it.span.end();
-                    push.span.end();
-                    self.root.end();
+            for (pod, acknowledged) in &mut push.acknowledgements {
+                if acknowledged.is_none() && has(pod, &push.version) {
                     self.last = Instant::now();
+                    *acknowledged = Some(self.last);
                 }
             }
         }
@@ -121,41 +104,78 @@ impl Trace {
 
     /// Returns whether nothing more is to be expected.
     pub(super) fn is_over(&self, now: Instant) -> bool {
-        let mut acknowledgements = self.pushes.iter().flat_map(|push| &push.acknowledgements);
         let is_quiet = now.duration_since(self.last) > QUIET_PERIOD;
-        now.duration_since(self.began) > MAX_AGE || is_quiet && !acknowledgements.any(|it| it.is_awaited)
-    }
-
-    /// Ends the trace. Acknowledgements that have not come by now have failed, with this `error.type`.
-    pub(super) fn end(mut self, error_type: &str) {
-        for push in &mut self.pushes {
-            for it in push.acknowledgements.iter_mut().filter(|it| it.is_awaited) {
-                it.span.fail(error_type);
-                it.span.end();
-                push.span.fail(error_type);
-                push.span.end();
-                self.root.end();
-            }
-        }
+        now.duration_since(self.change.began) > MAX_AGE || is_quiet && !self.is_awaiting()
     }
 
     /// Returns the number of its spans.
     pub(super) fn spans(&self) -> usize {
         let pushes = self.pushes.iter().map(|push| 1 + push.acknowledgements.len());
-        1 + self.ended.len() + pushes.sum::<usize>()
+        Self::MIN_SPANS + self.status_writes.len() + pushes.sum::<usize>()
     }
 
-    fn child(&self, name: &str, began: Instant) -> Span {
-        let mut span = self.root.child(began);
-        span.rename(name.into());
-        span
+    /// Ends the trace, and gives its spans to the current subscriber. Acknowledgements that have not come by now have failed, with
+    /// this `error.type`.
+    pub(super) fn end(self, error_type: &'static str) {
+        let clock = Clock { instant: Instant::now(), wall: SystemTime::now() };
+        // Each span is created with its parent and its own attributes, and closed when it is dropped.
+        macro_rules! step {
+            ($parent:expr, $name:literal, $step:expr $(, $key:literal = $value:expr)*) => {{
+                let Step { began, ended, error } = $step;
+                info_span!(
+                    parent: $parent, $name, $($key = $value,)*
+                    "error.type" = error, "otel.status_code" = error.map(|_| "error"),
+                    { START_FIELD } = clock.unix_nanos(began), { END_FIELD } = clock.unix_nanos(ended),
+                )
+            }};
+        }
+        let Change { object: (kind, key), version, began, .. } = &self.change;
+        let ended = if self.is_awaiting() { clock.instant } else { self.last };
+        let root: Span = step!(
+            None,
+            "reconcile",
+            Step { began: *began, ended, error: None },
+            "otel.name" = format!("reconcile {kind}"),
+            "k8s.object.kind" = kind,
+            "k8s.namespace.name" = Some(key.namespace.as_str()).filter(|namespace| !namespace.is_empty()),
+            "k8s.object.name" = key.name.as_str(),
+            "k8s.object.resource_version" = version
+        );
+        step!(&root, "translate", self.translation);
+        for write in &self.status_writes {
+            step!(&root, "write status", *write);
+        }
+        for Push { gateway, began, acknowledgements, .. } in &self.pushes {
+            let until = |at: Option<Instant>| Step {
+                began: *began,
+                ended: at.unwrap_or(clock.instant),
+                error: at.is_none().then_some(error_type),
+            };
+            let all_acknowledged =
+                acknowledgements.iter().try_fold(*began, |latest, (_, at)| Some(latest.max((*at)?)));
+            let push = step!(&root, "push", until(all_acknowledged), "postern.gateway" = gateway.to_string());
+            for (pod, at) in acknowledgements {
+                step!(&push, "acknowledge", until(*at), "k8s.pod.name" = pod);
+            }
+        }
     }
 
-    /// Adds a span that ends now.
-    fn add(&mut self, mut span: Span) {
-        span.end();
-        self.ended.push(span);
-        self.root.end();
-        self.last = Instant::now();
+    /// Returns whether any data plane has not acknowledged its push yet.
+    fn is_awaiting(&self) -> bool {
+        self.pushes.iter().flat_map(|push| &push.acknowledgements).any(|(_, at)| at.is_none())
+    }
+}
+
+/// One reading of both clocks. All times of a trace are converted by the same reading, so that they keep their order.
+struct Clock {
+    instant: Instant,
+    wall: SystemTime,
+}
+
+impl Clock {
+    /// Converts an instant before the reading to nanoseconds since 1970.
+    fn unix_nanos(&self, at: Instant) -> i64 {
+        let now = self.wall.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        i64::try_from(now.saturating_sub(self.instant.duration_since(at)).as_nanos()).unwrap_or(i64::MAX)
     }
 }

@@ -1,6 +1,7 @@
 //! A collector that keeps the spans that it gets by OTLP over gRPC.
 
-use std::sync::{Arc, Mutex};
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use http::Uri;
@@ -11,18 +12,25 @@ use opentelemetry_proto::tonic::collector::trace::v1::trace_service_server::{
     TraceService, TraceServiceServer,
 };
 use opentelemetry_proto::tonic::collector::trace::v1::{
-    ExportTraceServiceRequest, ExportTraceServiceResponse,
+    ExportTracePartialSuccess, ExportTraceServiceRequest, ExportTraceServiceResponse,
 };
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
-use opentelemetry_proto::tonic::trace::v1::Span;
 use opentelemetry_proto::tonic::trace::v1::status::StatusCode;
+use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, Span};
 use tokio::net::TcpListener;
 use tokio::time::{sleep, timeout};
 use tonic::{Request, Response, Status};
 
 /// A collector. Clones share what it has got.
 #[derive(Clone, Default)]
-pub struct Collector(Arc<Mutex<Vec<Span>>>);
+pub struct Collector(Arc<Mutex<State>>);
+
+#[derive(Default)]
+struct State {
+    received: Vec<ResourceSpans>,
+    /// The responses to the next requests, which are not kept.
+    script: VecDeque<Result<ExportTraceServiceResponse, Status>>,
+}
 
 #[tonic::async_trait]
 impl TraceService for Collector {
@@ -30,8 +38,11 @@ impl TraceService for Collector {
         &self,
         request: Request<ExportTraceServiceRequest>,
     ) -> Result<Response<ExportTraceServiceResponse>, Status> {
-        let scopes = request.into_inner().resource_spans.into_iter().flat_map(|it| it.scope_spans);
-        self.0.lock().expect("no panic").extend(scopes.flat_map(|scope| scope.spans));
+        let mut state = self.state();
+        if let Some(response) = state.script.pop_front() {
+            return response.map(Response::new);
+        }
+        state.received.extend(request.into_inner().resource_spans);
         Ok(Response::new(ExportTraceServiceResponse::default()))
     }
 }
@@ -53,9 +64,32 @@ impl Collector {
         (collector, url.parse().expect("a URL"))
     }
 
+    /// Fails one request with this status, after those that are scripted already.
+    pub fn fail_once(&self, status: Status) {
+        self.state().script.push_back(Err(status));
+    }
+
+    /// Responds to one request that so many spans were rejected, after those that are scripted already.
+    pub fn reject_once(&self, rejected_spans: i64) {
+        let partial_success =
+            Some(ExportTracePartialSuccess { rejected_spans, error_message: String::new() });
+        self.state().script.push_back(Ok(ExportTraceServiceResponse { partial_success }));
+    }
+
+    /// Returns all spans so far, with their resources and scopes.
+    pub fn received(&self) -> Vec<ResourceSpans> {
+        self.state().received.clone()
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.0.lock().expect("no panic")
+    }
+
     /// Waits until it has got so many spans, and returns all.
     pub async fn await_spans(&self, count: usize) -> Vec<Span> {
-        let spans = || self.0.lock().expect("no panic").clone();
+        let spans = || -> Vec<Span> {
+            self.received().into_iter().flat_map(|it| it.scope_spans).flat_map(|scope| scope.spans).collect()
+        };
         let wait = async {
             while spans().len() < count {
                 sleep(Duration::from_millis(10)).await;
