@@ -73,7 +73,7 @@ async fn run_all(
     // What ends elsewhere could be in the trace of a change.
     cluster.wait_for_terminating_namespaces().await?;
     let jaeger = program::jaeger().await?;
-    let manifests = include_str!("observability/fixture.yaml").replace("COLLECTOR", &collector.to_string());
+    let manifests = include_str!("fixture.yaml").replace("COLLECTOR", &collector.to_string());
     cluster.apply(NAMESPACE, &(manifests + &echo("echo", 8080, 1))).await?;
     for deployment in ["echo", "calls"] {
         cluster.wait_for_rollout(NAMESPACE, deployment).await?;

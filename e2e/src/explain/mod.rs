@@ -51,7 +51,7 @@ const COMMANDS: [&str; 5] = [
     "check --cluster --namespace postern-explain --output json",
 ];
 /// What they print. With `UPDATE=1`, the suite writes it.
-const EXPECTED: &str = include_str!("explain/expected.txt");
+const EXPECTED: &str = include_str!("expected.txt");
 
 /// Runs the suite.
 pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> Result<(), Error> {
@@ -61,7 +61,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
 async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> Result<(), Error> {
     // `check` looks at the Gateways of all namespaces.
     cluster.wait_for_terminating_namespaces().await?;
-    let manifests = format!("{}\n---\n{}", gateway("web", CLASS), include_str!("explain/manifests.yaml"));
+    let manifests = format!("{}\n---\n{}", gateway("web", CLASS), include_str!("manifests.yaml"));
     cluster.apply(NAMESPACE, &(manifests + &echo("menu", 8080, 1))).await?;
     let address = SocketAddr::new(cluster.address(NAMESPACE, "web").await?.parse()?, 80);
     cluster.wait_for_rollout(NAMESPACE, "menu").await?;

@@ -44,7 +44,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
 }
 
 async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> Result<(), Error> {
-    let (gateway, routes) = (gateway("web", CLASS), include_str!("sessions/fixture.yaml"));
+    let (gateway, routes) = (gateway("web", CLASS), include_str!("fixture.yaml"));
     let pods = draining_echo(BACKEND, 8080, PODS as u32) + &draining_echo(AUTHORIZATION, 8080, 1);
     cluster.apply(NAMESPACE, &format!("{gateway}\n---\n{routes}{pods}")).await?;
     let address = SocketAddr::new(cluster.address(NAMESPACE, "web").await?.parse()?, 80);

@@ -28,7 +28,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
 }
 
 async fn run_all(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
-    let manifests = format!("{}\n---\n{}", gateway("web", CLASS), include_str!("xbackend.yaml"));
+    let manifests = format!("{}\n---\n{}", gateway("web", CLASS), include_str!("fixture.yaml"));
     cluster.apply(NAMESPACE, &(manifests + &echo("echo", 80, PODS as u32))).await?;
     let address = SocketAddr::new(cluster.address(NAMESPACE, "web").await?.parse()?, 80);
     let answering = async || answering_pods(address).await;

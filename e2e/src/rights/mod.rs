@@ -42,7 +42,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
 async fn named_secrets(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     let certificate = Certificate::generate()?;
     cluster.create_all(SECRETS.into_iter().map(|name| certificate.named_secret(NAMESPACE, name))).await?;
-    cluster.apply(NAMESPACE, include_str!("rights/fixture.yaml")).await?;
+    cluster.apply(NAMESPACE, include_str!("fixture.yaml")).await?;
     let states = async || secrets(cluster).await;
     report
         .eventually(
