@@ -754,7 +754,6 @@ spec:
         type: object
     served: true
     storage: true
-
 ---
 # Source: postern-crds/templates/rbac.yaml
 # Extends the roles view, edit and admin of the cluster to PosternParameters.
@@ -769,7 +768,6 @@ rules:
   - apiGroups: [postern.dev]
     resources: [posternparameters]
     verbs: [get, list, watch]
-
 ---
 # Source: postern-crds/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1

@@ -36,7 +36,6 @@ spec:
               kubernetes.io/metadata.name: monitoring
       ports:
         - { port: admin }
-
 ---
 # Source: postern/templates/poddisruptionbudget.yaml
 apiVersion: policy/v1
@@ -60,7 +59,6 @@ spec:
       app.kubernetes.io/name: postern
       app.kubernetes.io/instance: postern
       app.kubernetes.io/component: operator
-
 ---
 # Source: postern/templates/serviceaccount.yaml
 apiVersion: v1
@@ -80,14 +78,12 @@ metadata:
   annotations:
     example.com/role: gate
 automountServiceAccountToken: false
-
 ---
 # Source: postern/templates/extraobjects.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: 'gate-extra'
-
 ---
 # Source: postern/templates/grafanadashboards.yaml
 apiVersion: v1
@@ -110,7 +106,6 @@ metadata:
 data:
   postern-gateways.json: |
     {"panels":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"reqps"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":0,"y":0},"id":1,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (route) (rate(http_server_request_duration_seconds_count{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"{{route}}","refId":"A"}],"title":"Requests by route","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"percentunit"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":12,"y":0},"id":2,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (route) (rate(http_server_request_duration_seconds_count{gateway=~\"$gateway\",http_response_status_code=~\"5..\"}[$__rate_interval])) / sum by (route) (rate(http_server_request_duration_seconds_count{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"{{route}}","refId":"A"}],"title":"Share of responses with status 5xx by route","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"s"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":0,"y":8},"id":3,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"histogram_quantile(0.99, sum by (le) (rate(http_server_request_duration_seconds_bucket{gateway=~\"$gateway\"}[$__rate_interval])))","legendFormat":"99 %","refId":"A"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"histogram_quantile(0.5, sum by (le) (rate(http_server_request_duration_seconds_bucket{gateway=~\"$gateway\"}[$__rate_interval])))","legendFormat":"half of all","refId":"B"}],"title":"Duration of requests","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"s"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":12,"y":8},"id":4,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"histogram_quantile(0.99, sum by (route, le) (rate(http_server_request_duration_seconds_bucket{gateway=~\"$gateway\"}[$__rate_interval])))","legendFormat":"{{route}}","refId":"A"}],"title":"Duration of 99 % of requests by route","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"reqps"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":0,"y":16},"id":5,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (error_type) (rate(http_server_request_duration_seconds_count{gateway=~\"$gateway\",error_type!=\"\"}[$__rate_interval]))","legendFormat":"{{error_type}}","refId":"A"}],"title":"Responses of the Gateway itself by reason","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"reqps"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":12,"y":16},"id":6,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (http_response_status_code) (rate(http_server_request_duration_seconds_count{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"{{http_response_status_code}}","refId":"A"}],"title":"Responses by status","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"s"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":0,"y":24},"id":7,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"histogram_quantile(0.99, sum by (backend, le) (rate(http_client_request_duration_seconds_bucket{gateway=~\"$gateway\"}[$__rate_interval])))","legendFormat":"{{backend}}","refId":"A"}],"title":"Time to the response headers of 99 % by backend","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"ops"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":12,"y":24},"id":8,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(rate(postern_endpoint_tls_handshakes_failed_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"failed TLS handshakes","refId":"A"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(rate(postern_endpoint_connects_failed_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"failed connections","refId":"B"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (backend) (rate(postern_retries_total{gateway=~\"$gateway\"}[$__rate_interval])) \u003e 0","legendFormat":"retries to {{backend}}","refId":"C"}],"title":"Trouble with backends","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"Bps"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":0,"y":32},"id":9,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(rate(http_server_request_body_bytes_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"of requests","refId":"A"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(rate(http_server_response_body_bytes_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"of responses","refId":"B"}],"title":"Bodies","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"short"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":12,"y":32},"id":10,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(postern_udp_sessions{gateway=~\"$gateway\"})","legendFormat":"UDP sessions","refId":"A"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(postern_connections{gateway=~\"$gateway\"})","legendFormat":"connections of clients","refId":"B"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(http_client_open_connections{gateway=~\"$gateway\"})","legendFormat":"connections to endpoints","refId":"C"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(http_server_active_requests{gateway=~\"$gateway\"})","legendFormat":"requests","refId":"D"}],"title":"Under way","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"ops"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":0,"y":40},"id":11,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(rate(postern_tls_handshakes_failed_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"TLS handshakes","refId":"A"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (reason) (rate(postern_connections_refused_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"connections, {{reason}}","refId":"B"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (reason) (rate(postern_datagrams_dropped_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"datagrams, {{reason}}","refId":"C"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (reason) (rate(postern_requests_malformed_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"malformed requests, {{reason}}","refId":"D"}],"title":"Refused","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"ops"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":12,"y":40},"id":12,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum by (route) (rate(postern_layer4_connection_duration_seconds_count{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"{{route}}","refId":"A"}],"title":"Forwarded connections by route","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"Bps"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":0,"y":48},"id":13,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(rate(postern_layer4_received_bytes_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"from clients","refId":"A"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"sum(rate(postern_layer4_sent_bytes_total{gateway=~\"$gateway\"}[$__rate_interval]))","legendFormat":"to clients","refId":"B"}],"title":"Forwarded bytes","type":"timeseries"},{"datasource":{"type":"prometheus","uid":"${datasource}"},"fieldConfig":{"defaults":{"unit":"short"},"overrides":[]},"gridPos":{"h":8,"w":12,"x":12,"y":48},"id":14,"options":{"tooltip":{"mode":"multi","sort":"desc"}},"targets":[{"datasource":{"type":"prometheus","uid":"${datasource}"},"expr":"max by (gateway) (postern_overload_step{gateway=~\"$gateway\"})","legendFormat":"{{gateway}}","refId":"A"}],"title":"What is refused for want of memory: 1 keep-alive, 2 requests, 3 connections","type":"timeseries"}],"refresh":"30s","schemaVersion":39,"tags":["postern"],"templating":{"list":[{"label":"Data source","name":"datasource","query":"prometheus","type":"datasource"},{"current":{"text":"All","value":"$__all"},"datasource":{"type":"prometheus","uid":"${datasource}"},"definition":"label_values(postern_connections, gateway)","includeAll":true,"label":"Gateway","multi":true,"name":"gateway","query":{"query":"label_values(postern_connections, gateway)","refId":"gateway"},"refresh":2,"sort":1,"type":"query"}]},"time":{"from":"now-3h","to":"now"},"title":"Postern Gateways and routes","uid":"postern-gateways"}
-
 ---
 # Source: postern/templates/grafanadashboards.yaml
 apiVersion: v1
@@ -153,7 +148,6 @@ rules:
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
-
 ---
 # Source: postern/templates/rbac/deployer.yaml
 # Manages data planes, in all namespaces or only in those of rbac.gatewayNamespaces.
@@ -188,7 +182,6 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, patch, delete]
-
 ---
 # Source: postern/templates/rbac/reader.yaml
 # Reads the objects that configuration is made of. In all namespaces, because routes attach to Gateways across namespaces.
@@ -251,7 +244,6 @@ rules:
     resources: [customresourcedefinitions]
     resourceNames: [backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, referencegrants.gateway.networking.k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
     verbs: [get]
-
 ---
 # Source: postern/templates/rbac/status.yaml
 # Writes the status of objects, and Events about them. Of their other fields it needs one: the finalizer that keeps a GatewayClass
@@ -282,7 +274,6 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
-
 ---
 # Source: postern/templates/rbac/authenticator.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -306,7 +297,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/reader.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -330,7 +320,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/status.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -354,7 +343,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/own.yaml
 # The operator's own objects in its own namespace: the Lease of the leader, and the Secret with its CA.
@@ -388,7 +376,6 @@ rules:
     resources: [secrets]
     resourceNames: [gate-authority]
     verbs: [get, update]
-
 ---
 # Source: postern/templates/rbac/secrets.yaml
 # Reads the Secrets that rbac.secrets leaves to the operator in this namespace.
@@ -411,7 +398,6 @@ rules:
     resources: [secrets]
     resourceNames: ["web"]
     verbs: [list, watch]
-
 ---
 # Source: postern/templates/rbac/secrets.yaml
 # Reads the Secrets that rbac.secrets leaves to the operator in this namespace.
@@ -434,7 +420,6 @@ rules:
     resources: [secrets]
     resourceNames: ["web","admin"]
     verbs: [list, watch]
-
 ---
 # Source: postern/templates/rbac/deployer.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -459,7 +444,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/deployer.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -484,7 +468,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/own.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -509,7 +492,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/secrets.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -534,7 +516,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/secrets.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -559,7 +540,6 @@ subjects:
   - kind: ServiceAccount
     name: gatekeeper
     namespace: postern-system
-
 ---
 # Source: postern/templates/service.yaml
 # The channel from which data planes get their configuration.
@@ -587,7 +567,6 @@ spec:
     app.kubernetes.io/component: operator
   ports:
     - { name: channel, port: 15010, targetPort: channel }
-
 ---
 # Source: postern/templates/deployment.yaml
 apiVersion: apps/v1
@@ -725,7 +704,6 @@ spec:
       volumes:
         - emptyDir: {}
           name: extra
-
 ---
 # Source: postern/templates/gatewayclass.yaml
 apiVersion: gateway.networking.k8s.io/v1
@@ -754,7 +732,6 @@ spec:
     kind: PosternParameters
     name: gate
     namespace: edge
-
 ---
 # Source: postern/templates/podmonitor.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -782,7 +759,6 @@ spec:
     - port: admin
       # The namespace of a certificate is not that of the operator.
       honorLabels: true
-
 ---
 # Source: postern/templates/podmonitor.yaml
 # For the data planes of all Gateways, in all namespaces.
@@ -817,7 +793,6 @@ spec:
         - sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_label_gateway_networking_k8s_io_gateway_name]
           separator: /
           targetLabel: gateway
-
 ---
 # Source: postern/templates/prometheusrule.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -880,7 +855,6 @@ spec:
           annotations:
             summary: 'The certificate in Secret {{ $labels.namespace }}/{{ $labels.secret }} ends in {{ $value | humanizeDuration }}'
             description: Nobody has renewed it in time, and clients will refuse it.
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 # The operator writes only what belongs to a Gateway or an XBackend.
@@ -916,7 +890,6 @@ spec:
         object == null || has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(owner,
         owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
       message: Postern creates only what belongs to a Gateway or an XBackend
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 # Pods of data planes have no other rights than their own ServiceAccount, and nothing of their node.
@@ -959,7 +932,6 @@ spec:
         && object.spec.template.spec.containers.all(it, has(it.securityContext)
         && has(it.securityContext.allowPrivilegeEscalation) && !it.securityContext.allowPrivilegeEscalation)
       message: data planes cannot gain privileges
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 # The operator writes the status and the finalizer of GatewayClasses, and never what they say.
@@ -989,7 +961,6 @@ spec:
   validations:
     - expression: object.spec == oldObject.spec
       message: Postern does not change the spec of a GatewayClass
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -1008,7 +979,6 @@ metadata:
 spec:
   policyName: postern-system.gate.workloads
   validationActions: [Deny]
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -1027,7 +997,6 @@ metadata:
 spec:
   policyName: postern-system.gate.pods
   validationActions: [Deny]
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 apiVersion: admissionregistration.k8s.io/v1

@@ -20,7 +20,6 @@ spec:
       app.kubernetes.io/name: postern
       app.kubernetes.io/instance: postern
       app.kubernetes.io/component: operator
-
 ---
 # Source: postern/templates/serviceaccount.yaml
 apiVersion: v1
@@ -37,7 +36,6 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: postern-0.1.0
 automountServiceAccountToken: false
-
 ---
 # Source: postern/templates/rbac/authenticator.yaml
 # Verifies the tokens that data planes present.
@@ -57,7 +55,6 @@ rules:
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
-
 ---
 # Source: postern/templates/rbac/deployer.yaml
 # Manages data planes, in all namespaces or only in those of rbac.gatewayNamespaces.
@@ -91,7 +88,6 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, patch, delete]
-
 ---
 # Source: postern/templates/rbac/reader.yaml
 # Reads the objects that configuration is made of. In all namespaces, because routes attach to Gateways across namespaces.
@@ -162,7 +158,6 @@ rules:
     resources: [customresourcedefinitions]
     resourceNames: [backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, referencegrants.gateway.networking.k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
     verbs: [get]
-
 ---
 # Source: postern/templates/rbac/status.yaml
 # Writes the status of objects, and Events about them. Of their other fields it needs one: the finalizer that keeps a GatewayClass
@@ -195,7 +190,6 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
-
 ---
 # Source: postern/templates/rbac/authenticator.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -218,7 +212,6 @@ subjects:
   - kind: ServiceAccount
     name: postern
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/deployer.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -241,7 +234,6 @@ subjects:
   - kind: ServiceAccount
     name: postern
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/reader.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -264,7 +256,6 @@ subjects:
   - kind: ServiceAccount
     name: postern
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/status.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -287,7 +278,6 @@ subjects:
   - kind: ServiceAccount
     name: postern
     namespace: postern-system
-
 ---
 # Source: postern/templates/rbac/own.yaml
 # The operator's own objects in its own namespace: the Lease of the leader, and the Secret with its CA.
@@ -320,7 +310,6 @@ rules:
     resources: [secrets]
     resourceNames: [postern-authority]
     verbs: [get, update]
-
 ---
 # Source: postern/templates/rbac/own.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -344,7 +333,6 @@ subjects:
   - kind: ServiceAccount
     name: postern
     namespace: postern-system
-
 ---
 # Source: postern/templates/service.yaml
 # The channel from which data planes get their configuration.
@@ -371,7 +359,6 @@ spec:
     app.kubernetes.io/component: operator
   ports:
     - { name: channel, port: 15010, targetPort: channel }
-
 ---
 # Source: postern/templates/deployment.yaml
 apiVersion: apps/v1
@@ -489,7 +476,6 @@ spec:
               drop:
               - ALL
             readOnlyRootFilesystem: true
-
 ---
 # Source: postern/templates/ingressclass.yaml
 apiVersion: networking.k8s.io/v1
@@ -516,7 +502,6 @@ spec:
     name: public
     namespace: postern-system
     scope: Namespace
-
 ---
 # Source: postern/templates/gatewayclass.yaml
 apiVersion: gateway.networking.k8s.io/v1
@@ -537,7 +522,6 @@ metadata:
 spec:
   controllerName: postern.dev/gateway-controller
   description: A data plane of its own for every Gateway, by Postern
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 # The operator writes only what belongs to a Gateway or an XBackend.
@@ -572,7 +556,6 @@ spec:
         object == null || has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(owner,
         owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
       message: Postern creates only what belongs to a Gateway or an XBackend
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 # Pods of data planes have no other rights than their own ServiceAccount, and nothing of their node.
@@ -614,7 +597,6 @@ spec:
         && object.spec.template.spec.containers.all(it, has(it.securityContext)
         && has(it.securityContext.allowPrivilegeEscalation) && !it.securityContext.allowPrivilegeEscalation)
       message: data planes cannot gain privileges
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 # The operator writes the status and the finalizer of GatewayClasses, and never what they say.
@@ -643,7 +625,6 @@ spec:
   validations:
     - expression: object.spec == oldObject.spec
       message: Postern does not change the spec of a GatewayClass
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -661,7 +642,6 @@ metadata:
 spec:
   policyName: postern-system.postern.workloads
   validationActions: [Deny]
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -679,7 +659,6 @@ metadata:
 spec:
   policyName: postern-system.postern.pods
   validationActions: [Deny]
-
 ---
 # Source: postern/templates/admissionpolicy.yaml
 apiVersion: admissionregistration.k8s.io/v1

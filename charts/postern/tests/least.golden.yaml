@@ -24,7 +24,6 @@ spec:
     app.kubernetes.io/component: operator
   ports:
     - { name: channel, port: 15010, targetPort: channel }
-
 ---
 # Source: postern/templates/deployment.yaml
 apiVersion: apps/v1
