@@ -1,4 +1,5 @@
-# Compiles what the node runs, each part again only when its sources have changed. About 10 minutes of two cores from nothing.
+# Downloads and compiles what the node runs, each part again only when its sources have changed. Sets `kubernetes` to the folder with
+# the programs of Kubernetes, and `kubenode` to the program with etcd and the load balancer.
 mkdir -p "$bin" "$images"
 
 [ "$(id -u)" = 0 ] || fail "a node needs root" "run this as root, or set KUBECONFIG to use another cluster"
@@ -23,28 +24,17 @@ stale() {
   shift
   sum=$(find "$@" -type f -print0 | sort -z | xargs -0 sha256sum | sed "s#$here/##" | sha256sum)
   [ "$sum" = "$(cat "$cache/$part.sum" 2>/dev/null)" ] && return 1
-  echo "compiling $part" >&2
+  echo "building $part" >&2
   made="$cache/$part.sum"
   made_of=$sum
 }
 made() { echo "$made_of" >"$made"; }
 
+kubernetes=$("$here/prebuilt" kubernetes "${POSTERN_KUBERNETES:-}")
+coredns=$("$here/prebuilt" coredns)/coredns
 archive=$("$here/tool" archive)
-coredns=$("$here/tool" coredns)
-
-# A Go that is too old for a part fetches a newer one, also where its distribution has switched that off.
-export GOTOOLCHAIN=auto
-# Without debug information, compilers take a fifth less time. All programs have the same flags, and share compiled packages.
-go_build() { CGO_ENABLED=0 GOFLAGS=-gcflags=all=-dwarf=false go build -trimpath "$@"; }
-
-if stale kubenode "$here/kubenode"; then
-  # Kubernetes reads its own version from these variables.
-  version=$(sed -n 's/^require k8s.io\/kubernetes v//p' "$here/kubenode/go.mod")
-  of=k8s.io/component-base/version
-  numbers="-X $of.gitVersion=v$version -X $of.gitMajor=${version%%.*} -X $of.gitMinor=$(cut -d. -f2 <<<"$version")"
-  (cd "$here/kubenode" && go_build -ldflags="-s -w $numbers" -o "$bin/kubenode" .)
-  made
-fi
+# conda-forge and Debian 12 have etcd 3.4, with which the API server can neither stream lists nor answer them from its cache.
+kubenode=$("$here/tool" kubenode)
 
 if stale pause "$here/node/pause.c"; then
   gcc -static -Os -o "$bin/pause" "$here/node/pause.c"
@@ -60,12 +50,15 @@ fi
 # The conformance suite's echo server, from its published sources and under the names in the suite's manifests. Our own tests
 # use it as their backend, too. One Deployment asks for v0.2.0, whose sources are not published as a module.
 if stale echo "$here/node/build.sh"; then
+  # A Go that is too old for the module fetches a newer one, also where its distribution has switched that off.
+  export GOTOOLCHAIN=auto
   module=sigs.k8s.io/gateway-api-conformance-images@v0.1.0
   answer=$(cd / && go mod download -json "$module") || fail "go could not download $module: $answer" "is the module proxy reachable?"
   source=$(sed -n 's/^\t"Dir": "\(.*\)",/\1/p' <<<"$answer")
   folder=$(mktemp -d)
   cp -r "$source/." "$folder" && chmod -R u+w "$folder" # the module cache is read-only
-  (cd "$folder" && go_build -ldflags="-s -w" -o "$bin/echo-basic" ./echo-basic)
+  # Without debug information, compiling takes a fifth less time.
+  CGO_ENABLED=0 GOFLAGS=-gcflags=all=-dwarf=false go -C "$folder" build -trimpath -ldflags="-s -w" -o "$bin/echo-basic" ./echo-basic
   rm -rf "$folder"
   for tag in v0.1.0 v0.2.0; do
     "$archive" "registry.k8s.io/gateway-api/conformance/echo-basic:$tag" "$images/echo-$tag.tar" /echo-basic "$bin/echo-basic=/echo-basic"

@@ -18,10 +18,10 @@ start() {
 
 # is_running NAME
 is_running() {
-  local file=$state/log/$1.pid
+  local file=$state/log/$1.pid program
   # The PID may belong to another process by now.
-  [ -f "$file" ] && [ "/proc/$(<"$file")/cwd" -ef "$state" ] &&
-    [[ $(readlink "/proc/$(<"$file")/exe") == */@(kubenode|containerd)* ]]
+  [ -f "$file" ] && [ "/proc/$(<"$file")/cwd" -ef "$state" ] && program=$(readlink "/proc/$(<"$file")/exe") &&
+    [[ ${program##*/} == @(kube|containerd)* ]]
 }
 
 # stop NAME [SIGNAL]

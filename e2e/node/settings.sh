@@ -35,13 +35,12 @@ cat >"$state/cni/10-bridge.conflist" <<Y
   {"type": "portmap", "capabilities": {"portMappings": true}}]}
 Y
 
-# failCgroupV1: run with either version of cgroups. Images are never collected, since no registry could provide them again.
+# Images are never collected, since no registry could provide them again.
 cat >"$state/kubelet.yaml" <<Y
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 cgroupDriver: cgroupfs
 cgroupRoot: /$name
-failCgroupV1: false
 failSwapOn: false
 containerRuntimeEndpoint: unix://$state/containerd.sock
 authentication: {anonymous: {enabled: false}, webhook: {enabled: true}, x509: {clientCAFile: $pki/ca.crt}}
@@ -57,6 +56,8 @@ serializeImagePulls: false
 maxPods: 250
 podLogsDir: $state/pod-logs
 Y
+# From Kubernetes 1.35 on, kubelet refuses version 1 of cgroups by default.
+[ "$minor" -lt 35 ] || echo "failCgroupV1: false" >>"$state/kubelet.yaml"
 echo "nameserver 172.30.0.1" >"$state/resolv.conf"
 
 cat >"$state/proxy.yaml" <<Y
@@ -68,6 +69,8 @@ hostnameOverride: $name
 mode: nftables
 conntrack: {maxPerCore: 0, min: 0}
 Y
+# The mode nftables is alpha before Kubernetes 1.31.
+[ "$minor" -ge 31 ] || echo "featureGates: {NFTablesProxyMode: true}" >>"$state/proxy.yaml"
 
 # The suite `rights` compares what the operator asks for with its roles.
 cat >"$state/audit.yaml" <<Y

@@ -32,10 +32,12 @@ wait_for() {
   done
 }
 
-start etcd "$bin/kubenode" etcd --data-dir etcd --unsafe-no-fsync --log-level error \
+start etcd "$kubenode" etcd --data-dir etcd --unsafe-no-fsync --log-level error \
   --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 --listen-peer-urls http://127.0.0.1:2380
-# ClusterTrustBundles are there by default from Kubernetes 1.37 on.
-start kube-apiserver "$bin/kubenode" kube-apiserver --etcd-servers=http://127.0.0.1:2379 \
+# ClusterTrustBundles are beta from Kubernetes 1.33 on, and there by default from 1.37 on. Postern does not read their alpha version.
+bundles=()
+[ "$minor" -lt 33 ] || bundles=(--feature-gates=ClusterTrustBundle=true --runtime-config=certificates.k8s.io/v1beta1=true)
+start kube-apiserver kubernetes/kube-apiserver --etcd-servers=http://127.0.0.1:2379 \
   --advertise-address=172.30.0.2 --secure-port=6443 --service-cluster-ip-range=10.96.0.0/16 \
   --tls-cert-file=pki/apiserver.crt --tls-private-key-file=pki/apiserver.key --client-ca-file=pki/ca.crt \
   --authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction --allow-privileged=true --profiling=false \
@@ -43,23 +45,22 @@ start kube-apiserver "$bin/kubenode" kube-apiserver --etcd-servers=http://127.0.
   --service-account-key-file=pki/sa.pub --service-account-signing-key-file=pki/sa.key \
   --kubelet-client-certificate=pki/admin.crt --kubelet-client-key=pki/admin.key \
   --kubelet-certificate-authority=pki/ca.crt --kubelet-preferred-address-types=InternalIP \
-  --audit-policy-file=audit.yaml --audit-log-path=log/audit.json --audit-log-maxsize=1000 \
-  --feature-gates=ClusterTrustBundle=true --runtime-config=certificates.k8s.io/v1beta1=true
+  --audit-policy-file=audit.yaml --audit-log-path=log/audit.json --audit-log-maxsize=1000 "${bundles[@]}"
 wait_for 60 "the API server" admin get --raw /readyz
 
-start controller-manager "$bin/kubenode" kube-controller-manager --kubeconfig=pki/controller-manager.kubeconfig --leader-elect=false \
+start controller-manager kubernetes/kube-controller-manager --kubeconfig=pki/controller-manager.kubeconfig --leader-elect=false \
   --use-service-account-credentials=true --service-account-private-key-file=pki/sa.key --root-ca-file=pki/ca.crt \
   --cluster-cidr=10.244.0.0/16 --allocate-node-cidrs=true --cluster-signing-cert-file=pki/ca.crt --cluster-signing-key-file=pki/ca.key
-start scheduler "$bin/kubenode" kube-scheduler --kubeconfig=pki/scheduler.kubeconfig --leader-elect=false
-start loadbalancer "$bin/kubenode" loadbalancer --kubeconfig=pki/admin.kubeconfig --range=$addresses
+start scheduler kubernetes/kube-scheduler --kubeconfig=pki/scheduler.kubeconfig --leader-elect=false
+start loadbalancer "$kubenode" loadbalancer --kubeconfig=pki/admin.kubeconfig --range=$addresses
 
 start containerd containerd --config containerd.toml
 wait_for 20 containerd "${ctr[@]}" version
 for archive in "$images"/*.tar; do "${ctr[@]}" images import "$archive" >/dev/null; done
 
-start kubelet "$bin/kubenode" kubelet --config=kubelet.yaml --kubeconfig=pki/kubelet.kubeconfig --root-dir="$state/kubelet" \
+start kubelet kubernetes/kubelet --config=kubelet.yaml --kubeconfig=pki/kubelet.kubeconfig --root-dir="$state/kubelet" \
   --hostname-override="$name" --node-ip=172.30.0.2
-start proxy "$bin/kubenode" kube-proxy --config=proxy.yaml
+start proxy kubernetes/kube-proxy --config=proxy.yaml
 admin apply -f "$here/node/coredns.yaml" >/dev/null
 wait_for 60 "the node" admin wait --for=condition=Ready "node/$name" --timeout=1s
 wait_for 60 "the default ServiceAccount" admin get serviceaccount default
