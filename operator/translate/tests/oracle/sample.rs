@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
+use postern_translate_support::jsonschema;
 use serde_json::{Map, Value, json};
 
 use crate::server::{array, text};

@@ -7,7 +7,8 @@
 use std::collections::BTreeMap;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use kube_cel::{CompiledSchema, Validator, compile_schema};
+use postern_translate_support::jsonschema;
+use postern_translate_support::kube_cel::{self, CompiledSchema, Validator, compile_schema};
 use serde_json::{Map, Value};
 
 use crate::{seeds, upstream};

@@ -2,11 +2,7 @@
 //! fresh operator makes it, and nothing is written any more.
 
 mod faults;
-#[path = "../../../../translate/tests/shared/graphs.rs"]
-mod graphs;
 mod oracle;
-#[path = "../../../../translate/tests/shared/pairs.rs"]
-mod pairs;
 mod users;
 
 use std::sync::atomic::{AtomicU64, Ordering};

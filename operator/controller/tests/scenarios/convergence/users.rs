@@ -4,11 +4,11 @@ use std::fmt::Debug;
 
 use fastrand::Rng;
 use postern_controller_support::{Cluster, Key, is_managed};
+use postern_translate_support::graphs::{gateway_mistakes, graph, rule_mistakes};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use serde_json::Value;
 
-use super::graphs::{gateway_mistakes, graph, rule_mistakes};
 use crate::CONTROLLER;
 
 /// Draws objects and edits.

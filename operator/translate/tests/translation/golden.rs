@@ -1,15 +1,10 @@
-//! Every `golden/NAME.in.yaml` translates to `golden/NAME.out.yaml`. To rewrite those: `UPDATE=1 cargo test`, then read the diff.
+//! Every `tests/golden/NAME.in.yaml` translates to `tests/golden/NAME.out.yaml`. `UPDATE=1` rewrites those.
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
-
-#[path = "shared/given.rs"]
-mod given;
-#[path = "shared/render.rs"]
-mod render;
-mod shared;
 
 use std::path::{Path, PathBuf};
 
 use postern_translate::translate;
+use postern_translate_support::{given, render};
 
 #[test]
 fn inputs_translate_to_outputs() {

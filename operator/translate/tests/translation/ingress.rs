@@ -1,4 +1,4 @@
-//! Every `ingress/NAME.in.yaml` converts to `ingress/NAME.out.yaml`. To rewrite those: `UPDATE=1 cargo test`, then read the diff.
+//! Every `tests/ingress/NAME.in.yaml` converts to `tests/ingress/NAME.out.yaml`. `UPDATE=1` rewrites those.
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
 use std::path::{Path, PathBuf};
@@ -27,7 +27,7 @@ fn ingresses_convert_to_objects_with_a_verdict_for_each_annotation() {
 
 #[test]
 fn each_annotation_of_the_page_has_the_effect_of_its_row() {
-    let page = include_str!("../../../docs/ingress-nginx.md");
+    let page = include_str!("../../../../docs/ingress-nginx.md");
     let names = |title: &str| {
         let part = page
             .split_once(title)

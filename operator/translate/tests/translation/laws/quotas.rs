@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use postern_config::RouteName;
 use postern_translate::snapshot::Quotas;
 use postern_translate::{Translation, translate};
+use postern_translate_support::graphs::graph;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use serde_json::Value;
 
-use super::graphs::graph;
 use super::{key, kind, snapshot};
 
 proptest! {

@@ -11,7 +11,7 @@ use postern_translate::kinds::KINDS;
 use postern_translate::manifest::openapi;
 use serde_json::Value;
 
-use crate::{loaded, rule};
+use super::{loaded, rule};
 use gateway::{GATEWAYS, LISTENER_LISTS};
 use policy::{TLS_POLICIES, TRAFFIC_POLICIES};
 use route::{GRPC_SPECS, HTTP_RULES, HTTP_SPECS, TLS_SPECS};
@@ -51,8 +51,8 @@ fn rules_of_backend_traffic_policies() {
 
 #[test]
 fn rules_of_gateways() {
-    broken(GATEWAYS, |lines| crate::gateway(&(lines.to_owned() + LISTENERS)), "");
-    broken(LISTENER_LISTS, crate::gateway, "");
+    broken(GATEWAYS, |lines| super::gateway(&(lines.to_owned() + LISTENERS)), "");
+    broken(LISTENER_LISTS, super::gateway, "");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use k8s_openapi::ByteString;
 
-use crate::{errors, gateway, loaded, rule};
+use super::{errors, gateway, loaded, rule};
 
 #[test]
 fn an_unknown_field_is_named_with_the_one_that_was_probably_meant() {

@@ -1,9 +1,6 @@
 //! The RBAC rules of the chart follow from the table of kinds: what the operator watches, and whose status it writes.
 #![expect(clippy::disallowed_methods, reason = "a test reads the chart from its folder")]
 
-#[path = "chart/admission.rs"]
-mod admission;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::Path;

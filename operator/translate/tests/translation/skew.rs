@@ -2,10 +2,6 @@
 //! not use a new field before its users do; and a newer one must read all that older operators send.
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
-#[path = "shared/given.rs"]
-mod given;
-mod shared;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,6 +9,7 @@ use std::path::{Path, PathBuf};
 use postern_config::{Config, Inventory, Resource, ResourceKey, VersionedConfig};
 use postern_translate::snapshot::Snapshot;
 use postern_translate::translate;
+use postern_translate_support::given;
 use serde_json::{Value, json};
 
 /// Manifests of earlier versions (`VERSION.yaml`), and the resources that those versions made of them (`VERSION.json`).

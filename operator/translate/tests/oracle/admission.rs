@@ -1,6 +1,6 @@
 //! The chart's admission policies let the operator write what it makes, and nothing else.
 
-use kube_cel::{AdmissionRequest, VapEvaluator, VapExpression};
+use postern_translate_support::kube_cel::{AdmissionRequest, VapEvaluator, VapExpression};
 use serde_json::{Value, json};
 
 /// Translations whose workloads have every kind of object.

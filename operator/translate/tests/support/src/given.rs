@@ -13,7 +13,7 @@ use postern_translate::snapshot::{
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::shared::{object, pairs};
+use crate::{object, pairs};
 
 /// An optional first document: what does not come from objects.
 #[derive(Default, Deserialize)]

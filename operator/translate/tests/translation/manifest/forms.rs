@@ -1,6 +1,6 @@
 //! Forms of input: documents, lists, JSON, anchors, and what kubectl prints.
 
-use crate::{errors, loaded, routes};
+use super::{errors, loaded, routes};
 
 const HEAD: &str = "apiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\n";
 

@@ -1,18 +1,12 @@
 //! Laws of translation: the order of objects changes nothing, neither does what was translated before, and a broken object
 //! changes no other one.
 
-#[path = "shared/graphs.rs"]
-mod graphs;
-#[path = "laws/quotas.rs"]
 mod quotas;
-#[path = "laws/rivals.rs"]
 mod rivals;
-mod shared;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use graphs::{gateway_mistakes, graph, rule_mistakes};
 use postern_config::{BackendKey, Config, Filter, ObjectKey, Protocol, RouteName, RouteRule, SharedMap};
 use postern_translate::api::{ListenerSetStatus, RouteStatus};
 use postern_translate::kinds::KINDS;
@@ -20,12 +14,13 @@ use postern_translate::snapshot::{
     Claim, Hosts, Infrastructure, Observed, ObservedGateway, Quotas, Snapshot,
 };
 use postern_translate::{Translation, Translator, translate};
+use postern_translate_support::graphs::{gateway_mistakes, graph, rule_mistakes};
+use postern_translate_support::pairs;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use serde_json::{Value, json};
-use shared::pairs;
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 256, failure_persistence: None, ..ProptestConfig::default() })]
@@ -98,12 +93,12 @@ proptest! {
         let (mut translator, mut snapshot) = (Translator::default(), snapshot(&graphs[0]));
         snapshot.settings.hosts = Hosts { ingresses, have_owners, cross_namespace_paths };
         let contested = rivals::contested().into_iter().chain(rivals.clone());
-        contested.for_each(|object| _ = snapshot.objects.insert(shared::object(object)));
+        contested.for_each(|object| _ = snapshot.objects.insert(postern_translate_support::object(object)));
         let all = [graphs.concat(), rivals::contested(), rivals.clone(), rivals].concat();
         for (index, goes) in steps {
             let mut object = index.get(&all).clone();
             pairs::fill(&mut object);
-            let parsed = shared::object(object.clone());
+            let parsed = postern_translate_support::object(object.clone());
             match goes {
                 true => snapshot.objects.remove(object["kind"].as_str().expect("a kind"), &parsed.key()),
                 false => _ = snapshot.objects.insert(parsed),
@@ -130,7 +125,7 @@ proptest! {
         });
         let changed = others.iter().map(|object| {
             let mut changed = snapshot.clone();
-            changed.objects.insert(shared::object(object.clone()));
+            changed.objects.insert(postern_translate_support::object(object.clone()));
             changed
         });
         for changed in gone.chain(changed) {
@@ -263,14 +258,14 @@ fn graphs_have_objects_of_every_kind() {
         let graph = graph().new_tree(&mut runner).expect("a graph").current();
         graph.iter().for_each(|object| _ = missing.remove(kind(object)));
     }
-    assert!(missing.is_empty(), "tests/shared/graphs.rs makes no {missing:?}");
+    assert!(missing.is_empty(), "tests/support/src/graphs.rs makes no {missing:?}");
 }
 
 fn snapshot(objects: &[Value]) -> Snapshot {
     let mut snapshot = Snapshot::default();
     snapshot.settings.claim = Claim::OurAndMissingClasses;
     for object in objects {
-        snapshot.objects.insert(shared::object(object.clone()));
+        snapshot.objects.insert(postern_translate_support::object(object.clone()));
     }
     snapshot
 }

@@ -1,10 +1,9 @@
 //! A Gateway that is open to all, and Ingresses and routes that want the same hosts of it.
 
+use postern_translate_support::pairs;
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
-
-use crate::shared::pairs;
 
 const HOSTS: &[&str] =
     &["", "a.test", "b.test", "c.test", "a.b.test", "own.test", "d.example", "*.test", "*.b.test"];
@@ -66,7 +65,7 @@ fn rivals_are_served_and_lose_hosts() {
 
     let mut runner = proptest::test_runner::TestRunner::deterministic();
     let rivals = prop::collection::vec(rival(), 16).new_tree(&mut runner).expect("objects").current();
-    let mut snapshot = crate::snapshot(&[contested(), rivals].concat());
+    let mut snapshot = super::snapshot(&[contested(), rivals].concat());
     snapshot.settings.hosts.ingresses = true;
     let all = format!("{:?}", postern_translate::translate(&snapshot));
     assert!(all.contains("\"https:") && all.contains("which is older"), "{all}");

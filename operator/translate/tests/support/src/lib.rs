@@ -1,11 +1,16 @@
-//! What the tests share: objects from YAML or JSON, with certificates made on the way.
+//! Support for the tests of translation and of the controller: objects from YAML, random objects, and certificates.
 
+pub mod given;
+pub mod graphs;
 pub mod pairs;
+pub mod render;
 
 use postern_translate::kinds::AnyObject;
 use serde_json::Value;
+#[cfg(feature = "oracle")]
+pub use {jsonschema, kube_cel};
 
-/// Reads one object.
+/// Reads one object. Panics if its kind is unknown or it cannot be parsed.
 pub fn object(value: Value) -> AnyObject {
     let text = |field: &str| value[field].as_str().unwrap_or_default().to_owned();
     let (api_version, kind) = (text("apiVersion"), text("kind"));

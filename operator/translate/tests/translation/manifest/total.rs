@@ -3,7 +3,7 @@
 use postern_translate::manifest::{Source, load, validate};
 use proptest::prelude::*;
 
-use crate::{gateway, loaded, rule};
+use super::{gateway, loaded, rule};
 
 fn seed() -> String {
     let route = rule(

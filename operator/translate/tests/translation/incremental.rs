@@ -1,13 +1,12 @@
 //! What is kept from one translation to the next: everything that does not depend on what changed.
 
-mod shared;
-
 use std::sync::Arc;
 
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::snapshot::{CONTROLLER_NAME, Claim, Infrastructure, Snapshot};
 use postern_translate::workload::pod_selector_name;
 use postern_translate::{Translation, Translator};
+use postern_translate_support::pairs;
 use serde_json::{Value, json};
 
 const GROUP: &str = "gateway.networking.k8s.io/v1";
@@ -20,7 +19,7 @@ fn shop() -> Snapshot {
         "tls": { "certificateRefs": [{ "name": "cert" }] } });
     let mut secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata("cert", "shop"),
         "stringData": { "tls.crt": "@certificate x.test", "tls.key": "@key x.test" } });
-    shared::pairs::fill(&mut secret);
+    pairs::fill(&mut secret);
     let objects = [
         secret,
         json!({ "apiVersion": GROUP, "kind": "Gateway", "metadata": metadata("web", "shop"),
@@ -57,7 +56,7 @@ fn grant(namespace: &str, kind: &str) -> Value {
 }
 
 fn add(snapshot: &mut Snapshot, object: Value) {
-    snapshot.objects.insert(shared::object(object));
+    snapshot.objects.insert(postern_translate_support::object(object));
 }
 
 /// Translates with one object more, and returns which of the routes `near` and `far` were translated again.
@@ -184,7 +183,7 @@ fn renewed_certificate_makes_no_new_workload() {
     let before = plan(&snapshot);
     let mut secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata("cert", "shop"),
         "stringData": { "tls.crt": "@certificate renewed", "tls.key": "@key renewed" } });
-    shared::pairs::fill(&mut secret);
+    pairs::fill(&mut secret);
     add(&mut snapshot, secret);
     let after = plan(&snapshot);
     assert_ne!(before.config.certificates, after.config.certificates);
@@ -244,7 +243,7 @@ fn renewed_authority_replaces_that_of_its_policies() {
     let map = |name: &str| {
         let mut map = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata("ca", "shop"),
             "data": { "ca.crt": format!("@certificate {name}") } });
-        shared::pairs::fill(&mut map);
+        pairs::fill(&mut map);
         map
     };
     let mut policy = policy("backend");
@@ -292,7 +291,7 @@ fn certificate_and_authority_are_parsed_once_for_all_gateways() {
     let (mut snapshot, mut translator) = (shop(), Translator::default());
     let mut map = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata("ca", "shop"),
         "data": { "ca.crt": "@certificate x.test" } });
-    shared::pairs::fill(&mut map);
+    pairs::fill(&mut map);
     add(&mut snapshot, map);
     for name in ["web", "other", "third"] {
         let listener = json!({ "name": "https", "port": 443, "protocol": "HTTPS",

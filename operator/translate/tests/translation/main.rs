@@ -1,0 +1,11 @@
+//! Tests of translation and of reading manifests that need nothing but this repository.
+
+mod chart;
+mod crds;
+mod golden;
+mod incremental;
+mod ingress;
+mod inputs;
+mod laws;
+mod manifest;
+mod skew;
