@@ -1,7 +1,5 @@
 //! `postern serve` over real sockets: routing, reloads, TLS and shutdown.
 
-#[path = "../../dataplane/tests/http/common/any_certificate.rs"]
-mod any_certificate;
 #[path = "common/client.rs"]
 mod client;
 #[path = "common/folder.rs"]

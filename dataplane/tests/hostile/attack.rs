@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use postern_dataplane_support::any_certificate;
+use postern_dataplane_support::client::{self, Io};
 use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use crate::common::client::{self, Io};
 use crate::server::Addresses;
 use crate::{http1, http2, tls};
 
@@ -113,7 +114,7 @@ async fn connect(addresses: Addresses, port: Port) -> io::Result<Box<dyn Io>> {
         Port::BelowTls => Box::new(connect_tcp(addresses.tls).await?),
         Port::Tls => {
             let tcp = connect_tcp(addresses.tls).await?;
-            Box::new(client::tls_over(tcp, &tls::config("http/1.1"), "a.test").await?)
+            Box::new(client::tls_over(tcp, &any_certificate::client(&["http/1.1"]), "a.test").await?)
         }
     })
 }

@@ -3,11 +3,11 @@
 use std::io;
 use std::time::Duration;
 
+use postern_dataplane_support::client::Io;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::sleep;
 
 use crate::attack::{forever, send};
-use crate::common::client::Io;
 
 /// The pause between two bytes, or two lines.
 const PAUSE: Duration = Duration::from_millis(100);

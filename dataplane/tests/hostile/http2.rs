@@ -3,15 +3,15 @@
 use std::io;
 use std::time::Duration;
 
+use postern_dataplane_support::client::Io;
+use postern_dataplane_support::frames::{
+    DATA, END_HEADERS, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, POST, PREFACE, ROOT, RST_STREAM, SETTINGS,
+    WINDOW_UPDATE, frame, literal,
+};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, WriteHalf, copy, sink, split};
 use tokio::time::sleep;
 
 use crate::attack::send;
-use crate::common::client::Io;
-use crate::frames::{
-    DATA, END_HEADERS, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, POST, PREFACE, ROOT, RST_STREAM, SETTINGS,
-    WINDOW_UPDATE, frame, literal,
-};
 
 const PRIORITY: u8 = 2;
 const PING: u8 = 6;

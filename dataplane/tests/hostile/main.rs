@@ -4,13 +4,7 @@
 //! attack last that long, which takes some minutes and tells more about latency.
 #![cfg(target_os = "linux")]
 
-#[path = "../http/common/any_certificate.rs"]
-mod any_certificate;
 mod attack;
-#[path = "../plane/common/mod.rs"]
-mod common;
-#[path = "../http/common/frames.rs"]
-mod frames;
 mod http1;
 mod http2;
 mod server;
@@ -22,7 +16,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use attack::Attack;
-use common::{Origin, TIMEOUT, report};
+use postern_dataplane_support::{Origin, TIMEOUT, report};
 use server::{MEMORY_LIMIT, Server};
 use steal::Ticks;
 use tokio::time::sleep;

@@ -6,10 +6,11 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 use postern_dataplane::{Limits, Settings};
+use postern_dataplane_support::child::{self, Child};
+use postern_dataplane_support::{
+    CertificateAuthority, ConfigBuilder, ControlGroup, Origin, rule, serve, settings,
+};
 use tokio::task::JoinHandle;
-
-use crate::common::child::{self, Child};
-use crate::common::{CertificateAuthority, ConfigBuilder, ControlGroup, Origin, rule, serve, settings};
 
 /// The memory limit in bytes.
 pub const MEMORY_LIMIT: u64 = 128 * 1024 * 1024;

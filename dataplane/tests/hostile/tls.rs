@@ -1,25 +1,12 @@
-//! Clients that accept any certificate, and some that never finish a handshake.
+//! Clients that never finish a TLS handshake.
 
 use std::io;
-use std::sync::Arc;
 
-use rustls::ClientConfig;
-use rustls::crypto::ring;
+use postern_dataplane_support::client::Io;
+use postern_dataplane_support::client_hello::ClientHello;
 use tokio::io::AsyncReadExt;
 
-use crate::any_certificate::AcceptAnyCertificate;
 use crate::attack::{forever, send};
-use crate::common::client::Io;
-use crate::common::client_hello::ClientHello;
-
-/// Returns a configuration that offers one protocol.
-pub fn config(protocol: &str) -> Arc<ClientConfig> {
-    let verifier = Arc::new(AcceptAnyCertificate(Arc::new(ring::default_provider())));
-    let config = ClientConfig::builder().dangerous().with_custom_certificate_verifier(verifier);
-    let mut config = config.with_no_client_auth();
-    config.alpn_protocols = vec![protocol.as_bytes().to_vec()];
-    Arc::new(config)
-}
 
 pub async fn unfinished_client_hello(mut io: Box<dyn Io>) -> io::Result<()> {
     let hello = ClientHello::to("a.test").records(usize::MAX);

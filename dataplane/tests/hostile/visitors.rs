@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
+use postern_dataplane_support::any_certificate;
+use postern_dataplane_support::{Connection, Http1, Http2, TIMEOUT, client};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use crate::common::{Connection, Http1, Http2, TIMEOUT, client};
 use crate::server::Addresses;
-use crate::tls;
 
 /// Clients that send requests, one after another, until this is dropped.
 pub struct Visitors {
@@ -98,8 +98,9 @@ async fn ask(
 
 async fn connect(addresses: Addresses, protocol: Protocol) -> Result<Connection, String> {
     let failed = |error: std::io::Error| error.to_string();
-    let over_tls =
-        async |alpn| client::tls(addresses.tls, &tls::config(alpn), "a.test").await.map_err(failed);
+    let over_tls = async |alpn| {
+        client::tls(addresses.tls, &any_certificate::client(&[alpn]), "a.test").await.map_err(failed)
+    };
     Ok(match protocol {
         Protocol::Http1 => Connection::Http1(Http1::connect(addresses.cleartext).await.map_err(failed)?),
         Protocol::Http1OverTls => Connection::Http1(Http1::over(over_tls("http/1.1").await?)),

@@ -5,11 +5,11 @@ use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::time::Duration;
 
+use postern_dataplane_support::any_certificate::AcceptAnyCertificate;
 use rustls::crypto::ring;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 
-use crate::any_certificate::AcceptAnyCertificate;
 use crate::client::{Response, exchange};
 
 /// The server side of the connection.

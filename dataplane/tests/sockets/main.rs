@@ -1,0 +1,8 @@
+//! The quick tests of the data plane, most of them over real sockets. A test that takes more than ten seconds belongs in `soak`.
+
+mod auth;
+mod generated;
+mod http;
+mod last_good;
+mod observability;
+mod plane;

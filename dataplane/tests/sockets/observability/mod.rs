@@ -1,0 +1,4 @@
+//! The access log, metrics and traces of requests.
+
+mod telemetry;
+mod traces;

@@ -1,0 +1,20 @@
+//! Everything but HTTP itself over real sockets: ports, TLS, limits, connection pools and shutdown.
+
+mod backend_tls;
+mod backend_tls_connections;
+mod bind;
+mod client_hello;
+mod client_validation;
+mod disconnects;
+mod drain;
+mod external_hostname;
+mod file_descriptors;
+mod flow_control;
+mod layer4;
+mod limits;
+mod overload;
+mod pool;
+mod proxy_protocol;
+mod proxy_protocol_backends;
+mod tls;
+mod udp;

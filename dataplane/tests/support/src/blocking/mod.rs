@@ -1,0 +1,164 @@
+//! A data plane with a small configuration, and blocking raw sockets on both sides of it.
+
+mod backend;
+mod client;
+pub mod collector;
+pub mod h2c;
+mod log;
+mod tls;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+pub use backend::{Backend, Peer};
+pub use client::{Answer, Client};
+pub use log::Log;
+use postern_config::Config;
+use postern_dataplane::{Applied, Binds, Plane, Settings};
+use serde_json::{Value, json};
+pub use tls::{certificate, handshake};
+use tokio::runtime::Runtime;
+
+/// How long a test waits for anything before it fails.
+pub const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// A running data plane with the listener `http` on port 80.
+pub struct Gateway {
+    runtime: Runtime,
+    plane: Option<Plane>,
+    applied: Applied,
+}
+
+impl Gateway {
+    /// Serves the rules of one route with the default settings.
+    pub fn start(rules: &[Value], backends: &[(&str, SocketAddr)]) -> Self {
+        Self::with(|_| (), config(rules, backends))
+    }
+
+    /// Serves a configuration with changed settings.
+    pub fn with(change: impl FnOnce(&mut Settings), config: Value) -> Self {
+        postern_dataplane::install_crypto();
+        let free: SocketAddr = ([127, 0, 0, 1], 0).into();
+        let overrides = [80, 443, 8080, 8443].map(|port: u16| (port.into(), free)).into();
+        let binds = Binds { overrides, ..Binds::default() };
+        let mut settings = Settings { workers: 1, binds, ..Settings::default() };
+        change(&mut settings);
+        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
+        let runtime = runtime.expect("a runtime");
+        let plane = Plane::start(settings).expect("a plane");
+        let mut gateway = Self { runtime, plane: Some(plane), applied: Applied::default() };
+        gateway.apply(config);
+        gateway
+    }
+
+    /// Replaces the configuration.
+    pub fn apply(&mut self, config: Value) {
+        let config: Config = serde_json::from_value(config).expect("a configuration");
+        let plane = self.plane.as_ref().expect("a plane that runs");
+        self.applied = self.runtime.block_on(plane.apply(Arc::new(config)));
+        assert!(self.applied.failed.is_empty(), "{:?}", self.applied);
+        assert!(self.applied.refused.is_empty(), "{:?}", self.applied);
+    }
+
+    /// Returns where a listener port is bound.
+    pub fn address(&self, port: u16) -> SocketAddr {
+        self.applied.open[&port.into()]
+    }
+
+    /// Connects to port 80.
+    pub fn client(&self) -> Client {
+        Client::connect(self.address(80))
+    }
+
+    /// Sends one request on a new connection and reads the response.
+    pub fn ask(&self, request: &str) -> Answer {
+        let mut client = self.client();
+        client.send(request);
+        client.answer()
+    }
+
+    /// Starts to drain in the background.
+    pub fn drain(&mut self, within: Duration) {
+        let plane = self.plane.take().expect("a plane that runs");
+        self.runtime.spawn(plane.drain(within));
+    }
+
+    /// Returns the metrics.
+    pub fn metrics(&self) -> String {
+        self.plane.as_ref().expect("a plane that runs").metrics()
+    }
+
+    /// Returns the value of a counter without labels.
+    pub fn counter(&self, name: &str) -> u64 {
+        let metrics = self.metrics();
+        let value = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
+        value.expect("the metric").parse().expect("a number")
+    }
+
+    /// Returns the runtime of the test, for asynchronous clients.
+    pub fn runtime(&self) -> &Runtime {
+        &self.runtime
+    }
+}
+
+/// Builds a configuration with one listener and one route.
+pub fn config(rules: &[Value], backends: &[(&str, SocketAddr)]) -> Value {
+    let indexed = rules.iter().enumerate().map(|(index, rule)| {
+        let mut rule = rule.clone();
+        rule["index"] = index.into();
+        rule
+    });
+    let endpoints =
+        backends.iter().map(|(key, address)| ((*key).to_owned(), json!({ "endpoints": [address] })));
+    json!({
+        "listeners": { "http": { "port": 80, "protocol": { "type": "http" } } },
+        "routes": { "HTTPRoute/shop/web": {
+            "created": 0,
+            "attachments": [{ "listener": "http" }],
+            "rules": indexed.collect::<Vec<_>>(),
+        } },
+        "backends": endpoints.collect::<serde_json::Map<_, _>>(),
+    })
+}
+
+/// Builds a rule that forwards the path prefix `path` to `backend`.
+pub fn rule(path: &str, backend: &str) -> Value {
+    json!({
+        "matches": [{ "path": { "type": "PathPrefix", "value": path } }],
+        "action": {
+            "type": "forward",
+            "filters": [],
+            "backends": [{ "target": { "backend": backend }, "weight": 1 }],
+            "timeouts": {},
+        },
+    })
+}
+
+/// Builds the same for a backend that speaks HTTP/2 in cleartext.
+pub fn h2c_rule(path: &str, backend: &str) -> Value {
+    let mut rule = rule(path, backend);
+    rule["action"]["backends"][0]["protocol"] = json!("h2c");
+    rule
+}
+
+/// Builds a rule with filters.
+pub fn filtered(path: &str, backend: &str, filters: Value) -> Value {
+    let mut rule = rule(path, backend);
+    rule["action"]["filters"] = filters;
+    rule
+}
+
+/// Starts a gateway that forwards everything to an echo backend.
+pub fn echo() -> (Gateway, Backend) {
+    let backend = Backend::echo();
+    let gateway = Gateway::start(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
+    (gateway, backend)
+}
+
+/// Starts a gateway that forwards everything to a backend that runs `handler` for each connection.
+pub fn gateway_with(handler: impl Fn(Peer) + Send + Sync + 'static) -> (Gateway, Backend) {
+    let backend = Backend::start(handler);
+    let gateway = Gateway::start(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
+    (gateway, backend)
+}
