@@ -3,102 +3,17 @@
 //! A [`Config`] is plain data. Its resources mirror the objects that users write, each under its own key, and children
 //! refer to parents (a route names its listeners), so that editing an object changes one resource.
 
-mod backend;
-mod certificate;
-mod external_auth;
-mod filter;
-mod hostname;
-mod layer4;
-mod listener;
-mod log_level;
-mod milliseconds;
-mod name;
-mod port;
+mod model;
 mod redact;
-mod refusal;
 mod resource;
-mod retry;
-mod route;
 pub mod routing;
-mod session;
 mod shared_map;
-mod telemetry;
-mod tls;
-mod tracing;
-mod version;
 #[cfg(feature = "wire")]
 pub mod wire;
 
-use std::sync::Arc;
-
-pub use backend::{AppProtocol, Backend, BackendKey, BackendKind, Endpoint, ExternalHostname, ProxyProtocol};
-pub use certificate::{Certificate, CertificateKey, PrivateKey};
-pub use external_auth::{AuthService, ExternalAuth, GrpcAuthService, HttpAuthService};
-pub use filter::*;
-pub use hostname::{Hostname, InvalidHostname};
-pub use layer4::{Layer4Route, WeightedTarget};
-pub use listener::{Listener, ListenerName, Protocol};
-pub use log_level::LogLevel;
-pub use name::{ObjectKey, RouteKind, RouteName};
-pub use port::{Port, Transport};
-pub use refusal::Refusal;
-pub use resource::{Delta, Resource, ResourceKey};
-pub use retry::{Retry, RetryBudget};
-pub use route::{
-    Attachment, BackendRef, Fault, HeaderMatch, PathMatch, Route, RouteMatch, RouteRule, RuleAction, Target,
-    Timeouts, ValueMatch,
+pub use model::*;
+pub use resource::{
+    Delta, Digest, Inventory, MAX_RESOURCE_SIZE, Refusal, Resource, ResourceKey, TOO_LARGE, Version,
+    VersionedConfig,
 };
-use serde::{Deserialize, Serialize};
-pub use session::{SecretKey, SessionKey, SessionKeyName, SessionPersistence, SessionToken};
 pub use shared_map::{Change, SharedMap};
-pub use telemetry::{
-    ACCESS_LOG_FIELDS, AccessLogSettings, CREDENTIAL_HEADERS, LogExport, MetricsSettings, Otlp, SamplingRate,
-};
-pub use tls::{Authority, AuthorityKey, BackendTls, ClientValidation, SubjectAltName};
-pub use tracing::{AttributeSource, TraceFormat, Tracing, TracingName};
-pub use version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
-
-/// The configuration of one Gateway, as keyed resources.
-///
-/// Clones share their resources, so a `Config` in which one route changed allocates little more than that route.
-#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct Config {
-    /// The listeners, by the name that is unique in this Gateway.
-    pub listeners: SharedMap<ListenerName, Arc<Listener>>,
-    /// The routes that are attached to at least one of the listeners.
-    pub routes: SharedMap<RouteName, Arc<Route>>,
-    /// The routes that forward connections as they are.
-    #[serde(skip_serializing_if = "SharedMap::is_empty")]
-    pub layer4_routes: SharedMap<RouteName, Arc<Layer4Route>>,
-    /// The backends: one for each port of a Service or an XBackend that a rule refers to.
-    pub backends: SharedMap<BackendKey, Arc<Backend>>,
-    /// The certificates that the listeners refer to, with their private keys.
-    pub certificates: SharedMap<CertificateKey, Arc<Certificate>>,
-    /// The authorities that listeners and backends refer to.
-    #[serde(skip_serializing_if = "SharedMap::is_empty")]
-    pub authorities: SharedMap<AuthorityKey, Arc<Authority>>,
-    /// The keys of session tokens. Without any, a data plane uses one of its own.
-    #[serde(skip_serializing_if = "SharedMap::is_empty")]
-    pub session_keys: SharedMap<SessionKeyName, Arc<SessionKey>>,
-    /// The settings of traces. There is one entry at most.
-    #[serde(skip_serializing_if = "SharedMap::is_empty")]
-    pub tracing: SharedMap<TracingName, Arc<Tracing>>,
-    /// The level of the data plane's own log. There is one entry at most.
-    #[serde(skip_serializing_if = "SharedMap::is_empty")]
-    pub log_level: SharedMap<String, Arc<LogLevel>>,
-    /// The settings of the access log. There is one entry at most.
-    #[serde(skip_serializing_if = "SharedMap::is_empty")]
-    pub access_log: SharedMap<String, Arc<AccessLogSettings>>,
-    /// The settings of metrics. There is one entry at most.
-    #[serde(skip_serializing_if = "SharedMap::is_empty")]
-    pub metrics: SharedMap<String, Arc<MetricsSettings>>,
-}
-
-impl Config {
-    /// Returns the backends that get spans or the access log.
-    pub fn collectors(&self) -> impl Iterator<Item = &BackendKey> {
-        let of_logs = self.access_log.values().filter_map(|it| Some(&it.export.as_ref()?.collector));
-        self.tracing.values().map(|it| &it.collector).chain(of_logs)
-    }
-}

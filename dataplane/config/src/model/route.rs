@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::milliseconds;
 use crate::{
     AppProtocol, BackendKey, Filter, Hostname, ListenerName, PathModifier, RequestRedirect, Retry,
-    SessionPersistence, UrlRewrite, milliseconds,
+    SessionPersistence, UrlRewrite,
 };
 
 /// A route attached to at least one listener of the Gateway.

@@ -1,7 +1,5 @@
 //! The specification's rules of precedence, one test for each sentence.
 
-mod support;
-
 use std::sync::Arc;
 
 use http::{HeaderMap, HeaderName, HeaderValue, Method};
@@ -11,7 +9,7 @@ use postern_config::{
 };
 use serde_json::json;
 
-use support::{Ask, explain, expression, http_listener, listener, prefix, route, select, table};
+use crate::support::{Ask, explain, expression, http_listener, listener, prefix, route, select, table};
 
 /// `GET http://HOST/PATH?QUERY`, written without the scheme.
 fn get(url: &str) -> Ask {

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Change, Config, RouteRule, RuleAction, milliseconds};
+use super::milliseconds;
+use crate::{Change, Config, RouteRule, RuleAction};
 
 /// Keeps a client on one endpoint of a backend for as long as the endpoint is there (GEP-1619).
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]

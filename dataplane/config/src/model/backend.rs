@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-use crate::name::InvalidName;
+use super::name::InvalidName;
 use crate::{BackendTls, Fault, Hostname, ObjectKey, Port, RetryBudget, SessionPersistence};
 
 /// What requests are sent to. A Service port is printed as `namespace/name:port`, others with their kind in front, as in

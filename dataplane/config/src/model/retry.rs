@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::milliseconds;
+use super::milliseconds;
 
 /// When a request that failed is sent to a backend again (GEP-1731).
 ///

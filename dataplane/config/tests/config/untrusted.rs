@@ -1,8 +1,5 @@
 //! Requests and messages that others write: whatever is in them, they are read alike everywhere, or refused.
 
-#[expect(dead_code, reason = "others use the rest")]
-mod support;
-
 use std::sync::LazyLock;
 
 use http::{HeaderName, HeaderValue, Method};
@@ -14,7 +11,7 @@ use proptest::sample::{Index, select as one_of};
 use prost::Message;
 use serde_json::json;
 
-use support::{Ask, Table, explain, listener, table};
+use crate::support::{Ask, Table, explain, listener, table};
 
 /// A configuration with each kind of match, and most kinds of resources.
 static CONFIG: LazyLock<Config> = LazyLock::new(|| {

@@ -1,9 +1,5 @@
 //! What a comparison says of two tables is what the tables do.
 
-#[path = "support/generate.rs"]
-mod generate;
-mod support;
-
 use std::sync::Arc;
 
 use http::{HeaderValue, Method, header};
@@ -15,8 +11,10 @@ use postern_config::{
 };
 use proptest::prelude::*;
 
-use generate::{ask, config};
-use support::{Ask, Table, explain, expression, http_listener, listener, prefix, route, select, table};
+use crate::support::generate::{ask, config};
+use crate::support::{
+    Ask, Table, explain, expression, http_listener, listener, prefix, route, select, table,
+};
 
 /// `PROPTEST_CASES` sets the number of pairs of tables.
 fn cases() -> ProptestConfig {

@@ -1,5 +1,8 @@
 //! Keyed resources: the units in which a configuration is sent, served and refused.
 
+mod refusal;
+mod version;
+
 use std::convert::Infallible;
 use std::fmt;
 use std::str::FromStr;
@@ -8,6 +11,8 @@ use std::sync::Arc;
 use serde::de::Error;
 use serde::{Deserialize, Serialize};
 
+pub use self::refusal::Refusal;
+pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 use crate::{
     AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, Certificate, CertificateKey, Config,
     Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, Route, RouteName, SessionKey,

@@ -1,5 +1,7 @@
 //! Owned requests, and short constructors for configurations.
 
+pub mod generate;
+
 use std::sync::Arc;
 
 use http::{HeaderMap, Method};

@@ -1,9 +1,5 @@
 //! Properties that hold for every configuration and every request.
 
-#[path = "support/generate.rs"]
-mod generate;
-mod support;
-
 use std::cmp::Reverse;
 use std::sync::Arc;
 
@@ -14,8 +10,8 @@ use postern_config::{
 };
 use proptest::prelude::*;
 
-use generate::{LISTENERS, ask, config};
-use support::{Ask, explain, expression, listener, prefix, route, select, table};
+use crate::support::generate::{LISTENERS, ask, config};
+use crate::support::{Ask, explain, expression, listener, prefix, route, select, table};
 
 /// Selects with the routing table.
 fn selected(config: &Config, port: u16, ask: &Ask) -> Option<(String, usize, usize, Option<Hostname>)> {

@@ -1,0 +1,11 @@
+//! Tests of the configuration, its routing table and its encoding for the channel.
+
+mod compare;
+mod delta;
+mod laws;
+mod layer4;
+mod precedence;
+mod refusal;
+mod support;
+mod untrusted;
+mod wire;
