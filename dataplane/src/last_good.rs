@@ -41,7 +41,7 @@ pub struct Journal {
 
 struct Written {
     file: File,
-    inventory: Inventory,
+    config: VersionedConfig,
     /// Bytes that may be appended before the file is written anew: as many as its first line has.
     room: usize,
 }
@@ -70,27 +70,28 @@ impl Journal {
         config: &VersionedConfig,
         refused: &BTreeMap<ResourceKey, String>,
     ) -> io::Result<()> {
-        let inventory = config.inventory.clone();
         // Refused resources have no digest that would tell a change.
         let written =
-            self.written.take().filter(|it| refused.is_empty() && !drops_secret(&it.inventory, &inventory));
-        if let Some(Written { mut file, inventory: before, room }) = written {
-            let line = line(&before, config, refused)?;
+            self.written.take().filter(|it| refused.is_empty() && !drops_secret(&it.config, config));
+        if let Some(Written { mut file, config: before, room }) = written {
+            let line = line(&before.inventory, config, refused)?;
             if let Some(room) = room.checked_sub(line.len()) {
                 file.write_all(&line)?;
-                self.written = Some(Written { file, inventory, room });
+                self.written = Some(Written { file, config: config.clone(), room });
                 return Ok(());
             }
         }
         let line = line(&Inventory::default(), config, refused)?;
-        self.written = Some(Written { file: replace(&self.path, &line)?, inventory, room: line.len() });
+        self.written =
+            Some(Written { file: replace(&self.path, &line)?, config: config.clone(), room: line.len() });
         Ok(())
     }
 }
 
 /// Returns whether a secret is replaced or removed, which must not stay in an earlier line.
-fn drops_secret(old: &Inventory, new: &Inventory) -> bool {
-    old.changes(new).any(|change| change.old.is_some() && change.key.is_secret())
+fn drops_secret(old: &VersionedConfig, new: &VersionedConfig) -> bool {
+    let mut replaced = old.inventory.changes(&new.inventory).filter_map(|it| old.config.resource(it.key));
+    replaced.any(|resource| resource.holds_secret())
 }
 
 /// Returns the line that leads from the resources `before` to a configuration.

@@ -4,9 +4,9 @@
 //! refer to parents (a route names its listeners), so that editing an object changes one resource.
 
 mod model;
-mod redact;
 mod resource;
 pub mod routing;
+mod secret;
 mod shared_map;
 #[cfg(feature = "wire")]
 pub mod wire;
@@ -16,4 +16,5 @@ pub use resource::{
     Delta, Digest, Inventory, MAX_RESOURCE_SIZE, Refusal, Resource, ResourceKey, TOO_LARGE, Version,
     VersionedConfig,
 };
+pub use secret::{Secret, SecretText, with_secrets_exposed};
 pub use shared_map::{Change, SharedMap};

@@ -36,7 +36,7 @@ pub(super) async fn page(path: &str, plane: &Weak<Plane>) -> Option<Bytes> {
         "config" => {
             let config = plane.control.lock().await.compiler.config.clone();
             // Leave this thread to the probes meanwhile.
-            let text = spawn_blocking(move || serde_json::to_vec(&config.redacted())).await;
+            let text = spawn_blocking(move || serde_json::to_vec(&config)).await;
             return Some(text.ok()?.ok()?.into());
         }
         "connections" => connections(&plane).await,

@@ -164,10 +164,8 @@ impl Reloader {
         old.routes.extend(std::mem::take(&mut *self.statuses.routes));
         self.statuses = stamp::stamped(translation.statuses.clone(), &old, stamp::now());
         let Some(pages) = &self.pages else { return };
-        let configs = translation
-            .plans
-            .iter()
-            .map(|(gateway, plan)| (gateway.to_string(), json!(plan.config.redacted())));
+        let configs =
+            translation.plans.iter().map(|(gateway, plan)| (gateway.to_string(), json!(plan.config)));
         let is_ready = served.applied.values().all(|applied| applied.failed.is_empty());
         let status = stamp::list(objects, &self.statuses, |_| true);
         let shown = Pages::new(&status, &Value::Object(configs.collect()), is_ready);

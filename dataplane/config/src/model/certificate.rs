@@ -1,10 +1,8 @@
 //! Certificates with their private keys, which never appear in logs, dumps or debug output.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
-use crate::ObjectKey;
+use crate::{ObjectKey, SecretText};
 
 /// The Secret that holds a certificate.
 pub type CertificateKey = ObjectKey;
@@ -19,25 +17,5 @@ pub struct Certificate {
     pub key: PrivateKey,
 }
 
-/// A private key in PEM, redacted wherever it is printed.
-#[derive(Clone, Eq, PartialEq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct PrivateKey(String);
-
-impl PrivateKey {
-    /// Creates a key from PEM.
-    pub fn new(pem: impl Into<String>) -> Self {
-        Self(pem.into())
-    }
-
-    /// Returns the PEM text, for the one place that loads it.
-    pub fn expose(&self) -> &str {
-        &self.0
-    }
-}
-
-impl fmt::Debug for PrivateKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("[redacted]")
-    }
-}
+/// A private key in PEM.
+pub type PrivateKey = SecretText;

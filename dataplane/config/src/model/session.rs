@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::milliseconds;
-use crate::{Change, Config, RouteRule, RuleAction};
+use crate::{Change, Config, RouteRule, RuleAction, Secret};
 
 /// Keeps a client on one endpoint of a backend for as long as the endpoint is there (GEP-1619).
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -54,22 +54,8 @@ pub struct SessionKey {
     pub is_current: bool,
 }
 
-/// A symmetric key of 256 bits, redacted wherever it is printed.
-#[derive(Clone, Eq, PartialEq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct SecretKey([u8; 32]);
-
-impl SecretKey {
-    /// Creates a key from random or derived bytes.
-    pub fn new(bytes: [u8; 32]) -> Self {
-        Self(bytes)
-    }
-
-    /// Returns the bytes, for the one place that uses them.
-    pub fn expose(&self) -> &[u8; 32] {
-        &self.0
-    }
-}
+/// A symmetric key of 256 bits.
+pub type SecretKey = Secret<[u8; 32]>;
 
 impl Config {
     /// Returns how many more routes and backends have session persistence, which needs keys, than in a configuration `before`.
@@ -88,12 +74,6 @@ impl Config {
         let backends = backends.map(|change| more(&change, |it| it.session_persistence.is_some()));
         let routes = before.routes.changes(&self.routes);
         backends.chain(routes.map(|change| more(&change, |it| it.rules.iter().any(in_rule)))).sum()
-    }
-}
-
-impl fmt::Debug for SecretKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("[redacted]")
     }
 }
 

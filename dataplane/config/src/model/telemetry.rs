@@ -3,11 +3,10 @@
 //! These are resources of their own, since no request is lost where an older data plane refuses them.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{BackendKey, ObjectKey};
+use crate::{BackendKey, ObjectKey, SecretText};
 
 /// The keys of the access log, in the order in which a line has them.
 pub const ACCESS_LOG_FIELDS: &[&str] = &[
@@ -105,23 +104,17 @@ pub struct SamplingRate {
 }
 
 /// How a collector is spoken to. By default that is gRPC, without headers.
-#[derive(Clone, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct Otlp {
     /// Whether it takes Protobuf over HTTP/1.1 in place of gRPC.
     pub is_http: bool,
-    /// The headers of each export, by their names in lower case. The values are secrets.
-    pub headers: BTreeMap<String, String>,
+    /// The headers of each export, by their names in lower case.
+    pub headers: BTreeMap<String, SecretText>,
 }
 
 impl Otlp {
     pub(crate) fn is_default(&self) -> bool {
         *self == Self::default()
-    }
-}
-
-impl fmt::Debug for Otlp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Otlp").field("is_http", &self.is_http).field("headers", &self.headers.keys()).finish()
     }
 }

@@ -16,7 +16,7 @@ pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version
 use crate::{
     AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, Certificate, CertificateKey, Config,
     Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, Route, RouteName, SessionKey,
-    SessionKeyName, SharedMap, Tracing, TracingName,
+    SessionKeyName, SharedMap, Tracing, TracingName, with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -88,12 +88,23 @@ macro_rules! resources {
                 }
             }
 
-            /// Returns the content as JSON; equal contents give equal text.
+            /// Returns the content as JSON, with the values of its secrets; equal contents give equal text.
             pub fn body(&self) -> String {
-                let text = match self {
-                    $(Self::$kind(_, content) => serde_json::to_string(content),)+
-                };
-                text.expect("our types serialize")
+                self.serialize().0
+            }
+
+            /// Returns whether the content has a [`Secret`](crate::Secret). This costs as much as [`Self::body`].
+            pub fn holds_secret(&self) -> bool {
+                self.serialize().1
+            }
+
+            fn serialize(&self) -> (String, bool) {
+                with_secrets_exposed(|| {
+                    let text = match self {
+                        $(Self::$kind(_, content) => serde_json::to_string(content),)+
+                    };
+                    text.expect("our types serialize")
+                })
             }
 
             /// Parses a body, all of whose fields have to be known.

@@ -6,6 +6,7 @@ mod laws;
 mod layer4;
 mod precedence;
 mod refusal;
+mod secrets;
 mod support;
 mod untrusted;
 mod wire;

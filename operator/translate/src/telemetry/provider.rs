@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use http::{HeaderName, HeaderValue};
 use postern_api::types::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
-use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp};
+use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp, SecretText};
 
 use crate::backend::x_backends;
 use crate::filters::is_framing;
@@ -43,7 +43,7 @@ pub(super) fn resolve(
     Ok((collector, Otlp { is_http: provider.protocol == Some(OtlpProtocol::Http), headers }))
 }
 
-fn of_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Result<BTreeMap<String, String>, Refusal> {
+fn of_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Result<BTreeMap<String, SecretText>, Refusal> {
     let refuse = |why: &str| Reason::InvalidParameters.because(format!("Secret `{key}` {why}"));
     let secret = inputs.get::<Secret>(key).ok_or_else(|| refuse(inputs.settings.why_no_secret(key)))?;
     let text = certificates::entry(secret, HEADERS_ENTRY).map_err(|why| refuse(&why))?;
@@ -60,14 +60,14 @@ fn of_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Result<BTreeMap<String, St
 /// or that OTLP itself needs: its text may be a secret.
 pub(super) fn headers<'a>(
     all: impl Iterator<Item = (&'a str, &'a str)>,
-) -> Result<BTreeMap<String, String>, usize> {
+) -> Result<BTreeMap<String, SecretText>, usize> {
     let mut headers = BTreeMap::new();
     for (place, (name, value)) in all.enumerate() {
         let name = HeaderName::try_from(name).map_err(|_| place)?.to_string();
         if is_framing(&name) || name == "content-type" || HeaderValue::try_from(value).is_err() {
             return Err(place);
         }
-        headers.entry(name).or_insert_with(|| value.trim().to_owned());
+        headers.entry(name).or_insert_with(|| SecretText::new(value.trim()));
     }
     Ok(headers)
 }

@@ -75,7 +75,7 @@ pub fn yaml(translation: &Translation) -> String {
 
 /// A configuration without keys; the chain is as long as in the Secret.
 fn config(config: &postern_config::Config) -> Value {
-    let mut value = serde_json::to_value(config).expect("plain data");
+    let (mut value, _) = postern_config::with_secrets_exposed(|| json!(config));
     for certificate in value["certificates"].as_object_mut().into_iter().flat_map(Map::values_mut) {
         *certificate = json!({ "chain": certificates(&certificate["chain"]), "key": "[redacted]" });
     }
