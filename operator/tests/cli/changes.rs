@@ -1,0 +1,133 @@
+//! The commands that compare, check and test manifests, as users see them.
+
+use std::fs;
+
+use postern_support::run::changed;
+use postern_support::transcript::{run, transcript};
+
+/// Runs a command line and compares it with a snapshot.
+fn check(name: &str, line: &str, input: &str) {
+    insta::assert_snapshot!(name, transcript(line, &run(line, input)));
+}
+
+#[test]
+fn diff_shows_requests_whose_answer_changes() {
+    let new = changed(
+        "shop.yaml",
+        &[
+            ("weight: 90", "weight: 50"),
+            ("weight: 10", "weight: 50"),
+            ("{type: PathPrefix, value: /v1}", "{type: PathPrefix, value: /v2}"),
+            ("{name: x-version, value: v2}", "{name: x-version, value: v3}"),
+        ],
+    );
+    check("diff", "diff shop.yaml -", &new);
+    check("diff-json", "diff shop.yaml - -o json", &new);
+    check("diff-markdown", "diff shop.yaml - --markdown", &new);
+}
+
+#[test]
+fn diff_names_what_precedes_a_match() {
+    let rule = "  - matches: [{path: {type: Exact, value: /api/users}}]\n    backendRefs: [{name: green, port: 8080}]\n";
+    let rules = "  hostnames: [\"app.shop.test\"]\n  rules:\n";
+    let text = changed("shop.yaml", &[]);
+    check("diff-precedence", "diff shop.yaml -", &text.replacen(rules, &format!("{rules}{rule}"), 1));
+}
+
+#[test]
+fn diff_of_the_same_rules_is_empty() {
+    check("diff-none", "diff shop.yaml shop.yaml", "");
+    // The same shares, the rules in another order, and a comment.
+    let same = changed(
+        "shop.yaml",
+        &[("weight: 90", "weight: 9"), ("weight: 10", "weight: 1"), ("# A shop", "# The shop")],
+    );
+    check("diff-same-shares", "diff shop.yaml -", &same);
+}
+
+#[test]
+fn diff_shows_listeners_and_gateways_that_come_and_go() {
+    check("diff-listener", "diff shop.yaml -", &changed("shop.yaml", &[("port: 80\n", "port: 8080\n")]));
+    check("diff-gateways", "diff shop.yaml invalid.yaml", "");
+}
+
+#[test]
+fn diff_shows_connections() {
+    let new = changed("layer4.yaml", &[("a.db.example", "c.db.example"), ("weight: 3", "weight: 1")]);
+    check("diff-connections", "diff layer4.yaml -", &new);
+}
+
+#[test]
+fn diff_shows_settings_that_are_not_in_the_table() {
+    let cors = |seconds| {
+        format!(
+            "    - {{type: CORS, cors: {{allowOrigins: [\"*\"], maxAge: {seconds}}}}}\n    - type: URLRewrite"
+        )
+    };
+    let with = |seconds| changed("shop.yaml", &[("    - type: URLRewrite", &cors(seconds))]);
+    let old = std::env::temp_dir().join(format!("postern-diff-{}.yaml", std::process::id()));
+    fs::write(&old, with(5)).expect("a file can be written");
+    let line = format!("diff {} -", old.display());
+    let seen = transcript(&line, &run(&line, &with(10))).replace(&*old.to_string_lossy(), "old.yaml");
+    fs::remove_file(&old).expect("the file can be removed");
+    insta::assert_snapshot!("diff-hidden-settings", seen);
+}
+
+#[test]
+fn diff_needs_two_different_inputs() {
+    check("usage-diff-stdin-twice", "diff - -", "");
+    check("usage-diff-one-file", "diff shop.yaml", "");
+}
+
+#[test]
+fn lint_finds_what_does_nothing() {
+    check("lint", "lint -f lint.yaml", "");
+    check("lint-json", "lint -f lint.yaml -o json", "");
+    check("lint-nothing", "lint -f shop.yaml", "");
+}
+
+#[test]
+fn lint_finds_certificates_for_other_hosts() {
+    let made = rcgen::generate_simple_self_signed(vec!["*.east.test".to_owned()]).expect("a certificate");
+    let secret = |name| {
+        serde_json::json!({
+            "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name, "namespace": "edge" },
+            "type": "kubernetes.io/tls",
+            "stringData": { "tls.crt": made.cert.pem(), "tls.key": made.signing_key.serialize_pem() },
+        })
+    };
+    let manifests = changed("edge.yaml", &[("hostname: secure.east.test", "hostname: secure.west.test")]);
+    let manifests = format!("{manifests}---\n{}\n---\n{}\n", secret("east"), secret("other"));
+    check("lint-certificates", "lint -f -", &manifests);
+}
+
+#[test]
+fn from_ingress_prints_objects_and_what_becomes_of_annotations() {
+    check("from-ingress", "from-ingress -f ../../translate/tests/ingress/unsupported.in.yaml", "");
+    check(
+        "from-ingress-other-class",
+        "from-ingress -f ../../translate/tests/ingress/canary.in.yaml --class other",
+        "",
+    );
+}
+
+#[test]
+fn test_compares_answers_with_what_is_expected() {
+    check("test", "test -f shop.yaml requests.yaml", "");
+    check("test-json", "test -f shop.yaml requests.yaml -o json", "");
+    let passing = "[{request: GET http://app.shop.test/old, expect: {status: 301}}]";
+    check("test-passing", "test -f shop.yaml -", passing);
+    let junit = run("test -f shop.yaml requests.yaml --junit /dev/stdout -o json", "").stdout;
+    assert!(String::from_utf8_lossy(&junit).contains(r#"tests="6" failures="2""#));
+}
+
+#[test]
+fn test_reports_invalid_tests_with_their_place() {
+    check("test-unknown-field", "test -f shop.yaml -", "- request: GET http://a.shop.test/\n  expects: {}\n");
+    check("test-nothing-expected", "test -f shop.yaml -", "[{request: GET http://a.shop.test/, expect: {}}]");
+    check(
+        "test-invalid-request",
+        "test -f shop.yaml -",
+        "[{request: http://a.shop.test/, expect: {status: 404}}]",
+    );
+}

@@ -1,0 +1,7 @@
+//! Tests of `postern` that need other programs: bash, curl, git and nginx. They run only when named: `cargo t --test external`.
+
+mod examples;
+mod ingress_nginx;
+mod readme;
+mod revisions;
+mod witnesses;

@@ -1,0 +1,37 @@
+//! `postern diff` reads manifests from a Git repository. Needs git.
+
+use std::fs;
+use std::process::Command;
+
+use postern_support::folder::Folder;
+use postern_support::run::{changed, postern};
+use postern_support::transcript::{finish, transcript};
+
+#[test]
+fn diff_reads_files_and_folders_of_a_git_revision() {
+    let folder = Folder::with_shop("revisions");
+    let script = "mkdir -p a/k8s/.hidden && mv shop.yaml a/k8s && echo [ >a/k8s/.hidden/b.yaml && ln -s a/k8s/shop.yaml link.yaml \
+        && git init -q && git add . && git write-tree";
+    let made = Command::new("sh").args(["-c", script]).current_dir(&folder.0).output().expect("a shell");
+    let revision = String::from_utf8_lossy(&made.stdout).trim().to_owned();
+    fs::write(folder.0.join("a/k8s/shop.yaml"), changed("shop.yaml", &[("value: /v1}", "value: /v2}")]))
+        .expect("a file");
+    for (old, code, expected) in [
+        ("k8s", 1, "/v2"),
+        ("k8s/shop.yaml", 1, "/v2"),
+        ("", 1, "/v2"),
+        ("./k8s/", 1, "/v2"),
+        ("missing", 3, "has no .yaml"),
+        ("../link.yaml", 3, "is a link"),
+    ] {
+        let mut command = postern();
+        command.current_dir(folder.0.join("a")).args(["diff", &format!("{revision}:{old}"), "k8s"]);
+        let seen = transcript(old, &finish(command, ""));
+        assert!(
+            seen.contains(&format!("exit code: {code}"))
+                && seen.contains(expected)
+                && !seen.contains("hidden"),
+            "{seen}"
+        );
+    }
+}
