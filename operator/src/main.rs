@@ -1,8 +1,10 @@
 //! The `postern` program: one subcommand a line.
 
 mod cmd;
+mod describe;
 mod input;
 mod output;
+mod plugin;
 mod standalone;
 mod status;
 
@@ -57,8 +59,8 @@ fn main() -> ExitCode {
 
 fn parse() -> Result<Cli, clap::Error> {
     let mut command = Cli::command();
-    if cmd::plugin::is_called() {
-        command = cmd::plugin::adapt(command);
+    if plugin::is_called() {
+        command = plugin::adapt(command);
     }
     let mut matches = command.try_get_matches()?;
     Cli::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut Cli::command()))

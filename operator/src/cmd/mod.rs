@@ -1,17 +1,13 @@
 //! One module for each command.
 
-pub mod certificate;
 pub mod check;
 pub mod completions;
-pub mod describe;
 pub mod diff;
 pub mod from_ingress;
 pub mod lint;
 pub mod man;
 pub mod operator;
-pub mod plugin;
 pub mod route;
-pub mod sample;
 pub mod serve;
 pub mod status;
 pub mod table;

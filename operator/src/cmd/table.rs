@@ -6,7 +6,7 @@ use postern_config::routing::{Candidate, Layer4Candidate, Layer4Table, ListenerT
 use postern_config::{Config, ObjectKey, Port, RouteMatch};
 use serde::Serialize;
 
-use crate::cmd::describe::{self, Answer, Share};
+use crate::describe::{self, Answer, Share};
 use crate::input::origin::Origin;
 use crate::output::columns::Columns;
 use crate::output::failure::{Failure, Verdict};

@@ -13,7 +13,7 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::installation::unread;
 use super::report::{Check, Problem};
-use crate::cmd::certificate::covers;
+use crate::describe::certificate::covers;
 use crate::input::Input;
 use crate::input::live::access::Connection;
 

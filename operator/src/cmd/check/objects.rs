@@ -5,7 +5,7 @@ use postern_translate::workload::GATEWAY_LABEL;
 use postern_translate::{Conditions, Part};
 
 use super::report::{Check, Problem};
-use crate::cmd::describe::service_of;
+use crate::describe::service_of;
 use crate::input::Input;
 use crate::status::conditions::{Finding, is_unhealthy, subject};
 

@@ -9,8 +9,8 @@ use postern_config::{Backend, BackendKey, Config, Layer4Route, Listener, RouteRu
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::cmd::describe::{self, Share};
 use crate::cmd::table;
+use crate::describe::{self, Share};
 
 /// What something does. Equal effects are the same to clients and backends.
 #[derive(Clone, Debug, Eq, PartialEq)]

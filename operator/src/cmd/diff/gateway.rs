@@ -8,8 +8,8 @@ use postern_config::{Config, ObjectKey, Scheme};
 
 use super::effect::{self, Effect};
 use super::view::{Change, Example, GatewayView, ListenerChange, Taken, UndecidedHosts};
-use crate::cmd::describe;
-use crate::cmd::sample::{self, Sample};
+use crate::describe;
+use crate::describe::sample::{self, Sample};
 
 /// Returns what changes between two configurations of a Gateway.
 pub fn compare(gateway: &ObjectKey, old: &Config, new: &Config) -> GatewayView {

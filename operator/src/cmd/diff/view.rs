@@ -4,7 +4,7 @@ use postern_config::Port;
 use postern_config::routing::compare::Undecided;
 use serde::Serialize;
 
-use crate::cmd::sample::Sample;
+use crate::describe::sample::Sample;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
 
 /// The most examples that text shows of one change.

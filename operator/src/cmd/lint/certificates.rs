@@ -6,7 +6,7 @@ use postern_config::{Config, Hostname, Listener, ListenerName, ObjectKey};
 use postern_translate::api::{GatewaySpec, Kind};
 
 use super::{Finding, Linted};
-use crate::cmd::certificate::covers;
+use crate::describe::certificate::covers;
 
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let mut findings = Vec::new();

@@ -6,7 +6,7 @@ use postern_config::routing::compare::{Plain, plain_path};
 use postern_config::{PathMatch, RouteKind, RouteName};
 
 use super::{Finding, Linted};
-use crate::cmd::describe;
+use crate::describe;
 
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let configs = linted.input.translation.plans.values().map(|plan| &plan.config);

@@ -7,7 +7,7 @@ use postern_config::routing::{Candidate, ListenerTable, RouteTable};
 use postern_config::{Hostname, RouteName};
 
 use super::{Audited, Finding, Linted};
-use crate::cmd::describe;
+use crate::describe;
 
 /// A rule: its route, and its index.
 type Rule<'a> = (&'a RouteName, usize);

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, HashSet};
 use postern_config::routing::{Advantage, Candidate};
 
 use super::{Audited, Finding, Linted};
-use crate::cmd::describe;
-use crate::cmd::sample::{self, Sample};
+use crate::describe;
+use crate::describe::sample::{self, Sample};
 
 pub(super) fn check(linted: &Linted, audited: &[Audited<'_>]) -> Vec<Finding> {
     let mut findings = BTreeMap::new();

@@ -8,7 +8,7 @@ use postern_config::{Config, ObjectKey, Port};
 
 use super::explain::connection_refused;
 use super::view::{Asked, CandidateView, ConnectionView, Explained, ListenerView, Winner};
-use crate::cmd::describe::{self, Answer};
+use crate::describe::{self, Answer};
 
 /// A connection as a client would open it, or a datagram.
 pub struct ExplainConnection {

@@ -10,7 +10,7 @@ use postern_dataplane::{Preview, PreviewRequest};
 
 use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, Forwarded, ListenerView, Winner};
-use crate::cmd::describe::{self, Answer, Share};
+use crate::describe::{self, Answer, Share};
 
 /// Explains what happens to the request at one Gateway.
 pub fn explain(

@@ -5,7 +5,7 @@ use postern_config::{Config, Hostname, Port, Transport};
 use serde::Serialize;
 
 use super::request::ExplainRequest;
-use crate::cmd::describe::{self, Answer, Share};
+use crate::describe::{self, Answer, Share};
 use crate::output::columns::Columns;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
 

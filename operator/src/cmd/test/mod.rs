@@ -10,7 +10,8 @@ use std::path::PathBuf;
 use serde::Serialize;
 
 use self::case::{Case, Difference};
-use crate::cmd::{describe, route};
+use crate::cmd::route;
+use crate::describe;
 use crate::input::origin::Origin;
 use crate::input::{Input, source};
 use crate::output::failure::{Failure, Message, Verdict};

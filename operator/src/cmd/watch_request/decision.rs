@@ -6,7 +6,7 @@ use http::{HeaderMap, Method};
 use postern_config::routing::{self, Advantage, Candidate, Condition, Request, RouteTable, Verdict, path};
 
 use super::record::Record;
-use crate::cmd::describe;
+use crate::describe;
 use crate::output::{TITLE, paint};
 
 /// The rule that took a request, and the next one that would have.

@@ -1,4 +1,7 @@
-//! Describes matches, filters, backends and responses, for both `table` and `route`.
+//! Describes matches, filters, backends and responses for the commands that explain routing.
+
+pub mod certificate;
+pub mod sample;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
