@@ -131,9 +131,7 @@ fn resolve(backends: &[BackendOverride]) -> Result<Vec<ServiceEndpoints>, Failur
 
 /// Starts logging to standard error, at level `warn` unless `POSTERN_LOG` says otherwise.
 fn log() {
-    let filter = tracing_subscriber::EnvFilter::builder().with_env_var("POSTERN_LOG");
-    let filter =
-        filter.with_default_directive(tracing_subscriber::filter::LevelFilter::WARN.into()).from_env_lossy();
+    let filter = postern_common::log_filter("POSTERN_LOG", tracing_subscriber::filter::LevelFilter::WARN);
     let is_terminal = std::io::stderr().is_terminal();
     tracing_subscriber::fmt()
         .with_env_filter(filter)

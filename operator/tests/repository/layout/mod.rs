@@ -1,0 +1,106 @@
+//! The layout of the sources: imports go one way, folders stay small, and modules have one style.
+
+mod imports;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use self::imports::{cyclic, imports};
+use crate::files::{ROOT, files, read};
+
+/// The top-level modules of the data plane, lowest first. Each imports only from those before it.
+const DATA_PLANE_LAYERS: &[&str] = &[];
+
+/// Maximum number of source files directly in one folder.
+const MAX_FILES: usize = 20;
+
+/// Returns the folders of the workspace's crates.
+fn crates() -> Vec<String> {
+    let manifest = read("Cargo.toml");
+    let (_, members) = manifest.split_once("members = [").expect("the workspace lists its members");
+    let members = members.split(']').next().unwrap_or_default();
+    members.split('"').skip(1).step_by(2).map(str::to_owned).collect()
+}
+
+fn package_name(folder: &str) -> String {
+    let manifest = read(format!("{folder}/Cargo.toml"));
+    let name = manifest.lines().find_map(|line| line.strip_prefix("name = "));
+    name.expect("a package has a name").trim_matches('"').to_owned()
+}
+
+/// Returns the sources of a crate, with their paths below `src`.
+fn sources(folder: &str) -> Vec<(String, String)> {
+    let folder = format!("{folder}/src");
+    let inside = |path: &PathBuf| path.strip_prefix(&folder).expect("it is below").display().to_string();
+    files(&folder, "rs").iter().map(|path| (inside(path), read(path))).collect()
+}
+
+#[test]
+fn modules_have_no_import_circle() {
+    let with_sources = crates().into_iter().filter(|it| Path::new(ROOT).join(it).join("src").is_dir());
+    let graphs: BTreeMap<_, _> = with_sources.map(|it| (it.clone(), imports(&sources(&it)))).collect();
+    let count = graphs.values().flat_map(BTreeMap::values).flatten().count();
+    assert!(count > 100, "only {count} imports were found");
+    let mut cycles: BTreeMap<_, _> = graphs.into_iter().map(|(name, graph)| (name, cyclic(graph))).collect();
+    cycles.retain(|_, modules| !modules.is_empty());
+    assert!(cycles.is_empty(), "there is a cycle of imports among these modules: {cycles:?}");
+}
+
+#[test]
+fn data_plane_modules_import_only_from_lower_layers() {
+    let layer = |module: &str| {
+        let place = DATA_PLANE_LAYERS.iter().position(|it| *it == module);
+        place.unwrap_or_else(|| panic!("add `{module}` to DATA_PLANE_LAYERS and to docs/architecture.md"))
+    };
+    for (module, used) in imports(&sources("dataplane")) {
+        let upward: Vec<_> = used.iter().filter(|it| layer(it) > layer(&module)).collect();
+        assert!(upward.is_empty(), "`{module}` imports from higher layers: {upward:?}");
+    }
+}
+
+#[test]
+fn folders_have_few_loose_source_files() {
+    let mut counts = BTreeMap::<PathBuf, usize>::new();
+    for file in files("", "rs") {
+        *counts.entry(file.parent().expect("a file is in a folder").to_owned()).or_default() += 1;
+    }
+    counts.retain(|_, count| *count > MAX_FILES);
+    assert!(counts.is_empty(), "group the files of these folders by topic: {counts:?}");
+}
+
+#[test]
+fn module_with_a_folder_is_its_mod_rs() {
+    let all = files("", "rs");
+    let has_folder = |file: &PathBuf| all.iter().any(|other| other.starts_with(file.with_extension("")));
+    let has_path = |file: &PathBuf| read(file).lines().any(|line| line.trim_start().starts_with("#[path"));
+    let wrong: Vec<_> = all.iter().filter(|file| has_folder(file) || has_path(file)).collect();
+    assert!(wrong.is_empty(), "use NAME/mod.rs, and a support crate in place of #[path]: {wrong:#?}");
+}
+
+#[test]
+fn loop_compiles_every_crate_unoptimized() {
+    let settings = read(".cargo/loop.toml");
+    let mut names: Vec<_> = crates().iter().map(|folder| package_name(folder)).collect();
+    names.retain(|name| !settings.contains(&format!("\n{name} = {{ opt-level = 0, incremental = true }}")));
+    assert!(names.is_empty(), "add these crates to .cargo/loop.toml: {names:?}");
+}
+
+#[test]
+fn released_log_targets_lead_to_modules_that_log() {
+    let folders: BTreeMap<_, _> =
+        crates().into_iter().map(|it| (package_name(&it).replace('-', "_"), it)).collect();
+    for (released, present) in postern_common::MOVED_MODULES {
+        let (name, module) = present.split_once("::").expect("a module of a crate");
+        let path = format!("{}/src/{}", folders[name], module.replace("::", "/"));
+        let file = [format!("{path}.rs"), format!("{path}/mod.rs")]
+            .into_iter()
+            .find(|it| Path::new(ROOT).join(it).exists());
+        let logs = file.is_some_and(|file| {
+            ["error!(", "warn!(", "info!(", "debug!(", "trace!("].iter().any(|it| read(&file).contains(it))
+        });
+        assert!(
+            logs,
+            "`{present}` logs nothing: say in MOVED_MODULES where the lines of `{released}` are written"
+        );
+    }
+}

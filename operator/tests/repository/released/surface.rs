@@ -1,0 +1,173 @@
+//! No released command, flag, environment variable, JSON field, chart value, CRD field, metric or channel field disappears.
+//!
+//! `RECORD=VERSION cargo t --test repository surface` writes the present names into the folder of a new release.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::{FIRST_RELEASE, run};
+use crate::files::{ROOT, files, read};
+
+/// Command lines whose JSON has the fields of their command.
+const JSON_EXAMPLES: &[&str] = &[
+    "status -f shop.yaml",
+    "status -f layer4.yaml",
+    "table -f shop.yaml",
+    "table -f layer4.yaml",
+    "route -f shop.yaml GET http://app.shop.test/canary",
+    "route -f shop.yaml GET http://app.shop.test/old",
+    "route -f shop.yaml GET http://app.shop.test/v1/users",
+    "route -f layer4.yaml --sni a.db.example",
+    "diff shop.yaml lint.yaml",
+    "lint -f lint.yaml",
+    "check -f shop.yaml",
+    "test -f shop.yaml shop.tests.yaml",
+    "test -f lint.yaml shop.tests.yaml",
+];
+
+/// One line for each name, such as `flag serve --dev`.
+type Names = BTreeSet<String>;
+
+#[test]
+fn released_names_still_exist() {
+    let present = [commands(), json_fields(), chart_values(), crd_fields(), metrics(), channel_fields()];
+    let present: Names = present.into_iter().flatten().collect();
+    let releases = Path::new(FIRST_RELEASE).parent().expect("releases have a folder");
+    if let Ok(version) = std::env::var("RECORD") {
+        let folder = Path::new(ROOT).join(releases).join(version);
+        fs::create_dir(&folder).expect("the version has no record yet");
+        let lines: String = present.iter().map(|name| format!("{name}\n")).collect();
+        fs::write(folder.join("surface.txt"), lines).expect("the record can be written");
+    }
+    for record in files(&releases.display().to_string(), "txt") {
+        let released = read(&record);
+        assert!(released.lines().count() > 600, "{} is incomplete", record.display());
+        let gone: Vec<_> =
+            released.lines().filter(|name| !present.contains(*name) && !is_hidden_flag(name)).collect();
+        assert!(
+            gone.is_empty(),
+            "deprecate these instead of removing them; {} has them: {gone:#?}",
+            record.display()
+        );
+    }
+}
+
+/// Returns whether the name is that of a flag which is still accepted, though deprecated and left out of the help.
+fn is_hidden_flag(name: &str) -> bool {
+    let Some(line) = name.strip_prefix("flag ") else { return false };
+    // The unknown flag keeps the command from running. Parsing stops earlier if the released one is unknown, too.
+    let error = String::from_utf8_lossy(&run(&format!("{line} --unknown-flag"), "").stderr).into_owned();
+    error.contains("'--unknown-flag'") || error.contains("a value is required")
+}
+
+#[test]
+fn removed_flag_does_not_count_as_hidden() {
+    let flags = ["flag serve --dev", "flag serve --admin", "flag serve --gone", "flag gone --dev"];
+    assert_eq!(flags.map(is_hidden_flag), [true, true, false, false]);
+}
+
+fn stdout(line: &str) -> String {
+    String::from_utf8(run(line, "").stdout).expect("the output is UTF-8")
+}
+
+/// Returns the commands with their flags and environment variables.
+fn commands() -> Names {
+    let help = stdout("--help");
+    let (_, list) = help.split_once("Commands:\n").expect("the help lists commands");
+    let rows = list.lines().take_while(|line| !line.is_empty()).filter(|line| !line.starts_with("   "));
+    let mut names = Names::new();
+    for command in rows.filter_map(|row| row.split_whitespace().next()) {
+        names.insert(format!("command {command}"));
+        let help = stdout(&format!("{command} --help"));
+        // Descriptions are indented further than flags.
+        for line in help.lines().filter(|line| !line.starts_with("       ")) {
+            let flags = line.split_whitespace().take_while(|word| word.starts_with('-'));
+            names.extend(flags.map(|flag| format!("flag {command} {}", flag.trim_end_matches([',', '.']))));
+        }
+        let variables =
+            help.split("[env:").skip(1).filter_map(|rest| rest.trim_start().split(['=', ']']).next());
+        names.extend(variables.map(|variable| format!("env {command} {variable}")));
+    }
+    names
+}
+
+fn json_fields() -> Names {
+    fn add(names: &mut Names, path: &str, value: &Value) {
+        for (name, field) in value.as_object().into_iter().flatten() {
+            let path = format!("{path}.{name}");
+            add(names, &path, field);
+            names.insert(path);
+        }
+        value.as_array().into_iter().flatten().for_each(|item| add(names, &format!("{path}[]"), item));
+    }
+    let mut names = Names::new();
+    for line in JSON_EXAMPLES {
+        let output = serde_json::from_str(&stdout(&format!("{line} -o json"))).expect(line);
+        add(&mut names, &format!("json {} ", line.split(' ').next().unwrap_or_default()), &output);
+    }
+    names
+}
+
+/// Adds the fields of a JSON schema, and the values of its enumerations.
+fn add_schema(names: &mut Names, path: &str, schema: &Value) {
+    for (name, field) in schema["properties"].as_object().into_iter().flatten() {
+        let path = format!("{path}.{name}");
+        add_schema(names, &path, field);
+        names.insert(path);
+    }
+    if schema["items"].is_object() {
+        add_schema(names, &format!("{path}[]"), &schema["items"]);
+    }
+    let values = schema["enum"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    names.extend(values.map(|value| format!("{path}={value}")));
+}
+
+fn chart_values() -> Names {
+    let mut names = Names::new();
+    for chart in ["postern", "postern-crds"] {
+        let schema = serde_json::from_str(&read(format!("charts/{chart}/values.schema.json"))).expect("JSON");
+        add_schema(&mut names, &format!("value {chart} "), &schema);
+    }
+    names
+}
+
+fn crd_fields() -> Names {
+    let mut names = Names::new();
+    for file in files("crds", "yaml") {
+        let crd: Value = serde_saphyr::from_str(&read(file)).expect("YAML");
+        let versions = crd["spec"]["versions"].as_array().expect("a CRD has versions");
+        for version in versions.iter().filter(|version| version["served"] == true) {
+            let [crd, name] = [&crd["metadata"], version].map(|it| it["name"].as_str().expect("a name"));
+            add_schema(&mut names, &format!("crd {crd} {name} "), &version["schema"]["openAPIV3Schema"]);
+        }
+    }
+    names
+}
+
+/// Returns the metrics in the manual. Other tests check that the programs export exactly those.
+fn metrics() -> Names {
+    let pages = ["docs/observability.md", "docs/operator.md"].map(read);
+    pages
+        .iter()
+        .flat_map(|page| postern_support::pages::metrics(page))
+        .map(|name| format!("metric {name}"))
+        .collect()
+}
+
+/// Returns message, number and type of each field. Another test checks that the code is generated from this file.
+fn channel_fields() -> Names {
+    let proto = read("dataplane/config/proto/config.proto");
+    let code: Vec<_> = proto.lines().filter_map(|line| line.split("//").next()).collect();
+    let mut names = Names::new();
+    for block in code.join(" ").split('}').filter_map(|block| block.trim_start().strip_prefix("message ")) {
+        let (message, fields) = block.split_once(" {").expect("a message has fields");
+        for (declaration, number) in fields.split(';').filter_map(|field| field.split_once('=')) {
+            let kind = declaration.split_whitespace().nth_back(1).expect("a field has a type");
+            names.insert(format!("channel {message} {} {kind}", number.trim()));
+        }
+    }
+    names
+}
