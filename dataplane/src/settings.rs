@@ -9,7 +9,8 @@ use std::time::Duration;
 use ipnet::IpNet;
 use rlimit::Resource;
 
-use crate::{AccessLogOutput, Binds};
+use crate::listen::Binds;
+use crate::telemetry::access_log::AccessLogOutput;
 
 /// Settings of a [`crate::Plane`]. The defaults suit a developer's machine.
 #[derive(Debug)]

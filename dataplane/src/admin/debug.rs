@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio::task::spawn_blocking;
 
-use crate::Plane;
+use crate::control::Plane;
 
 /// The most connections that are listed.
 const MAX_LISTED: usize = 1_000;

@@ -8,8 +8,8 @@ use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
 use super::MAX_AGE;
-use crate::Plane;
-use crate::metrics::Format;
+use crate::control::Plane;
+use crate::telemetry::metrics::Format;
 
 /// Makes the text for scrapes, one at a time in each format.
 #[derive(Clone, Default)]

@@ -12,9 +12,9 @@ use std::time::{Duration, Instant};
 
 use postern_config::{BackendKey, ProxyProtocol};
 
-use super::RetryBudget;
-use super::tls::EndpointTls;
-use crate::http::session::Persistence;
+use super::persistence::Persistence;
+use super::retry_budget::RetryBudget;
+use crate::tls::EndpointTls;
 
 /// Weighted items, of which one is chosen at a time.
 #[derive(Debug)]

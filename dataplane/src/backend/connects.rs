@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use super::{Backend, InFlight};
+use super::balance::{Backend, InFlight};
 
 /// The connection attempts for one request or connection. Nothing was sent to an endpoint that refuses, so another one
 /// can be tried at once.

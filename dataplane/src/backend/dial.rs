@@ -15,10 +15,14 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use super::balance::{Backend, Endpoint};
 use super::pool::{self, PoolKey, SharedConnection};
-use super::{Backend, Endpoint, EndpointTls, ProxyHeader};
-use crate::Shared;
-use crate::listen::{Conn, Http2Conn, Inbound, Socket};
+use super::proxy_protocol::ProxyHeader;
+use crate::codec::http2::conn::Http2Conn;
+use crate::control::plane::Shared;
+use crate::listen::Inbound;
+use crate::net::{Conn, Socket};
+use crate::tls::EndpointTls;
 
 /// A connection to an endpoint, ready for the head of a request.
 pub(crate) enum Connection {

@@ -1,24 +1,25 @@
 //! The upstream side: backends, load balancing, and pooled connections.
 
 mod balance;
-mod budget;
+mod connection_limit;
 mod connects;
 mod dial;
 mod keep_alive;
+pub(crate) mod persistence;
 mod pool;
 mod proxy_protocol;
+mod resend;
+pub(crate) mod resolver;
 mod retry_budget;
-mod tls;
-mod verifier;
+pub(crate) mod upstream;
 
-pub(crate) use balance::{Backend, Endpoint, InFlight, Weighted, milliseconds};
-pub(crate) use budget::ConnectionBudget;
-pub(crate) use connects::Connects;
-pub(crate) use dial::{
+pub(crate) use self::balance::{Backend, Endpoint, InFlight, Weighted, milliseconds};
+pub(crate) use self::connection_limit::ConnectionBudget;
+pub(crate) use self::connects::Connects;
+pub(crate) use self::dial::{
     Connection, DialError, connect, connect_layer4, connect_unpooled, connection_window, record_failure,
 };
-pub(crate) use keep_alive::KeepAlive;
-pub(crate) use pool::{OwnConnections, PoolKey, check_in, clear, close_unused, sweep};
-pub(crate) use proxy_protocol::ProxyHeader;
-pub(crate) use retry_budget::RetryBudget;
-pub(crate) use tls::{EndpointTls, EndpointTlsSettings, TlsId};
+pub(crate) use self::pool::{OwnConnections, clear, close_unused, sweep};
+pub(crate) use self::proxy_protocol::ProxyHeader;
+pub(crate) use self::resend::Resends;
+pub(crate) use self::retry_budget::RetryBudget;

@@ -17,9 +17,9 @@ use tokio::sync::watch;
 use super::dial::DialError;
 use super::keep_alive::KeepAlive;
 use super::proxy_protocol::ProxyHeader;
-use super::tls::TlsId;
-use crate::listen::Conn;
+use crate::net::Conn;
 use crate::settings::Limits;
+use crate::tls::TlsId;
 
 /// Identifies interchangeable connections.
 #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]

@@ -8,17 +8,15 @@ use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, timeout, timeout_at};
 
+use super::Inbound;
 use super::proxy_protocol::{self, HeaderError, Origin};
-use super::tls::{self, Handshake};
-use super::{Conn, Inbound};
-use crate::Shared;
-use crate::access_log::CommonFields;
+use super::worker::WorkerContext;
 use crate::backend::OwnConnections;
-use crate::drain::Drain;
-use crate::layer4;
-use crate::limits::{ClientPermit, Permit};
-use crate::overload::Step;
-use crate::worker::WorkerContext;
+use crate::control::plane::Shared;
+use crate::layer4::tcp;
+use crate::net::{ClientPermit, Conn, Drain, Permit, Step};
+use crate::telemetry::access_log::CommonFields;
+use crate::tls::{self, Handshake};
 
 /// Accepts connections of a port for one worker.
 pub(crate) struct Acceptor {
@@ -118,7 +116,7 @@ fn is_connection_error(error: &io::Error) -> bool {
 /// A connection of which as much was read as it takes to know who serves it.
 enum Opened {
     Http(Conn, Arc<Inbound>),
-    Layer4(Box<layer4::Connection>),
+    Layer4(Box<tcp::Connection>),
 }
 
 /// Serves a connection until it ends. The worker aborts it at the deadline of its drain.
@@ -128,7 +126,7 @@ pub(crate) async fn serve(shared: Arc<Shared>, tcp: TcpStream, peer: SocketAddr,
     match opened {
         Opened::Http(conn, inbound) => serve_protocol(conn, inbound).await,
         // Boxed: most connections carry HTTP, and all would have its size.
-        Opened::Layer4(connection) => Box::pin(layer4::serve(shared, *connection)).await,
+        Opened::Layer4(connection) => Box::pin(tcp::serve(shared, *connection)).await,
     }
 }
 
@@ -174,10 +172,10 @@ async fn handshake(
         Some(Opened::Http(conn, Arc::new(inbound)))
     };
     let layer4 = |conn, listener, tls| {
-        Some(Opened::Layer4(Box::new(layer4::Connection { conn, client, local, port, listener, tls })))
+        Some(Opened::Layer4(Box::new(tcp::Connection { conn, client, local, port, listener, tls })))
     };
     if let Some(listener) = tcp_listener {
-        return layer4(Conn::tcp(tcp), listener, layer4::Tls::None);
+        return layer4(Conn::tcp(tcp), listener, tcp::Tls::None);
     }
     if !is_tls {
         return http(Conn::tcp(tcp), None);
@@ -188,10 +186,10 @@ async fn handshake(
             return http(Conn::tls_server(stream), Some(tls));
         }
         Ok(Ok(Handshake::Terminated(stream, tls, listener))) => {
-            return layer4(Conn::tls_server(stream), listener, layer4::Tls::Terminated(tls));
+            return layer4(Conn::tls_server(stream), listener, tcp::Tls::Terminated(tls));
         }
         Ok(Ok(Handshake::Passthrough { tcp, hello, server_name, listener })) => {
-            let tls = layer4::Tls::Passthrough(server_name);
+            let tls = tcp::Tls::Passthrough(server_name);
             return layer4(Conn::resumed(tcp, &hello), listener, tls);
         }
         Ok(Err(error)) => tracing::debug!(port, %client, %error, "TLS handshake failed"),
@@ -246,7 +244,7 @@ mod tests {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("it is bound");
         let tcp = TcpStream::connect(address).await.expect("open");
-        let drainer = crate::drain::Drainer::new();
+        let drainer = crate::net::Drainer::new();
         let life = serve(Arc::clone(&plane.shared), tcp, address, 80, drainer.drain());
         let size = size_of_val(&life);
         assert!(size <= MAX_SIZE, "{size} bytes");

@@ -9,9 +9,8 @@ use futures::future::join_all;
 use postern_config::{Port, Transport};
 use socket2::{Domain, Protocol, SockRef, Socket, Type};
 
-use super::socket::notice_vanished;
-use crate::drain::Drainer;
-use crate::worker::Workers;
+use super::worker::Workers;
+use crate::net::{Drainer, notice_vanished};
 
 /// The addresses that listener ports are bound to.
 #[derive(Clone, Debug)]

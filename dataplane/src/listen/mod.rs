@@ -2,40 +2,20 @@
 
 mod accept;
 mod bind;
-mod buffered;
-mod frame_budget;
-#[cfg(any(test, feature = "fuzz"))]
-pub(crate) mod fuzz;
-mod http2_conn;
-mod pingora;
 mod proxy_protocol;
-mod sni;
-mod socket;
-mod stream;
-mod tls;
-mod validation;
-mod write_buffer;
+pub(crate) mod worker;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-pub(crate) use accept::{Accepted, Acceptor, serve};
-pub use bind::Binds;
-pub(crate) use bind::Ports;
-pub(crate) use frame_budget::ClientFrames;
-pub(crate) use http2_conn::Http2Conn;
-pub(crate) use socket::Socket;
-pub(crate) use stream::Conn;
-pub(crate) use tls::{Carries, ListenerTls, ServerConfigs, TlsPort};
-use validation::ClientCertificate;
-pub(crate) use write_buffer::WriteBuffer;
-
-use crate::Shared;
-use crate::access_log::CommonFields;
+pub use self::bind::Binds;
+pub(crate) use self::bind::Ports;
 use crate::backend::OwnConnections;
-use crate::drain::Drain;
-use crate::overload::Step;
+use crate::control::plane::Shared;
+use crate::net::{Drain, Step};
+use crate::telemetry::access_log::CommonFields;
+use crate::tls::ClientCertificate;
 
 /// The origin of a connection, shared by all of its requests.
 pub(crate) struct Inbound {
@@ -69,7 +49,7 @@ pub(crate) struct Tls {
     /// Whether HTTP/2 was negotiated.
     pub(crate) http2: bool,
     /// The certificate of the client, if the listener validated it.
-    certificate: Option<Box<ClientCertificate>>,
+    pub(crate) certificate: Option<Box<ClientCertificate>>,
 }
 
 impl Inbound {

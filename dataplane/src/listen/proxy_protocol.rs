@@ -9,9 +9,8 @@ use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout_at};
 
-use crate::Shared;
-use crate::limits::ClientPermit;
-use crate::log_limit::LogLimit;
+use crate::control::plane::Shared;
+use crate::net::{ClientPermit, LogLimit};
 
 /// Who has opened a connection.
 pub(super) struct Origin {

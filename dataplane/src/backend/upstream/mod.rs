@@ -1,0 +1,207 @@
+//! The backend's side of an exchange, for both protocols.
+
+mod http1;
+
+use std::io;
+
+use bytes::{Bytes, BytesMut};
+use http::{HeaderMap, StatusCode, header};
+use pingora::protocols::http::v2::client::Http2Session;
+use postern_config::Scheme;
+use rustls::AlertDescription;
+
+use self::http1::Http1Upstream;
+use super::dial::Connection;
+use crate::codec::body::{BodyWriter, Framing};
+use crate::codec::fault::Fault;
+use crate::codec::headers::{RequestHead, ResponseHead};
+use crate::net::Conn;
+use crate::settings::Limits;
+
+/// A request that was sent to an endpoint, and the response to it. Boxed like
+/// [`super::downstream::Downstream`].
+pub(crate) enum Upstream {
+    H1(Box<Http1Upstream>),
+    H2(Box<Http2Session>),
+}
+
+/// The largest response body that is read although nobody wants it, in bytes.
+const MAX_DISCARDED: usize = 64 * 1024;
+
+impl Upstream {
+    /// Starts an exchange with the head of `request`. Over HTTP/1, it leaves with the first flush of the body writer.
+    pub(crate) fn start(
+        connection: Connection,
+        request: &RequestHead<'_>,
+    ) -> Result<(Self, BodyWriter), Fault> {
+        match connection {
+            Connection::Http1 { conn, key, connect_time, requests_left } => {
+                let is_reused = connect_time.is_none();
+                let (upstream, writer) = Http1Upstream::start(conn, key, is_reused, requests_left, request);
+                Ok((Self::H1(Box::new(upstream)), writer))
+            }
+            Connection::Http2 { stream, scheme } => Self::http2(stream, scheme, request),
+        }
+    }
+
+    fn http2(
+        mut session: Box<Http2Session>,
+        scheme: Scheme,
+        request: &RequestHead<'_>,
+    ) -> Result<(Self, BodyWriter), Fault> {
+        let ended = request.body == Framing::None;
+        let sent = session.write_request_header(request.to_http2(scheme)?, ended);
+        sent.map_err(|error| h2_fault(&error))?;
+        let stream = session.take_request_body_writer();
+        let stream = stream.ok_or_else(|| Fault::Upstream("no stream for the body".into()))?;
+        Ok((Self::H2(session), BodyWriter::h2(stream, ended)))
+    }
+
+    /// Reads the next response head: any number of 1xx, then the final one.
+    pub(crate) async fn read_head(&mut self) -> Result<(), Fault> {
+        match self {
+            Self::H1(upstream) => upstream.read_head().await,
+            Self::H2(session) => session.read_response_header().await.map_err(|error| h2_fault(&error)),
+        }
+    }
+
+    /// Reads the final response head. Ignores those of interim responses.
+    pub(crate) async fn read_final_head(&mut self) -> Result<(), Fault> {
+        loop {
+            self.read_head().await?;
+            if !is_interim(self.head().status) {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Returns the head that was read last.
+    pub(crate) fn head(&self) -> ResponseHead<'_> {
+        match self {
+            Self::H1(upstream) => upstream.head(),
+            Self::H2(session) => {
+                let head = session.response_header().expect("a head was read before it is asked for");
+                ResponseHead {
+                    status: head.status,
+                    reason: head.get_reason_phrase(),
+                    headers: &head.headers,
+                    route: None,
+                }
+            }
+        }
+    }
+
+    /// Returns the connection if the request has asked to upgrade it, with what was read of the new protocol. Has to be called
+    /// once, after the head of the 101.
+    pub(crate) fn upgraded(&mut self) -> Option<(Conn, BytesMut)> {
+        match self {
+            Self::H1(upstream) => upstream.upgraded(),
+            Self::H2(_) => None,
+        }
+    }
+
+    /// Returns whether all of the response was read. Fails if an HTTP/2 stream ended with an error.
+    pub(crate) fn is_done(&mut self) -> Result<bool, Fault> {
+        match self {
+            Self::H1(upstream) => Ok(upstream.is_done()),
+            Self::H2(session) => session.check_response_end_or_error().map_err(|error| h2_fault(&error)),
+        }
+    }
+
+    /// Reads the next chunk of the response body; `None` at its end. Cancel safe.
+    pub(crate) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
+        match self {
+            Self::H1(upstream) => upstream.read_body().await,
+            Self::H2(session) => session.read_response_body().await.map_err(|error| h2_fault(&error)),
+        }
+    }
+
+    /// Reads the trailers.
+    pub(crate) async fn read_trailers(&mut self) -> Result<Option<HeaderMap>, Fault> {
+        match self {
+            Self::H1(upstream) => Ok(upstream.take_trailers()),
+            Self::H2(session) => session.read_trailers().await.map_err(|error| h2_fault(&error)),
+        }
+    }
+
+    /// Reads the rest of a response that nobody wants, so that the connection can be used again. Gives up if it is longer
+    /// than [`MAX_DISCARDED`], at once if the response says so.
+    pub(crate) async fn discard(mut self, limits: &Limits) -> Result<(), Fault> {
+        let announced = self.head().headers.get(header::CONTENT_LENGTH);
+        let announced = announced.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());
+        let (mut read, mut expected) = (0, announced.unwrap_or(0));
+        while !self.is_done()? {
+            if expected > MAX_DISCARDED {
+                return Err(Fault::Upstream("the response is too large to be discarded".into()));
+            }
+            let Some(chunk) = self.read_body().await? else { break };
+            read += chunk.len();
+            expected = expected.max(read);
+        }
+        self.return_to_pool(limits);
+        Ok(())
+    }
+
+    /// Ends an exchange whose client has reset its stream. Over HTTP/1, that takes a connection each time, which is reset as well:
+    /// closed by us, it would take up its port for another minute (TIME_WAIT).
+    pub(crate) fn cancel(&self) {
+        if let Self::H1(upstream) = self {
+            upstream.reset_on_close();
+        }
+    }
+
+    /// Returns the connection of a complete exchange to the pool, if it can carry another one.
+    pub(crate) fn return_to_pool(self, limits: &Limits) {
+        if let Self::H1(upstream) = self {
+            upstream.return_to_pool(limits);
+        }
+    }
+}
+
+/// Returns whether a status is that of an interim response, after which another one follows.
+pub(crate) fn is_interim(status: StatusCode) -> bool {
+    status.is_informational() && status != StatusCode::SWITCHING_PROTOCOLS
+}
+
+/// Alerts with which a server refuses a client in the handshake (RFC 8446 section 6.2).
+const REFUSALS: [AlertDescription; 10] = [
+    AlertDescription::AccessDenied,
+    AlertDescription::BadCertificate,
+    AlertDescription::CertificateExpired,
+    AlertDescription::CertificateRequired,
+    AlertDescription::CertificateRevoked,
+    AlertDescription::CertificateUnknown,
+    AlertDescription::DecryptError,
+    AlertDescription::HandshakeFailure,
+    AlertDescription::UnknownCA,
+    AlertDescription::UnsupportedCertificate,
+];
+
+/// Returns whether an endpoint has refused the handshake after our part of it, so that it has read nothing of the request.
+/// In TLS 1.3, that is how a client learns that its certificate, or the lack of one, is not accepted.
+pub(crate) fn is_handshake_refused(cause: &io::Error) -> bool {
+    // Compared as text, because that is all that h2 keeps of an error.
+    let cause = cause.to_string();
+    REFUSALS.iter().any(|alert| rustls::Error::AlertReceived(*alert).to_string() == cause)
+}
+
+fn h2_fault(error: &pingora::Error) -> Fault {
+    let Some(cause) = error.root_cause().downcast_ref::<h2::Error>() else {
+        return Fault::Upstream(error.to_string());
+    };
+    // RFC 9113 section 8.7: REFUSED_STREAM, and GOAWAY for streams above its last one, mean that nothing was
+    // processed.
+    let graceful = cause.is_go_away() && cause.is_remote() && cause.reason() == Some(h2::Reason::NO_ERROR);
+    if cause.reason() == Some(h2::Reason::REFUSED_STREAM) || graceful {
+        return Fault::Unprocessed(cause.to_string());
+    }
+    // Without an error, it would look like the end of a whole response.
+    let reason = cause.reason().filter(|reason| *reason != h2::Reason::NO_ERROR);
+    if let Some(reason) = reason.filter(|_| cause.is_reset() && cause.is_remote()) {
+        return Fault::Reset(reason);
+    }
+    if cause.get_io().is_some_and(is_handshake_refused) {
+        return Fault::Tls(cause.to_string());
+    }
+    Fault::Upstream(cause.to_string())
+}

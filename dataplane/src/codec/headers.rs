@@ -1,0 +1,383 @@
+//! Request and response heads as they are sent: without hop-by-hop headers, and framed anew.
+
+use std::io::Write;
+
+use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header, uri};
+use pingora::http::RequestHeader;
+use postern_config::Scheme;
+
+use super::body::Framing;
+use super::fault::Fault;
+use super::forwarding::{Forwarding, is_forwarding_header};
+use super::via;
+use crate::telemetry::traces::TraceHeaders;
+
+/// The head of a request to a backend.
+pub(crate) struct RequestHead<'a> {
+    pub(crate) request: &'a RequestHeader,
+    /// The host that the backend sees.
+    pub(crate) host: &'a str,
+    /// The host that the client asked for.
+    pub(crate) original_host: &'a str,
+    pub(crate) path_and_query: &'a str,
+    pub(crate) body: Framing,
+    /// The protocol to upgrade to, if the upgrade is passed on.
+    pub(crate) upgrade: Option<&'a HeaderValue>,
+    /// Whether `Expect` is passed on: only if the backend's 100 can reach the client.
+    pub(crate) expect: bool,
+    /// `None` if the forwarding headers are already part of the request.
+    pub(crate) forwarding: Option<&'a Forwarding>,
+    /// `None` if requests are not traced.
+    pub(crate) trace: Option<&'a TraceHeaders>,
+}
+
+/// The head of a response to the client.
+pub(crate) struct ResponseHead<'a> {
+    pub(crate) status: StatusCode,
+    pub(crate) reason: Option<&'a str>,
+    pub(crate) headers: &'a HeaderMap,
+    /// The value of `x-postern-route`.
+    pub(crate) route: Option<&'a str>,
+}
+
+/// Returns the protocol that the client asks to upgrade to. HTTP/2 is excluded: its requests would bypass
+/// routing.
+pub(crate) fn requested_upgrade(request: &RequestHeader) -> Option<&HeaderValue> {
+    if request.version != Version::HTTP_11 {
+        return None;
+    }
+    let mut protocols = request.headers.get_all(header::UPGRADE).iter();
+    let (protocol, None) = (protocols.next()?, protocols.next()) else { return None };
+    let named = has_connection_option(&request.headers, b"upgrade");
+    let is_token = |byte: &u8| byte.is_ascii_graphic() && *byte != b',';
+    let is_http = protocol.as_bytes().eq_ignore_ascii_case(b"h2c");
+    (named && !is_http && protocol.as_bytes().iter().all(is_token)).then_some(protocol)
+}
+
+/// Returns the elements of a header that is a list (RFC 9110 section 5.6.1).
+pub(crate) fn list(value: &HeaderValue) -> impl Iterator<Item = &[u8]> {
+    value.as_bytes().split(|byte| *byte == b',').map(<[u8]>::trim_ascii)
+}
+
+fn has_connection_option(headers: &HeaderMap, option: &[u8]) -> bool {
+    let mut options = headers.get_all(header::CONNECTION).iter().flat_map(list);
+    options.any(|it| it.eq_ignore_ascii_case(option))
+}
+
+/// Returns whether a connection can carry another message behind one with these headers (RFC 9112 section 9.3).
+pub(crate) fn is_persistent(version: Version, headers: &HeaderMap) -> bool {
+    let is_kept = version == Version::HTTP_11 || has_connection_option(headers, b"keep-alive");
+    is_kept && !has_connection_option(headers, b"close")
+}
+
+/// Returns the headers that `Connection` names in addition to the usual options. Allocates only if there are
+/// any.
+pub(crate) fn connection_options(headers: &HeaderMap) -> Result<Vec<HeaderName>, ()> {
+    let mut names = Vec::new();
+    for value in headers.get_all(header::CONNECTION) {
+        for token in list(value) {
+            const USUAL: [&[u8]; 5] = [b"", b"close", b"keep-alive", b"upgrade", b"te"];
+            if USUAL.iter().any(|usual| token.eq_ignore_ascii_case(usual)) {
+                continue;
+            }
+            names.push(HeaderName::from_bytes(token).map_err(drop)?);
+        }
+    }
+    Ok(names)
+}
+
+/// Returns whether a header is about the connection that it arrives on, so that it is not passed on.
+pub(crate) fn is_hop_by_hop(name: &HeaderName) -> bool {
+    matches!(
+        *name,
+        header::CONNECTION
+            | header::TE
+            | header::TRAILER
+            | header::TRANSFER_ENCODING
+            | header::UPGRADE
+            | header::PROXY_AUTHENTICATE
+            | header::PROXY_AUTHORIZATION
+    ) || matches!(name.as_str(), "keep-alive" | "proxy-connection" | "http2-settings")
+}
+
+/// Returns whether a trailer is passed on: not if it says how to read the message, or what may be done with it, since recipients
+/// could merge it into the headers (RFC 9110 section 6.5.1).
+pub(crate) fn is_trailer(name: &HeaderName) -> bool {
+    let is_for_headers = matches!(
+        *name,
+        header::AGE
+            | header::AUTHORIZATION
+            | header::CACHE_CONTROL
+            | header::CONTENT_ENCODING
+            | header::CONTENT_LENGTH
+            | header::CONTENT_RANGE
+            | header::CONTENT_TYPE
+            | header::DATE
+            | header::EXPIRES
+            | header::HOST
+            | header::LOCATION
+            | header::RETRY_AFTER
+            | header::SET_COOKIE
+            | header::VARY
+            | header::WWW_AUTHENTICATE
+    );
+    !is_for_headers && !is_hop_by_hop(name) && !name.as_str().starts_with("access-control-")
+}
+
+/// Returns whether a client takes trailers. Over HTTP/1, it has to say so (RFC 9110 section 10.1.4).
+pub(crate) fn accepts_trailers(request: &RequestHeader) -> bool {
+    let mut codings = request.headers.get_all(header::TE).iter().flat_map(list);
+    request.version == Version::HTTP_11 && codings.any(|coding| coding.eq_ignore_ascii_case(b"trailers"))
+}
+
+impl<'a> RequestHead<'a> {
+    /// Creates the head of a request of the gateway's own, which is sent as it is.
+    pub(crate) fn new(
+        request: &'a RequestHeader,
+        host: &'a str,
+        path_and_query: &'a str,
+        body: Framing,
+        trace: Option<&'a TraceHeaders>,
+    ) -> Self {
+        let (upgrade, expect, forwarding) = (None, false, None);
+        Self { request, host, original_host: host, path_and_query, body, upgrade, expect, forwarding, trace }
+    }
+
+    fn is_forwarded(&self, name: &HeaderName) -> bool {
+        match *name {
+            header::HOST | header::CONTENT_LENGTH | header::EXPECT => false,
+            _ if self.forwarding.is_some() && is_forwarding_header(name) => false,
+            _ if self.trace.is_some_and(|trace| trace.replaces(name)) => false,
+            _ => !is_hop_by_hop(name),
+        }
+    }
+
+    /// Returns the value of `Content-Length`, whatever the client wrote there.
+    fn content_length(&self) -> Option<u64> {
+        match self.body {
+            Framing::Length(length) => Some(length),
+            // RFC 9110 section 8.6: "a user agent normally sends Content-Length in a POST request even when the value is 0"; some
+            // servers insist on it.
+            Framing::None => {
+                matches!(self.request.method, Method::POST | Method::PUT | Method::PATCH).then_some(0)
+            }
+            Framing::Chunked | Framing::UntilClose => None,
+        }
+    }
+
+    /// Writes the head for HTTP/1.1.
+    pub(crate) fn write_http1(&self, out: &mut Vec<u8>) {
+        out.reserve(768);
+        for part in
+            [self.request.method.as_str(), " ", self.path_and_query, " HTTP/1.1\r\nhost: ", self.host, "\r\n"]
+        {
+            out.extend_from_slice(part.as_bytes());
+        }
+        let headers = &self.request.headers;
+        let mut cookies = self.request.version == Version::HTTP_2;
+        for (name, value) in headers {
+            if *name == header::COOKIE && self.request.version == Version::HTTP_2 {
+                // RFC 9113 section 8.2.3: "these MUST be concatenated into a single octet string using the two-octet delimiter [; ]"
+                if std::mem::take(&mut cookies) {
+                    write_cookies(out, headers);
+                }
+            } else if self.is_forwarded(name) {
+                write_header(out, name.as_str(), value.as_bytes());
+            }
+        }
+        if let Some(forwarding) = self.forwarding {
+            forwarding.write_http1(self.request, self.original_host, out);
+        }
+        if let Some(trace) = self.trace {
+            trace.for_each(|name, value| write_header(out, name.as_str(), value));
+        }
+        if self.expect {
+            out.extend_from_slice(b"expect: 100-continue\r\n");
+        }
+        if let Some(protocol) = self.upgrade {
+            out.extend_from_slice(b"connection: upgrade\r\n");
+            write_header(out, "upgrade", protocol.as_bytes());
+        }
+        if let Some(length) = self.content_length() {
+            // Writing to a vector cannot fail.
+            let _ = write!(out, "content-length: {length}\r\n");
+        }
+        if self.body == Framing::Chunked {
+            out.extend_from_slice(b"transfer-encoding: chunked\r\n");
+        }
+        out.extend_from_slice(b"\r\n");
+    }
+
+    /// Returns the head for HTTP/2. The scheme is that of the connection to the backend, whatever the client uses.
+    pub(crate) fn to_http2(&self, scheme: Scheme) -> Result<Box<RequestHeader>, Fault> {
+        let mut parts = http::Request::new(()).into_parts().0;
+        parts.method = self.request.method.clone();
+        parts.version = Version::HTTP_2;
+        let uri = uri::Builder::new().scheme(scheme.as_str()).authority(self.host);
+        let uri = uri.path_and_query(self.path_and_query).build();
+        parts.uri = uri.map_err(|_| Fault::Malformed("invalid request target"))?;
+        parts.headers.reserve(self.request.headers.len() + 6);
+        for (name, value) in &self.request.headers {
+            // RFC 9113 section 8.2.2: TE "MUST NOT contain any value other than "trailers""; gRPC servers ask for it.
+            if self.is_forwarded(name) || (*name == header::TE && value == "trailers") {
+                parts.headers.append(name, value.clone());
+            }
+        }
+        if let Some(length) = self.content_length() {
+            parts.headers.insert(header::CONTENT_LENGTH, length.into());
+        }
+        if let Some(forwarding) = self.forwarding {
+            parts.headers.append(header::VIA, HeaderValue::from_static(via::entry(self.request.version)));
+            forwarding.for_each(self.request, self.original_host, |name, value| {
+                if let Ok(value) = HeaderValue::from_str(value) {
+                    parts.headers.insert(name, value);
+                }
+            });
+        }
+        if let Some(trace) = self.trace {
+            trace.for_each(|name, value| {
+                if let Ok(value) = HeaderValue::from_bytes(value) {
+                    parts.headers.insert(name, value);
+                }
+            });
+        }
+        Ok(Box::new(RequestHeader::from(parts)))
+    }
+}
+
+impl<'a> ResponseHead<'a> {
+    /// Creates the head of a local reply.
+    pub(crate) fn new(status: StatusCode, headers: &'a HeaderMap) -> Self {
+        Self { status, reason: None, headers, route: None }
+    }
+}
+
+impl ResponseHead<'_> {
+    /// Returns how the body is framed for HTTP/1.
+    pub(crate) fn framing(&self, head_only: bool, http10: bool, ended: bool) -> Framing {
+        if self.is_bodiless(head_only) {
+            return Framing::None;
+        }
+        match self.length() {
+            Some(length) => Framing::Length(length),
+            None if ended => Framing::Length(0),
+            None if http10 => Framing::UntilClose,
+            None => Framing::Chunked,
+        }
+    }
+
+    /// Returns whether the response has no body, whatever its headers say (RFC 9110 section 6.4.1).
+    pub(crate) fn is_bodiless(&self, head_only: bool) -> bool {
+        head_only || matches!(self.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED)
+    }
+
+    /// Returns the announced length. The codec has verified that it is a single number.
+    fn length(&self) -> Option<u64> {
+        let value = self.headers.get(header::CONTENT_LENGTH)?.to_str().ok()?;
+        value.split(',').next()?.trim().parse().ok()
+    }
+
+    fn for_each(&self, mut put: impl FnMut(&HeaderName, &HeaderValue)) {
+        // An invalid `Connection` header of a backend is ignored.
+        let connection_options = match self.headers.contains_key(header::CONNECTION) {
+            true => connection_options(self.headers).unwrap_or_default(),
+            false => Vec::new(),
+        };
+        for (name, value) in self.headers {
+            let length = *name == header::CONTENT_LENGTH;
+            if !length
+                && !is_hop_by_hop(name)
+                && (connection_options.is_empty() || !connection_options.contains(name))
+            {
+                put(name, value);
+            }
+        }
+    }
+
+    /// Returns the value of `Content-Length` to send, if any.
+    fn content_length(&self, framing: Framing) -> Option<u64> {
+        match framing {
+            Framing::Length(length) => Some(length),
+            Framing::None if self.status != StatusCode::NO_CONTENT && !self.status.is_informational() => {
+                self.length()
+            }
+            _ => None,
+        }
+    }
+
+    /// Writes the head for HTTP/1. `connection` is the value of the `Connection` header, if one is needed.
+    pub(crate) fn write_http1(&self, framing: Framing, connection: Option<&str>, out: &mut Vec<u8>) {
+        out.reserve(512);
+        let reason = self.reason.or(self.status.canonical_reason()).unwrap_or_default();
+        for part in ["HTTP/1.1 ", self.status.as_str(), " ", reason, "\r\n"] {
+            out.extend_from_slice(part.as_bytes());
+        }
+        self.for_each(|name, value| write_header(out, name.as_str(), value.as_bytes()));
+        if self.status.is_informational() {
+            out.extend_from_slice(b"\r\n");
+            return;
+        }
+        if let Some(length) = self.content_length(framing) {
+            // Writing to a vector cannot fail.
+            let _ = write!(out, "content-length: {length}\r\n");
+        }
+        if framing == Framing::Chunked {
+            out.extend_from_slice(b"transfer-encoding: chunked\r\n");
+        }
+        if !self.headers.contains_key(header::DATE) {
+            write_header(out, "date", pingora::protocols::http::date::get_cached_date().as_bytes());
+        }
+        if let Some(route) = self.route {
+            write_header(out, "x-postern-route", route.as_bytes());
+        }
+        if let Some(connection) = connection {
+            write_header(out, "connection", connection.as_bytes());
+        }
+        out.extend_from_slice(b"\r\n");
+    }
+
+    /// Writes the head of a 101 (Switching Protocols).
+    pub(crate) fn write_upgrade(&self, out: &mut Vec<u8>) {
+        out.extend_from_slice(b"HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\n");
+        if let Some(protocol) = self.headers.get(header::UPGRADE) {
+            write_header(out, "upgrade", protocol.as_bytes());
+        }
+        self.for_each(|name, value| write_header(out, name.as_str(), value.as_bytes()));
+        out.extend_from_slice(b"\r\n");
+    }
+
+    /// Returns the head for HTTP/2.
+    pub(crate) fn to_http2(&self, head_only: bool) -> http::Response<()> {
+        let mut headers = HeaderMap::with_capacity(self.headers.len() + 2);
+        self.for_each(|name, value| {
+            headers.append(name, value.clone());
+        });
+        if let Some(length) = self.content_length(self.framing(head_only, false, false)) {
+            headers.insert(header::CONTENT_LENGTH, length.into());
+        }
+        if let Some(route) = self.route.and_then(|route| HeaderValue::from_str(route).ok()) {
+            headers.insert(HeaderName::from_static("x-postern-route"), route);
+        }
+        let mut head = http::Response::new(());
+        (*head.status_mut(), *head.headers_mut()) = (self.status, headers);
+        head
+    }
+}
+
+pub(crate) fn write_header(out: &mut Vec<u8>, name: &str, value: &[u8]) {
+    out.extend_from_slice(name.as_bytes());
+    out.extend_from_slice(b": ");
+    out.extend_from_slice(value);
+    out.extend_from_slice(b"\r\n");
+}
+
+fn write_cookies(out: &mut Vec<u8>, headers: &HeaderMap) {
+    out.extend_from_slice(b"cookie: ");
+    for (at, crumb) in headers.get_all(header::COOKIE).iter().enumerate() {
+        if at > 0 {
+            out.extend_from_slice(b"; ");
+        }
+        out.extend_from_slice(crumb.as_bytes());
+    }
+    out.extend_from_slice(b"\r\n");
+}

@@ -1,0 +1,294 @@
+//! Reads HTTP/1 request heads, and rejects heads that another server could read differently.
+//!
+//! Nothing is repaired, such as a Content-Length next to a Transfer-Encoding, or a bare LF as a line end. What one server repairs,
+//! another may read differently, which is how requests are smuggled.
+
+use bytes::{Buf, BytesMut};
+use http::{Method, Version, header};
+use memchr::{memchr, memchr2};
+use pingora::http::RequestHeader;
+
+use super::request_head;
+use crate::codec::body::Framing;
+use crate::codec::fault::Fault;
+use crate::codec::target::{is_absolute_form, to_origin_form};
+use crate::net::Conn;
+
+/// Checks an HTTP/1 head line by line as it arrives.
+#[derive(Debug, Default)]
+pub(crate) struct HeadScanner {
+    /// Where the first unchecked line begins.
+    line: usize,
+    in_headers: bool,
+    lengths: u8,
+    length: u64,
+    codings: u8,
+    hosts: u8,
+    http10: bool,
+    /// Whether the target is in absolute-form.
+    absolute: bool,
+}
+
+/// Reads a request head, and leaves what follows it in `buffer`. Returns it with the framing of the body.
+///
+/// Returns `None` if the client closed without sending a byte.
+pub(crate) async fn read_head(
+    conn: &Conn,
+    buffer: &mut BytesMut,
+    limit: usize,
+) -> Result<Option<(RequestHeader, Framing)>, Fault> {
+    let mut scanner = HeadScanner::default();
+    loop {
+        if let Some(head) = scanner.take(buffer, limit)? {
+            return Ok(Some(head));
+        }
+        buffer.reserve(4096);
+        match conn.read(buffer).await {
+            Ok(true) => {}
+            Ok(false) if buffer.is_empty() => return Ok(None),
+            Ok(false) | Err(_) => return Err(Fault::ClientGone),
+        }
+    }
+}
+
+impl HeadScanner {
+    /// Takes the head out of `buffer` if it is complete.
+    #[inline]
+    pub(crate) fn take(
+        &mut self,
+        buffer: &mut BytesMut,
+        limit: usize,
+    ) -> Result<Option<(RequestHeader, Framing)>, Fault> {
+        if buffer.is_empty() || !self.advance(buffer, limit)? {
+            return Ok(None);
+        }
+        let length = if self.absolute { to_origin_form(buffer, self.line)? } else { self.line };
+        Ok(Some((request_head::parse(&buffer.split_to(length).freeze())?, self.framing())))
+    }
+
+    /// Checks the lines that are complete. Returns whether the head is.
+    fn advance(&mut self, buffer: &mut BytesMut, limit: usize) -> Result<bool, Fault> {
+        // RFC 9112 section 2.2: "a server [...] SHOULD ignore at least one empty line (CRLF) received prior to the request-line"
+        while !self.in_headers && self.line == 0 && buffer.starts_with(b"\r\n") {
+            buffer.advance(2);
+        }
+        while let Some(end) = line_end(&buffer[self.line..]).map_err(Fault::Malformed)? {
+            let line = self.line..self.line + end;
+            self.line = line.end + 2;
+            if self.line > limit {
+                return Err(Fault::HeadTooLarge);
+            }
+            if line.is_empty() {
+                return self.finish().map(|()| true);
+            }
+            match self.in_headers {
+                true => self.header_line(&buffer[line])?,
+                false => self.request_line(&buffer[line])?,
+            }
+        }
+        if buffer.len() > limit {
+            return Err(Fault::HeadTooLarge);
+        }
+        Ok(false)
+    }
+
+    /// Checks `method SP request-target SP HTTP-version`, with exactly one space between.
+    fn request_line(&mut self, line: &[u8]) -> Result<(), Fault> {
+        self.in_headers = true;
+        let mut parts = line.split(|byte| *byte == b' ');
+        let (method, target, version) = (parts.next(), parts.next(), parts.next());
+        let (Some(method), Some(target), Some(version), None) = (method, target, version, parts.next())
+        else {
+            return Err(Fault::Malformed("invalid request line"));
+        };
+        // A fragment is for the client alone (RFC 9110 section 4.2.5).
+        let is_visible = |byte: &u8| *byte > b' ' && !matches!(byte, b'#' | 0x7f);
+        if method.is_empty() || target.is_empty() || !target.iter().all(is_visible) {
+            return Err(Fault::Malformed("invalid request line"));
+        }
+        self.absolute = is_absolute_form(target);
+        match version {
+            b"HTTP/1.1" => {}
+            b"HTTP/1.0" => self.http10 = true,
+            [b'H', b'T', b'T', b'P', b'/', b'0'..=b'9', b'.', b'0'..=b'9'] => return Err(Fault::Version),
+            _ => return Err(Fault::Malformed("invalid request line")),
+        }
+        Ok(())
+    }
+
+    fn header_line(&mut self, line: &[u8]) -> Result<(), Fault> {
+        let (name, value) = split_header(line).map_err(Fault::Malformed)?;
+        match name.len() {
+            4 if name.eq_ignore_ascii_case(b"host") => self.hosts = self.hosts.saturating_add(1),
+            14 if name.eq_ignore_ascii_case(b"content-length") => {
+                self.length =
+                    parse_length(value).ok_or(Fault::Malformed("Content-Length is not a number"))?;
+                self.lengths = self.lengths.saturating_add(1);
+            }
+            17 if name.eq_ignore_ascii_case(b"transfer-encoding") => {
+                if !value.eq_ignore_ascii_case(b"chunked") {
+                    return Err(Fault::TransferCoding);
+                }
+                self.codings = self.codings.saturating_add(1);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Returns how the body is framed, once the head is complete. An empty one is none.
+    fn framing(&self) -> Framing {
+        match self {
+            Self { codings: 1.., .. } => Framing::Chunked,
+            Self { length: 0, .. } => Framing::None,
+            Self { length, .. } => Framing::Length(*length),
+        }
+    }
+
+    /// Checks what depends on the whole head.
+    fn finish(&self) -> Result<(), Fault> {
+        match self {
+            Self { in_headers: false, .. } => Err(Fault::Malformed("invalid request line")),
+            Self { lengths: 1.., codings: 1.., .. } => {
+                Err(Fault::Malformed("Content-Length together with Transfer-Encoding"))
+            }
+            Self { lengths: 2.., .. } => Err(Fault::Malformed("more than one Content-Length")),
+            Self { codings: 2.., .. } => Err(Fault::Malformed("more than one Transfer-Encoding")),
+            // RFC 9112 section 6.1: "A server [...] that receives [...] Transfer-Encoding [...] in an HTTP/1.0 message MUST treat
+            // the message as if the framing is faulty"
+            Self { codings: 1.., http10: true, .. } => Err(Fault::Malformed("Transfer-Encoding in HTTP/1.0")),
+            Self { hosts: 2.., .. } => Err(Fault::Malformed("more than one Host")),
+            // RFC 9112 section 3.2: "A server MUST respond with a 400 [...] to any HTTP/1.1 request message that lacks a Host"
+            Self { hosts: 0, http10: false, .. } => Err(Fault::Malformed("no Host")),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Returns where the first line ends; `None` until its CRLF has arrived. Fails if something else could be taken for a line end, and
+/// says what.
+pub(crate) fn line_end(bytes: &[u8]) -> Result<Option<usize>, &'static str> {
+    let Some(end) = memchr2(b'\r', b'\n', bytes) else { return Ok(None) };
+    match bytes[end..] {
+        [b'\r'] => Ok(None),
+        [b'\r', b'\n', ..] => Ok(Some(end)),
+        [b'\n', ..] => Err("a line ends with a bare LF"),
+        _ => Err("a bare CR"),
+    }
+}
+
+/// Returns a number in decimal, unless it has so many digits that it may be too large for others.
+pub(crate) fn parse_length(text: &[u8]) -> Option<u64> {
+    let is_number = text.len() <= 18 && text.iter().all(u8::is_ascii_digit);
+    std::str::from_utf8(text).ok().filter(|_| is_number)?.parse().ok()
+}
+
+/// Returns the name and the value of a header or trailer. Fails with what is wrong with it.
+pub(crate) fn split_header(line: &[u8]) -> Result<(&[u8], &[u8]), &'static str> {
+    if matches!(line, [b' ' | b'\t', ..]) {
+        return Err("a header is folded over two lines");
+    }
+    let Some(colon) = memchr(b':', line) else {
+        return Err("a header without a colon");
+    };
+    let (name, value) = (&line[..colon], &line[colon + 1..]);
+    if matches!(name, [] | [.., b' ' | b'\t']) {
+        return Err("a header without a name, or with a space after it");
+    }
+    Ok((name, trim(value)))
+}
+
+/// Removes the whitespace around a value (RFC 9110 section 5.5).
+fn trim(value: &[u8]) -> &[u8] {
+    let is_text = |byte: &u8| !matches!(byte, b' ' | b'\t');
+    let start = value.iter().position(is_text).unwrap_or(value.len());
+    let end = value.iter().rposition(is_text).map_or(start, |last| last + 1);
+    &value[start..end]
+}
+
+/// Checks method, target and authority of a parsed head, of either protocol.
+pub(crate) fn check(request: &RequestHeader) -> Result<(), Fault> {
+    if request.method == Method::CONNECT {
+        return Err(Fault::Method);
+    }
+    let authority = match request.uri.authority() {
+        Some(authority) => authority.as_str().as_bytes(),
+        None => request.headers.get(header::HOST).map_or(&b""[..], |host| host.as_bytes()),
+    };
+    let required = request.version != Version::HTTP_10 || !authority.is_empty();
+    if required && !is_authority(authority) {
+        return Err(Fault::Malformed("invalid host"));
+    }
+    let target = request.raw_path();
+    let is_served = match target {
+        // A request over HTTP/2 that lacks `:path` is malformed (RFC 9113 section 8.3.1), and has a `/` here too.
+        [b'/', ..] => !request.uri.path().is_empty(),
+        b"*" => request.method == Method::OPTIONS,
+        _ => false,
+    };
+    // RFC 3986 allows neither in a path. Some servers take bytes beyond ASCII for their percent-encoded form, and a
+    // backslash for a slash: as other spellings of a path, both would lead past its rule.
+    let has_backslash = memchr2(b'?', b'\\', target).is_some_and(|at| target[at] == b'\\');
+    if !is_served || !target.is_ascii() || has_backslash || memchr(b'#', target).is_some() {
+        return Err(Fault::Malformed("invalid request target"));
+    }
+    Ok(())
+}
+
+/// Returns whether `text` is `host` or `host:port`. The host is a name, an IPv4 address or an IPv6 address in
+/// brackets; userinfo is not allowed.
+pub(crate) fn is_authority(text: &[u8]) -> bool {
+    let (host, port) = match text {
+        [b'[', rest @ ..] => match memchr(b']', rest) {
+            Some(end) => {
+                let inside = rest[..end].iter().all(|b| b.is_ascii_hexdigit() || matches!(b, b':' | b'.'));
+                if !inside || end == 0 {
+                    return false;
+                }
+                (&rest[..end], &rest[end + 1..])
+            }
+            None => return false,
+        },
+        _ => text.split_at(memchr(b':', text).unwrap_or(text.len())),
+    };
+    let name = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~' | b':');
+    let digits = match port {
+        [] => true,
+        [b':', digits @ ..] => digits.len() <= 5 && digits.iter().all(u8::is_ascii_digit),
+        _ => false,
+    };
+    !host.is_empty() && host.iter().all(name) && digits
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn scan(head: &str) -> Result<bool, Fault> {
+        HeadScanner::default().advance(&mut BytesMut::from(head), 1000)
+    }
+
+    #[test]
+    fn request_head_is_checked_alike_when_it_arrives_byte_by_byte() {
+        let head = "\r\nPOST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\n";
+        let (mut scanner, mut buffer) = (HeadScanner::default(), BytesMut::new());
+        for (at, byte) in head.bytes().enumerate() {
+            buffer.extend_from_slice(&[byte]);
+            let done = scanner.advance(&mut buffer, 1000).expect("a good head");
+            assert_eq!(done, at + 1 == head.len());
+        }
+        assert!(scan(head).expect("a good head"));
+    }
+
+    #[test]
+    fn authority_is_host_and_port_without_userinfo() {
+        for text in ["a", "a.b:80", "[::1]:80", "[::1]", "10.0.0.1", "a:", "a_b", "A"] {
+            assert!(is_authority(text.as_bytes()), "{text}");
+        }
+        for text in
+            ["", ":80", "a:b", "a b", "a@b", "a/b", "[::1", "[]", "a:123456", "[::1]x", "a,b", "a:80:80"]
+        {
+            assert!(!is_authority(text.as_bytes()), "{text}");
+        }
+    }
+}

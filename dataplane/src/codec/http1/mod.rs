@@ -1,0 +1,7 @@
+//! The parsers of HTTP/1: request heads, response heads and bodies.
+
+pub(crate) mod body_reader;
+pub(crate) mod chunked;
+pub(crate) mod head_scanner;
+mod request_head;
+pub(crate) mod response_head;

@@ -1,0 +1,216 @@
+//! Parses the heads of HTTP/1 responses.
+
+use std::mem::MaybeUninit;
+
+use bytes::Bytes;
+use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
+use httparse::{ParserConfig, Status};
+use memchr::memchr_iter;
+
+use super::head_scanner::parse_length;
+use crate::codec::body::Framing;
+use crate::codec::headers::{is_persistent, list};
+
+/// The head of a response, and what it says about the body and the connection.
+#[derive(Debug)]
+pub(crate) struct ReceivedHead {
+    pub(crate) status: StatusCode,
+    /// The reason, unless it is the usual one for this status.
+    pub(crate) reason: Option<Box<str>>,
+    pub(crate) headers: HeaderMap,
+    /// The value of `Content-Length`.
+    length: Option<u64>,
+    is_chunked: bool,
+    /// Whether the connection can carry another request.
+    pub(crate) is_persistent: bool,
+    /// Whether it says how long.
+    pub(crate) has_keep_alive: bool,
+}
+
+/// Maximum number of headers.
+const MAX_HEADERS: usize = 256;
+
+/// Returns the length of the head that `bytes` begin with, `None` while it is incomplete. The first `searched` bytes are known not
+/// to have its end.
+pub(crate) fn length(bytes: &[u8], searched: usize) -> Option<usize> {
+    // The empty line behind the last header may have begun there.
+    let from = searched.saturating_sub(2);
+    memchr_iter(b'\n', &bytes[from..]).find_map(|at| match &bytes[from + at + 1..] {
+        [b'\r', b'\n', ..] => Some(from + at + 3),
+        [b'\n', ..] => Some(from + at + 2),
+        _ => None,
+    })
+}
+
+impl ReceivedHead {
+    /// Parses a whole head. Line ends may be a bare LF, as those of many CGI programs.
+    ///
+    /// Fails with what is wrong with it, and none of its content: cookies are for no log.
+    pub(crate) fn parse(bytes: &Bytes) -> Result<Self, String> {
+        let mut lines = [MaybeUninit::uninit(); MAX_HEADERS];
+        let mut parsed = httparse::Response::new(&mut []);
+        let outcome = ParserConfig::default()
+            // RFC 9112 section 5.1: "A proxy MUST remove any such whitespace from a response message"
+            .allow_spaces_after_header_name_in_responses(true)
+            .parse_response_with_uninit_headers(&mut parsed, bytes, &mut lines);
+        match outcome {
+            Ok(Status::Complete(_)) => {}
+            Ok(Status::Partial) => return Err("incomplete".into()),
+            Err(error) => return Err(error.to_string()),
+        }
+        let status = StatusCode::from_u16(parsed.code.unwrap_or_default());
+        let status = status.map_err(|error| error.to_string())?;
+        let mut head = Self {
+            status,
+            reason: parsed.reason.filter(|it| Some(*it) != status.canonical_reason()).map(Into::into),
+            headers: HeaderMap::with_capacity(parsed.headers.len()),
+            length: None,
+            is_chunked: false,
+            is_persistent: false,
+            has_keep_alive: false,
+        };
+        for line in &*parsed.headers {
+            let name = HeaderName::from_bytes(line.name.as_bytes()).map_err(|error| error.to_string())?;
+            let value = HeaderValue::from_maybe_shared(bytes.slice_ref(line.value));
+            head.add(name, value.map_err(|error| error.to_string())?)?;
+        }
+        let version = if parsed.version == Some(0) { Version::HTTP_10 } else { Version::HTTP_11 };
+        let is_ambiguous = head.is_chunked && (head.length.is_some() || version == Version::HTTP_10);
+        if is_ambiguous {
+            // RFC 9112 section 6.3: "An intermediary that chooses to forward the message MUST first remove the received
+            // Content-Length field". Another server could read another end, so nothing is read behind it.
+            head.headers.remove(header::CONTENT_LENGTH);
+        }
+        // A 101 ends HTTP on the connection.
+        let is_last = is_ambiguous || status == StatusCode::SWITCHING_PROTOCOLS;
+        head.is_persistent = !is_last && is_persistent(version, &head.headers);
+        Ok(head)
+    }
+
+    fn add(&mut self, name: HeaderName, value: HeaderValue) -> Result<(), String> {
+        match name {
+            header::CONTENT_LENGTH => self.length = Some(content_length(&value, self.length)?),
+            header::TRANSFER_ENCODING => {
+                if self.is_chunked || !value.as_bytes().eq_ignore_ascii_case(b"chunked") {
+                    return Err("an unsupported transfer coding".into());
+                }
+                self.is_chunked = true;
+            }
+            _ if name.as_str() == "keep-alive" => self.has_keep_alive = true,
+            _ => {}
+        }
+        self.headers.append(name, value);
+        Ok(())
+    }
+
+    /// Returns how the body is framed (RFC 9112 section 6.3). `is_head` says that the request was a HEAD.
+    pub(crate) fn framing(&self, is_head: bool) -> Framing {
+        let has_none = matches!(self.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED);
+        match self.length {
+            _ if is_head || has_none || self.status.is_informational() => Framing::None,
+            _ if self.is_chunked => Framing::Chunked,
+            Some(length) => Framing::Length(length),
+            None => Framing::UntilClose,
+        }
+    }
+}
+
+/// Returns the length that a `Content-Length` states. Some servers repeat it, in one line or several (RFC 9110 section 8.6).
+fn content_length(value: &HeaderValue, before: Option<u64>) -> Result<u64, String> {
+    let mut length = before;
+    for text in list(value) {
+        match parse_length(text) {
+            Some(number) if length.is_none_or(|length| length == number) => length = Some(number),
+            Some(_) => return Err("more than one Content-Length".into()),
+            None => return Err("Content-Length is not a number".into()),
+        }
+    }
+    length.ok_or_else(|| "Content-Length is not a number".into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse(text: &str) -> Result<ReceivedHead, String> {
+        ReceivedHead::parse(&Bytes::copy_from_slice(text.as_bytes()))
+    }
+
+    fn framing(status: &str, headers: &str) -> Result<(Framing, bool), String> {
+        let head = parse(&format!("HTTP/{status}\r\n{headers}\r\n"))?;
+        Ok((head.framing(false), head.is_persistent))
+    }
+
+    #[test]
+    fn response_head_ends_with_an_empty_line_however_it_arrives() {
+        for (head, rest) in [
+            ("HTTP/1.1 200 OK\r\n\r\n", "\r\n\r\n"),
+            ("HTTP/1.1 200 OK\r\nA: b\r\n\r\n", ""),
+            ("HTTP/1.1 200 OK\nA: b\n\n", "x"),
+            ("HTTP/1.1 200 OK\r\nA: b\n\r\n", "\n"),
+        ] {
+            let whole = format!("{head}{rest}");
+            assert_eq!(length(whole.as_bytes(), 0), Some(head.len()), "{whole:?}");
+            for searched in 1..head.len() {
+                assert_eq!(length(&head.as_bytes()[..searched], 0), None, "{whole:?}");
+                assert_eq!(length(whole.as_bytes(), searched), Some(head.len()), "{whole:?} from {searched}");
+            }
+        }
+    }
+
+    #[test]
+    fn response_body_is_framed_as_rfc_9112_says() {
+        for (status, headers, expected) in [
+            ("1.1 200 OK", "Content-Length: 5\r\n", (Framing::Length(5), true)),
+            ("1.1 200 OK", "Content-Length: 5, 5\r\nContent-Length: 5\r\n", (Framing::Length(5), true)),
+            ("1.1 200 OK", "Content-Length : 5\r\nConnection: x, Close\r\n", (Framing::Length(5), false)),
+            ("1.1 200 OK", "Transfer-Encoding: Chunked\r\n", (Framing::Chunked, true)),
+            ("1.1 200 OK", "Transfer-Encoding: chunked\r\nContent-Length: 5\r\n", (Framing::Chunked, false)),
+            (
+                "1.0 200 OK",
+                "Transfer-Encoding: chunked\r\nConnection: keep-alive\r\n",
+                (Framing::Chunked, false),
+            ),
+            ("1.0 200 OK", "Content-Length: 5\r\nConnection: keep-alive\r\n", (Framing::Length(5), true)),
+            ("1.0 200 OK", "Content-Length: 5\r\n", (Framing::Length(5), false)),
+            ("1.1 200 OK", "", (Framing::UntilClose, true)),
+            ("1.1 204 No Content", "Transfer-Encoding: chunked\r\n", (Framing::None, true)),
+            ("1.1 304 Not Modified", "Content-Length: 5\r\n", (Framing::None, true)),
+            ("1.1 103 Early Hints", "", (Framing::None, true)),
+            ("1.1 101 Switching Protocols", "Content-Length: 5\r\n", (Framing::None, false)),
+        ] {
+            assert_eq!(framing(status, headers), Ok(expected), "{status} {headers:?}");
+        }
+        let chunked = parse("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n");
+        assert_eq!(chunked.expect("a valid head").headers.len(), 1, "one framing is passed on");
+    }
+
+    #[test]
+    fn response_head_with_ambiguous_framing_is_invalid() {
+        for headers in [
+            "Content-Length: 5\r\nContent-Length: 6\r\n",
+            "Content-Length: 5, 6\r\n",
+            "Content-Length: 5,\r\n",
+            "Content-Length: +5\r\n",
+            "Content-Length:\r\n",
+            "Content-Length: 9999999999999999999\r\n",
+            "Transfer-Encoding: gzip, chunked\r\n",
+            "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n",
+            "A: b\r\n c\r\n",
+            "A: b\rc\r\n",
+            " A: b\r\n",
+            &"A: b\r\n".repeat(MAX_HEADERS + 1),
+        ] {
+            assert!(framing("1.1 200 OK", headers).is_err(), "{:?}", &headers[..headers.len().min(100)]);
+        }
+        for status in ["2.0 200 OK", "1.1 99 Low", "1.1 OK", "1.1200 OK"] {
+            assert!(framing(status, "").is_err(), "{status}");
+        }
+    }
+
+    #[test]
+    fn fault_of_an_invalid_response_head_does_not_contain_it() {
+        let head = parse("HTTP/1.1 200 OK\r\nSet-Cookie: secret\r\nno colon\r\n\r\n");
+        assert_eq!(head.expect_err("an invalid head"), "invalid header name");
+    }
+}

@@ -1,0 +1,118 @@
+//! A request on a stream of an HTTP/2 connection.
+
+use std::future::poll_fn;
+
+use bytes::Bytes;
+use h2::server::SendResponse;
+use h2::{Reason, RecvStream};
+use http::{HeaderValue, Request, Response, StatusCode, header};
+use pingora::http::RequestHeader;
+use pingora::protocols::http::date::get_cached_date;
+
+use crate::codec::body::BodyWriter;
+use crate::codec::fault::Fault;
+use crate::codec::headers::ResponseHead;
+
+/// A request whose head was read, and the way to respond to it.
+pub(crate) struct Http2Downstream {
+    pub(crate) request: RequestHeader,
+    pub(crate) has_body: bool,
+    pub(crate) response_started: bool,
+    /// Whether the head was all of the response.
+    ended: bool,
+    body: RecvStream,
+    response: SendResponse<Bytes>,
+    /// The size of all interim responses so far, in bytes.
+    interim_size: usize,
+}
+
+/// The limit on that size. Flow control does not apply to heads, so they would pile up for a client that does not read.
+const MAX_INTERIM_SIZE: usize = 32 * 1024;
+
+impl Http2Downstream {
+    /// Accepts a request. Returns `None` for one that has an empty length or does not name exactly one host (RFC 9113 section 8.3.1),
+    /// which is answered with 400. h2 has refused other invalid lengths, and paths with spaces or control characters.
+    pub(crate) fn accept(request: Request<RecvStream>, mut response: SendResponse<Bytes>) -> Option<Self> {
+        if !has_one_host(&request)
+            || request.headers().get_all(header::CONTENT_LENGTH).iter().any(HeaderValue::is_empty)
+        {
+            let mut refusal = Response::new(());
+            *refusal.status_mut() = StatusCode::BAD_REQUEST;
+            // The client may have reset the stream.
+            let _ = response.send_response(refusal, true);
+            return None;
+        }
+        let (head, body) = request.into_parts();
+        let has_body = !body.is_end_stream()
+            && head.headers.get(header::CONTENT_LENGTH).is_none_or(|length| length != "0");
+        Some(Self {
+            request: head.into(),
+            has_body,
+            response_started: false,
+            ended: false,
+            body,
+            response,
+            interim_size: 0,
+        })
+    }
+
+    /// Reads the next chunk of the body, and lets the client send as much again; `None` at its end.
+    pub(crate) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
+        let chunk = self.body.data().await.transpose().map_err(|_| Fault::ClientGone)?;
+        if let Some(chunk) = &chunk {
+            // Fails only for more than was received.
+            let _ = self.body.flow_control().release_capacity(chunk.len());
+        }
+        Ok(chunk)
+    }
+
+    /// Resolves when the client has reset the stream, or has left. Once the response has begun, only its writer finds out.
+    pub(crate) async fn closed(&mut self) {
+        match self.response_started {
+            false => drop(poll_fn(|cx| self.response.poll_reset(cx)).await),
+            true => std::future::pending().await,
+        }
+    }
+
+    /// Sends a 1xx response, unless there have been too many.
+    pub(crate) fn interim(&mut self, interim: &ResponseHead<'_>) -> Result<(), Fault> {
+        let head = interim.to_http2(true);
+        let fields = head.headers().iter().map(|(name, value)| name.as_str().len() + value.len() + 32);
+        self.interim_size += size_of_val(&head) + fields.sum::<usize>();
+        if self.interim_size > MAX_INTERIM_SIZE {
+            return Ok(());
+        }
+        self.response.send_informational(head).map_err(|_| Fault::ClientGone)
+    }
+
+    /// Sends the response head, and returns the writer for the body.
+    pub(crate) fn respond(
+        &mut self,
+        response: &ResponseHead<'_>,
+        head_only: bool,
+        ended: bool,
+    ) -> Result<BodyWriter, Fault> {
+        let ended = ended || response.is_bodiless(head_only);
+        let mut head = response.to_http2(head_only);
+        head.headers_mut().entry(header::DATE).or_insert_with(get_cached_date);
+        let stream = self.response.send_response(head, ended).map_err(|_| Fault::ClientGone)?;
+        (self.response_started, self.ended) = (true, ended);
+        Ok(BodyWriter::h2(stream, ended))
+    }
+
+    /// Resets the stream, unless that would take back a complete response.
+    pub(crate) fn reset(&mut self, reason: Reason) {
+        if !self.ended {
+            self.response.send_reset(reason);
+        }
+    }
+}
+
+fn has_one_host<B>(request: &Request<B>) -> bool {
+    let mut hosts = request.headers().get_all(header::HOST).iter();
+    match (request.uri().authority(), hosts.next(), hosts.next()) {
+        (_, _, Some(_)) | (None, None, _) => false,
+        (Some(authority), Some(host), _) => host == authority.as_str(),
+        _ => true,
+    }
+}

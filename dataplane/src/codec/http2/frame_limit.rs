@@ -1,0 +1,155 @@
+//! Limits the frames of an HTTP/2 connection that are neither requests, nor responses, nor their bodies.
+//!
+//! They cost a peer a few bytes each, and h2 handles them without telling anybody.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
+use std::task::Poll;
+
+use crate::net::Budget;
+
+/// What the peer of an HTTP/2 connection may still send.
+pub(crate) struct FrameBudget {
+    /// Whether the peer is an endpoint, so that the requests are ours.
+    is_endpoint: bool,
+    frames: Budget,
+    /// For frames that change every stream of the connection. No traffic makes up for them.
+    settings: Budget,
+    shared: Arc<ClientFrames>,
+}
+
+/// What the budget of a client and those who accept its streams tell each other. All of them are in one task, so that nothing
+/// changes between a load and a store.
+#[derive(Default)]
+pub(crate) struct ClientFrames {
+    /// The accepted requests that the budget does not know of yet.
+    requests: AtomicU32,
+    is_used_up: AtomicBool,
+}
+
+/// Types of frames (RFC 9113 section 6).
+const DATA: u8 = 0;
+const HEADERS: u8 = 1;
+const SETTINGS: u8 = 4;
+const GOAWAY: u8 = 7;
+
+/// The largest budget, and what a second makes up for. Most frames cost one.
+const MAX: u32 = 10_000;
+const PER_SECOND: u64 = 1000;
+/// The same for SETTINGS. gRPC clients change their windows with each measurement, ten times a second at most.
+const MAX_SETTINGS: u32 = 100;
+const SETTINGS_PER_SECOND: u64 = 10;
+/// What a field section costs. It may be malformed, too large, or compressed so well that it takes long to read. A client that opens
+/// many streams at once, before it knows how many it may, has some refused.
+const FIELD_SECTION: u32 = 10;
+/// What a request makes up for, beside its own cost. Browsers send frames about its priority.
+const PER_REQUEST: u32 = FIELD_SECTION + 100;
+/// What a part of a body that we send makes up for. A receiver may answer it with a WINDOW_UPDATE for the stream and another one for
+/// the connection, and with a PING that measures the network.
+const PER_DATA: u32 = 4;
+/// How many bytes of it make up for another frame. Some receivers send a WINDOW_UPDATE each time that they have read a little of it.
+const BYTES: u32 = 256;
+
+impl FrameBudget {
+    pub(crate) fn new(is_endpoint: bool) -> Self {
+        Self {
+            is_endpoint,
+            frames: Budget::new(MAX, PER_SECOND),
+            settings: Budget::new(MAX_SETTINGS, SETTINGS_PER_SECOND),
+            shared: Arc::default(),
+        }
+    }
+
+    pub(crate) fn is_endpoint(&self) -> bool {
+        self.is_endpoint
+    }
+
+    pub(crate) fn shared(&self) -> &Arc<ClientFrames> {
+        &self.shared
+    }
+
+    /// Returns whether the peer has sent too much.
+    pub(crate) fn is_used_up(&self) -> bool {
+        self.shared.is_used_up.load(Relaxed)
+    }
+
+    /// Records a frame from the peer.
+    pub(crate) fn record_received(&mut self, kind: u8, length: u32) {
+        let requests = self.shared.requests.load(Relaxed);
+        if requests > 0 {
+            self.shared.requests.store(0, Relaxed);
+            self.frames.earn(requests.saturating_mul(PER_REQUEST));
+        }
+        let is_used_up = match kind {
+            // Flow control limits it, and somebody reads it.
+            DATA if length > 0 => false,
+            HEADERS => self.frames.spend(FIELD_SECTION),
+            SETTINGS | GOAWAY => self.settings.spend(1),
+            _ => self.frames.spend(1),
+        };
+        if is_used_up {
+            self.shared.is_used_up.store(true, Relaxed);
+        }
+    }
+
+    /// Records a frame of ours.
+    pub(crate) fn record_sent(&mut self, kind: u8, length: u32) {
+        match kind {
+            DATA => self.frames.allow(PER_DATA + length / BYTES),
+            HEADERS if self.is_endpoint => self.frames.allow(PER_REQUEST),
+            _ => {}
+        }
+    }
+}
+
+impl ClientFrames {
+    /// Records a request that has turned out to be one.
+    pub(crate) fn record_request(&self) {
+        self.requests.store(self.requests.load(Relaxed).saturating_add(1), Relaxed);
+    }
+
+    /// Ready when the client has sent too much. Wakes nobody.
+    pub(crate) fn poll_used_up(&self) -> Poll<()> {
+        if self.is_used_up.load(Relaxed) { Poll::Ready(()) } else { Poll::Pending }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PING: u8 = 6;
+
+    #[test]
+    fn frames_that_follow_ours_never_use_up_the_budget() {
+        // Parts of a body, and how many frames the peer sends for each: it probes the network, or confirms every kilobyte twice.
+        for (length, frames) in [(0, 4), (5, 4), (16_384, 32)] {
+            let mut budget = FrameBudget::new(false);
+            for _ in 0..2 * MAX {
+                budget.record_sent(DATA, length);
+                (0..frames).for_each(|_| budget.record_received(PING, 8));
+            }
+            assert!(!budget.is_used_up(), "{frames} frames for {length} bytes");
+            // A slow peer answers when all of them are on their way.
+            (0..2 * MAX).for_each(|_| budget.record_sent(DATA, length));
+            (0..2 * MAX * frames).for_each(|_| budget.record_received(PING, 8));
+            assert!(!budget.is_used_up(), "{frames} frames for {length} bytes, later");
+        }
+    }
+
+    #[test]
+    fn field_sections_that_are_no_requests_use_up_the_budget() {
+        for is_request in [true, false] {
+            let mut budget = FrameBudget::new(false);
+            for _ in 0..MAX {
+                budget.record_received(HEADERS, 100);
+                if is_request {
+                    budget.shared().record_request();
+                }
+                // h2 responds by itself, with a status for which nobody has asked us.
+                budget.record_sent(HEADERS, 10);
+            }
+            assert_eq!(budget.is_used_up(), !is_request);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! Local replies: responses that do not come from a backend.
+
+use std::future::poll_fn;
+use std::time::Duration;
+
+use bytes::Bytes;
+use http::{HeaderMap, HeaderValue, StatusCode, header};
+use tokio::time::timeout;
+
+use super::downstream::Downstream;
+use super::fault::Fault;
+use super::headers::ResponseHead;
+use crate::filters::PassedFilters;
+
+/// A response that the gateway makes itself: that of a filter, or that to a fault.
+#[derive(Debug)]
+pub(crate) struct LocalReply {
+    pub(crate) status: StatusCode,
+    pub(crate) headers: HeaderMap,
+    pub(crate) body: Bytes,
+    /// Why it is not what the client asked for, for the access log and metrics; `None` if it is.
+    pub(crate) reason: Option<&'static str>,
+    is_fault: bool,
+}
+
+/// How long a client may take to receive a local reply.
+const TIMEOUT: Duration = Duration::from_secs(10);
+const TEXT: HeaderValue = HeaderValue::from_static("text/plain; charset=utf-8");
+
+impl LocalReply {
+    /// Creates a response without headers and body.
+    pub(crate) fn new(status: StatusCode) -> Self {
+        Self { status, headers: HeaderMap::new(), body: Bytes::new(), reason: None, is_fault: false }
+    }
+
+    /// Creates the response to a request that an authorization service has denied, with what that service says. It passes
+    /// filters like a fault, since headers for the responses of a backend, such as `Cache-Control`, are wrong for it.
+    pub(crate) fn denied(status: StatusCode, headers: HeaderMap, body: Bytes, request: &HeaderMap) -> Self {
+        const PERMISSION_DENIED: u16 = 7;
+        const UNAUTHENTICATED: u16 = 16;
+        let reply = Self { status, headers, body, reason: Some("auth_denied"), is_fault: true };
+        if !is_grpc(request) {
+            return reply;
+        }
+        let is_unknown = status == StatusCode::UNAUTHORIZED || status.is_redirection();
+        reply.into_grpc(
+            if is_unknown { UNAUTHENTICATED } else { PERMISSION_DENIED },
+            "the request is not authorized",
+        )
+    }
+
+    /// Creates the response to a fault.
+    pub(crate) fn fault(fault: &Fault, status: StatusCode, request: &HeaderMap) -> Self {
+        let mut headers = HeaderMap::with_capacity(6);
+        if status == StatusCode::METHOD_NOT_ALLOWED {
+            // RFC 9110 section 15.5.6: "The origin server MUST generate an Allow header field in a 405 response"
+            let methods = HeaderValue::from_static("GET, HEAD, POST, PUT, DELETE, OPTIONS, PATCH");
+            headers.insert(header::ALLOW, methods);
+        }
+        headers.insert(header::CONTENT_TYPE, TEXT);
+        let body = Bytes::from(format!("{fault}\n"));
+        let reply = Self { status, headers, body, reason: Some(fault.reason()), is_fault: true };
+        if is_grpc(request) { reply.into_grpc(fault.grpc_status().into(), &fault.to_string()) } else { reply }
+    }
+
+    /// Turns the response into one for gRPC clients, which expect a gRPC status in the headers and no body.
+    fn into_grpc(mut self, status: u16, message: &str) -> Self {
+        self.headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
+        self.headers.insert("grpc-status", status.into());
+        if let Ok(message) = HeaderValue::from_str(message) {
+            self.headers.insert("grpc-message", message);
+        }
+        Self { status: StatusCode::OK, body: Bytes::new(), ..self }
+    }
+
+    /// Sends the response through the filters that the request has passed. Returns its status.
+    pub(crate) async fn send(
+        mut self,
+        downstream: &mut Downstream,
+        filters: &PassedFilters<'_>,
+        route: Option<&str>,
+    ) -> u16 {
+        filters.response(&mut self.headers, self.is_fault);
+        let Self { status, mut headers, body, .. } = self;
+        headers.insert(header::CONTENT_LENGTH, body.len().into());
+        let response = ResponseHead { status, reason: None, headers: &headers, route };
+        // A client that has disconnected needs no response.
+        if let Ok(mut writer) = downstream.respond(&response, body.is_empty(), false) {
+            let written = writer.write(body).and_then(|()| writer.finish(None));
+            let sent = timeout(TIMEOUT, poll_fn(|cx| writer.poll_flush(cx))).await;
+            if written.is_err() || !matches!(sent, Ok(Ok(()))) {
+                downstream.abort();
+            }
+        }
+        status.as_u16()
+    }
+}
+
+/// Returns headers and body of the response to bytes that could not be parsed as a request.
+pub(crate) fn body(fault: &Fault) -> (HeaderMap, Vec<u8>) {
+    let body = format!("{fault}\n").into_bytes();
+    let mut headers = HeaderMap::with_capacity(2);
+    headers.insert(header::CONTENT_TYPE, TEXT);
+    headers.insert(header::CONTENT_LENGTH, body.len().into());
+    (headers, body)
+}
+
+/// Returns whether a request is a gRPC call.
+pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
+    headers.get(header::CONTENT_TYPE).is_some_and(|value| value.as_bytes().starts_with(b"application/grpc"))
+}

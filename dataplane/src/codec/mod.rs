@@ -1,0 +1,17 @@
+//! Reads, checks and writes HTTP messages. It knows nothing of routes and backends.
+//!
+//! [`http1`] and [`http2`] have what is specific to a version, and the other files hold for all versions. No other module names the
+//! crate `pingora`: the types of it that they need are re-exported here and in [`http2`].
+
+pub(crate) mod body;
+pub(crate) mod deadlines;
+pub(crate) mod downstream;
+pub(crate) mod fault;
+pub(crate) mod forwarding;
+pub(crate) mod headers;
+pub(crate) mod http1;
+pub(crate) mod http2;
+pub(crate) mod local_reply;
+pub(crate) mod sanitize;
+pub(crate) mod target;
+mod via;

@@ -1,0 +1,130 @@
+//! The target of a request and its parts, whatever its form and protocol.
+
+use std::borrow::Cow;
+
+use bytes::BytesMut;
+use http::header;
+use memchr::memchr2;
+use pingora::http::RequestHeader;
+use postern_config::routing::path;
+
+use super::fault::Fault;
+use super::forwarding::Forwarding;
+
+/// The schemes of absolute-form targets, and their default ports.
+const SCHEMES: [(&[u8], &[u8]); 2] = [(b"http://", b":80"), (b"https://", b":443")];
+
+/// What the backend gets in place of parts of the request head.
+#[derive(Clone, Default)]
+pub(crate) struct Rewrites {
+    /// The host, if a filter replaced it.
+    pub(crate) host: Option<String>,
+    /// Path and query, if they differ from those of the head.
+    pub(crate) path_and_query: Option<String>,
+    /// Whether the forwarding headers are already part of the head, because a filter may have changed them.
+    pub(crate) has_forwarding: bool,
+}
+
+impl Rewrites {
+    /// Replaces the path by the one that is matched: with dot segments, the backend could take it for a path that the rule does
+    /// not cover.
+    pub(crate) fn normalized(request: &RequestHeader) -> Self {
+        let path_and_query = match path::normalize(request.uri.path()) {
+            Cow::Borrowed(_) => None,
+            Cow::Owned(path) => Some(match request.uri.query() {
+                Some(query) => format!("{path}?{query}"),
+                None => path,
+            }),
+        };
+        Self { path_and_query, ..Self::default() }
+    }
+
+    /// Returns the host for the backend.
+    pub(crate) fn host<'a>(&'a self, request: &'a RequestHeader) -> &'a str {
+        self.host.as_deref().unwrap_or_else(|| authority(request))
+    }
+
+    /// Returns path and query for the backend.
+    pub(crate) fn path_and_query<'a>(&'a self, request: &'a RequestHeader) -> &'a str {
+        self.path_and_query.as_deref().unwrap_or_else(|| path_and_query(request))
+    }
+
+    /// Returns the forwarding headers of the connection if they have yet to be added.
+    pub(crate) fn forwarding<'a>(&self, connection: &'a Forwarding) -> Option<&'a Forwarding> {
+        (!self.has_forwarding).then_some(connection)
+    }
+}
+
+/// Returns the host that a request asks for, as the client wrote it.
+pub(crate) fn authority(request: &RequestHeader) -> &str {
+    match request.uri.authority() {
+        Some(authority) => authority.as_str(),
+        None => request.headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default(),
+    }
+}
+
+/// Returns path and query.
+pub(crate) fn path_and_query(request: &RequestHeader) -> &str {
+    request.uri.path_and_query().map_or("/", |whole| whole.as_str())
+}
+
+/// Returns whether a target is an `http` or `https` URL.
+pub(crate) fn is_absolute_form(target: &[u8]) -> bool {
+    scheme(target).is_some()
+}
+
+fn scheme(target: &[u8]) -> Option<(&'static [u8], &'static [u8])> {
+    let is_of = |(scheme, _): &(&[u8], &[u8])| {
+        target.get(..scheme.len()).is_some_and(|start| start.eq_ignore_ascii_case(scheme))
+    };
+    // Most targets are paths.
+    if target.starts_with(b"/") { None } else { SCHEMES.into_iter().find(is_of) }
+}
+
+/// Rewrites a valid HTTP/1 head whose target is in absolute-form, so that the host is in `Host` and nowhere else.
+/// Returns the new length of the head.
+///
+/// RFC 9112 section 3.2.2: "the proxy MUST ignore the received Host header field (if any) and instead replace it with
+/// the host information of the request-target." If the two name different hosts, the request is rejected instead: the
+/// backend, or a proxy before this one, could choose the other.
+pub(crate) fn to_origin_form(buffer: &mut BytesMut, length: usize) -> Result<usize, Fault> {
+    const INVALID: Fault = Fault::Malformed("invalid request target");
+    let mut lines = buffer[..length].split_inclusive(|byte| *byte == b'\n');
+    let mut request_line = lines.next().unwrap_or_default().split(|byte| *byte == b' ');
+    let (Some(method), Some(target), Some(version)) =
+        (request_line.next(), request_line.next(), request_line.next())
+    else {
+        return Err(INVALID);
+    };
+    let (scheme, default_port) = scheme(target).ok_or(INVALID)?;
+    let target = &target[scheme.len()..];
+    let (authority, path) = target.split_at(memchr2(b'/', b'?', target).unwrap_or(target.len()));
+    if authority.is_empty() {
+        return Err(INVALID);
+    }
+    let (slash, path): (&[u8], _) = match path {
+        // RFC 9112 section 3.2.4: an OPTIONS request for the server as a whole.
+        [] if method == b"OPTIONS" => (b"*", path),
+        [b'/', ..] => (b"", path),
+        _ => (b"/", path),
+    };
+    let mut head = BytesMut::with_capacity(buffer.len() + b"host: \r\n".len());
+    for part in [method, b" ", slash, path, b" ", version, b"host: ", authority, b"\r\n"] {
+        head.extend_from_slice(part);
+    }
+    let without_port = |host: &'_ [u8]| host.strip_suffix(default_port).unwrap_or(host).to_ascii_lowercase();
+    for line in lines {
+        match line.get(..5) {
+            Some(name) if name.eq_ignore_ascii_case(b"host:") => {
+                if without_port(line[5..].trim_ascii()) != without_port(authority) {
+                    return Err(Fault::Malformed("Host differs from the request target"));
+                }
+            }
+            _ => head.extend_from_slice(line),
+        }
+    }
+    let new_length = head.len();
+    head.extend_from_slice(&buffer[length..]);
+    *buffer = head;
+    Ok(new_length)
+}

@@ -1,0 +1,129 @@
+//! The backends that compiled rules refer to.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use postern_config::{self as config, BackendKey, Config, SharedMap};
+
+use super::persistence;
+use crate::backend::resolver::HostAddresses;
+use crate::backend::{Backend, Endpoint, RetryBudget};
+use crate::state::{Addresses, BackendIndex};
+use crate::tls::{Credentials, EndpointTlsSettings};
+
+/// Backends by index. An index stays valid as long as a compiled action may refer to it.
+#[derive(Default)]
+pub(super) struct Backends {
+    index: HashMap<BackendKey, usize>,
+    pub(super) all: Vec<Arc<Backend>>,
+    /// The addresses of all endpoints.
+    pub(super) addresses: Addresses,
+    /// The names of those that the configuration has.
+    pub(super) names: SharedMap<Arc<str>, ()>,
+    tls: EndpointTlsSettings,
+    /// What they were made of.
+    wanted: SharedMap<BackendKey, Arc<config::Backend>>,
+    hosts: Arc<HostAddresses>,
+}
+
+/// How many removed backends may keep their index, on top of as many as there are live ones, before all are
+/// renumbered.
+pub(super) const MAX_STALE_BACKENDS: usize = 1024;
+
+impl Backends {
+    /// Returns whether to begin anew, since most indices are those of removed backends.
+    pub(super) fn is_stale(&self, config: &Config) -> bool {
+        self.index.len() > 2 * config.backends.len() + MAX_STALE_BACKENDS
+    }
+
+    /// Returns the index of a backend. Adds it if it is new.
+    pub(super) fn index(&mut self, key: &BackendKey) -> BackendIndex {
+        let index = self.index.get(key).copied().unwrap_or_else(|| {
+            self.all.push(Arc::new(Backend::new(key, [], None, None, None, None)));
+            self.index.insert(key.clone(), self.all.len() - 1);
+            self.all.len() - 1
+        });
+        BackendIndex(index)
+    }
+
+    /// Begins anew. TLS settings keep their identities, by which connections are kept.
+    pub(super) fn forget_indices(&mut self) {
+        let (tls, wanted) = (std::mem::take(&mut self.tls), std::mem::take(&mut self.wanted));
+        *self = Self { tls, wanted, hosts: Arc::clone(&self.hosts), ..Self::default() };
+        for (key, backend) in &self.wanted.clone() {
+            self.replace(key, Some(backend));
+        }
+    }
+
+    /// Updates the backends that changed, and those that depend on credentials or addresses of hostnames if these are new.
+    pub(super) fn update(
+        &mut self,
+        config: &Config,
+        (credentials, new_credentials): (&Credentials, bool),
+        hosts: Arc<HostAddresses>,
+    ) {
+        let before = std::mem::replace(&mut self.wanted, config.backends.clone());
+        let mut changed: BTreeSet<&BackendKey> = before.changed_keys(&config.backends).collect();
+        if std::mem::replace(&mut self.hosts, hosts) != self.hosts || new_credentials {
+            let depends = |it: &config::Backend| it.tls.is_some() || it.external_hostname.is_some();
+            changed.extend(config.backends.iter().filter(|(_, it)| depends(it)).map(|(key, _)| key));
+        }
+        for key in changed {
+            let wanted = config.backends.get(key).map(Arc::as_ref);
+            self.tls.update(key, wanted.and_then(|it| it.tls.as_ref()), credentials);
+            self.replace(key, wanted);
+        }
+    }
+
+    /// Makes a backend what is wanted. One that is removed keeps its index, and has no endpoints.
+    fn replace(&mut self, key: &BackendKey, wanted: Option<&config::Backend>) {
+        let BackendIndex(index) = self.index(key);
+        let before = Arc::clone(&self.all[index]);
+        self.names.set(&Arc::from(&*before.name), wanted.map(drop));
+        let Some(next) = self.successor(key, &before, wanted.unwrap_or(&config::Backend::default())) else {
+            return;
+        };
+        self.count_addresses(&next, 1);
+        self.count_addresses(&before, -1);
+        self.all[index] = Arc::new(next);
+    }
+
+    fn count_addresses(&mut self, backend: &Backend, more: i32) {
+        for endpoint in backend.endpoints() {
+            let address = (endpoint.address, backend.tls.as_ref().map(|tls| tls.id));
+            let count = self.addresses.get(&address).unwrap_or(&0) + more;
+            self.addresses.set(&address, (count > 0).then_some(count));
+        }
+    }
+
+    /// Returns what takes the place of a backend; `None` if it is as wanted. Endpoints that stay keep their in-flight counts, and a
+    /// retry budget what was counted.
+    fn successor(&self, key: &BackendKey, now: &Backend, wanted: &config::Backend) -> Option<Backend> {
+        let addresses = self.hosts.endpoints(wanted);
+        let tls = self.tls.get(key);
+        let same_tls = now.tls.as_ref().map(|tls| tls.id) == tls.map(|tls| tls.id);
+        let limits = wanted.retry_budget.as_ref();
+        let same_budget = now.retry_budget.as_ref().map(|budget| budget.limits()) == limits;
+        let sessions = &wanted.session_persistence;
+        let same_sessions = now.persistence.as_ref().map(|kept| kept.settings()) == sessions.as_ref();
+        let same_settings =
+            same_tls && same_budget && same_sessions && now.proxy_protocol == wanted.proxy_protocol;
+        if same_settings && now.endpoints().iter().map(|endpoint| &endpoint.address).eq(addresses.iter()) {
+            return None;
+        }
+        let budget = match same_budget {
+            true => now.retry_budget.clone(),
+            false => limits.map(|limits| Arc::new(RetryBudget::new(limits))),
+        };
+        let persistence = match same_sessions {
+            true => now.persistence.clone(),
+            false => persistence(sessions, key),
+        };
+        let kept: HashMap<_, _> =
+            now.endpoints().iter().map(|endpoint| (endpoint.address, endpoint)).collect();
+        let endpoints = addresses.iter().map(|address| {
+            kept.get(address).map_or_else(|| Arc::new(Endpoint::new(*address)), |kept| Arc::clone(kept))
+        });
+        Some(Backend::new(key, endpoints, tls.cloned(), budget, persistence, wanted.proxy_protocol))
+    }
+}

@@ -1,0 +1,243 @@
+//! Compiles a configuration into the state that serves it, while the workers keep serving the previous one.
+//!
+//! A change costs what it changes: one of endpoints keeps the routing table, one of a route keeps the actions of all others, and each
+//! certificate is parsed once.
+
+mod backends;
+mod rule_names;
+
+use std::collections::{BTreeMap, HashMap};
+use std::io;
+use std::sync::Arc;
+
+use postern_config::routing::{Layer4Table, RouteTable};
+use postern_config::{
+    self as config, BackendKey, CertificateKey, Config, Layer4Route, Protocol, RouteName, RouteRule,
+    RuleAction, SessionPersistence,
+};
+
+use self::backends::Backends;
+use self::rule_names::RuleNames;
+use crate::backend::Weighted;
+use crate::backend::persistence::{Persistence, SessionKeys};
+use crate::backend::resolver::HostAddresses;
+use crate::filters::Filters;
+use crate::state::{
+    Action, BackendIndex, BackendRef, Behavior, Forward, Forwarding, ListenerFilters, State, Target,
+};
+use crate::telemetry::metrics::Served;
+use crate::telemetry::otlp::Destination;
+use crate::telemetry::traces::Tracer;
+use crate::tls::{Carries, Credentials, ServerConfigs, TlsPort};
+
+/// Compiles successive configurations, reusing what did not change.
+pub(crate) struct Compiler {
+    /// The latest configuration.
+    pub(crate) config: Arc<Config>,
+    table: Arc<RouteTable<Arc<Action>>>,
+    listener_filters: Arc<ListenerFilters>,
+    layer4: Arc<Layer4Table<Arc<Forwarding>>>,
+    tls: Arc<HashMap<u16, TlsPort>>,
+    tcp: Arc<HashMap<u16, Arc<str>>>,
+    rules: RuleNames,
+    backends: Backends,
+    credentials: Credentials,
+    server_configs: ServerConfigs,
+    session_keys: Arc<SessionKeys>,
+    /// Used while a configuration has none.
+    own_session_keys: Arc<SessionKeys>,
+}
+
+impl Compiler {
+    /// Fails if the operating system provides no random numbers.
+    pub(crate) fn new() -> io::Result<Self> {
+        let own_session_keys = Arc::new(SessionKeys::random()?);
+        Ok(Self {
+            config: Arc::default(),
+            table: Arc::default(),
+            listener_filters: Arc::default(),
+            layer4: State::empty().layer4,
+            tls: Arc::default(),
+            tcp: Arc::default(),
+            rules: RuleNames::default(),
+            backends: Backends::default(),
+            credentials: Credentials::new(),
+            server_configs: ServerConfigs::new()?,
+            session_keys: Arc::clone(&own_session_keys),
+            own_session_keys,
+        })
+    }
+
+    /// Returns the state for the latest configuration with other addresses of external hostnames.
+    pub(crate) fn update_hosts(&mut self, hosts: Arc<HostAddresses>) -> State {
+        let config = Arc::clone(&self.config);
+        self.compile(&config, hosts).0
+    }
+
+    /// Returns the state for a configuration, and the certificates that do not load.
+    pub(crate) fn compile(
+        &mut self,
+        config: &Arc<Config>,
+        hosts: Arc<HostAddresses>,
+    ) -> (State, BTreeMap<CertificateKey, String>) {
+        let new_credentials = self.credentials.update(config);
+        if new_credentials {
+            self.server_configs.update(&self.credentials);
+        }
+        let before = std::mem::replace(&mut self.config, Arc::clone(config));
+        self.update_tables(&before, config);
+        if new_credentials || before.listeners != config.listeners {
+            self.tls = Arc::new(self.tls(config));
+            self.tcp = Arc::new(tcp(config));
+        }
+        self.backends.update(config, (&self.credentials, new_credentials), hosts);
+        if before.session_keys != config.session_keys {
+            self.session_keys = match config.session_keys.is_empty() {
+                true => Arc::clone(&self.own_session_keys),
+                false => Arc::new(SessionKeys::new(&config.session_keys)),
+            };
+        }
+        let tracer = Tracer::compile(config, |key| self.backends.index(key));
+        let log_destination = config.access_log.values().find_map(|it| it.export.as_ref()).map(|it| {
+            Destination::new(
+                config,
+                it.gateway.clone(),
+                (&it.collector, self.backends.index(&it.collector)),
+                &it.otlp,
+            )
+        });
+        let state = State {
+            table: Arc::clone(&self.table),
+            listener_filters: Arc::clone(&self.listener_filters),
+            layer4: Arc::clone(&self.layer4),
+            tls: Arc::clone(&self.tls),
+            tcp: Arc::clone(&self.tcp),
+            backends: self.backends.all.iter().cloned().collect(),
+            addresses: self.backends.addresses.clone(),
+            session_keys: Arc::clone(&self.session_keys),
+            tracer,
+            log_destination,
+        };
+        (state, self.credentials.refused())
+    }
+
+    /// Returns the rules and backends of the latest configuration.
+    pub(crate) fn served(&self) -> Served {
+        Served { rules: self.rules.ids.clone(), backends: self.backends.names.clone() }
+    }
+
+    /// Brings everything up to date that refers to backends by their index.
+    fn update_tables(&mut self, before: &Config, config: &Config) {
+        let renumber = self.backends.is_stale(config);
+        if renumber {
+            self.backends.forget_indices();
+            self.table = Arc::default();
+        }
+        let new_listeners = renumber || before.listeners != config.listeners;
+        if new_listeners || before.routes != config.routes {
+            let table = Arc::clone(&self.table);
+            self.table = Arc::new(table.rebuild(config, |name, _, rule| Arc::new(self.action(name, rule))));
+        }
+        if new_listeners {
+            self.listener_filters = Arc::new(self.listener_filters(config));
+        }
+        if renumber || before.layer4_routes != config.layer4_routes {
+            self.layer4 =
+                Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));
+        }
+        let of_layer4 = before.layer4_routes.changed_keys(&config.layer4_routes);
+        for route in before.routes.changed_keys(&config.routes).chain(of_layer4) {
+            self.rules.prune(route, |index| has_rule(config, route, index));
+        }
+    }
+
+    fn action(&mut self, route: &RouteName, rule: &RouteRule) -> Action {
+        let behavior = match &rule.action {
+            RuleAction::Fail(fault) => Behavior::Fail(fault.clone()),
+            RuleAction::Forward { filters, backends, timeouts, retry } => {
+                let index = &mut |key: &BackendKey| self.backends.index(key);
+                let rule_filters = Filters::compile(filters, index);
+                let backend_ref = |backend: &config::BackendRef| {
+                    let target = target(&backend.target, index);
+                    let filters = Filters::compile(&backend.filters, index);
+                    let persistence = match &backend.target {
+                        config::Target::Backend(key) => persistence(&backend.session_persistence, key),
+                        config::Target::Invalid(_) => None,
+                    };
+                    let protocol = backend.protocol;
+                    (backend.weight, BackendRef { target, protocol, filters, persistence })
+                };
+                Behavior::Forward(Forward {
+                    filters: rule_filters,
+                    timeouts: *timeouts,
+                    retry: retry.clone(),
+                    backends: Weighted::new(backends.iter().map(backend_ref).collect::<Vec<_>>()),
+                })
+            }
+        };
+        Action { rule: self.rules.name(route, rule.index), behavior }
+    }
+
+    fn listener_filters(&mut self, config: &Config) -> ListenerFilters {
+        let index = &mut |key: &BackendKey| self.backends.index(key);
+        let filtered = config.listeners.iter().filter(|(_, listener)| !listener.filters.is_empty());
+        filtered
+            .map(|(name, it)| (name.as_str().into(), Arc::new(Filters::compile(&it.filters, index))))
+            .collect()
+    }
+
+    fn forwarding(&mut self, name: &RouteName, route: &Layer4Route) -> Forwarding {
+        let index = &mut |key: &BackendKey| self.backends.index(key);
+        let backends = route.backends.iter().map(|backend| (backend.weight, target(&backend.target, index)));
+        let backends = Weighted::new(backends.collect::<Vec<_>>());
+        // These routes have one rule.
+        Forwarding { rule: self.rules.name(name, 0), backends }
+    }
+
+    fn tls(&mut self, config: &Config) -> HashMap<u16, TlsPort> {
+        let mut ports: HashMap<u16, TlsPort> = HashMap::new();
+        for (name, listener) in &config.listeners {
+            if listener.protocol == Protocol::TlsPassthrough {
+                ports.entry(listener.port.number).or_default().pass_through(name);
+            }
+            let Some((certificates, validation)) = listener.protocol.termination() else { continue };
+            let carries = match listener.protocol {
+                Protocol::Tls { .. } => Carries::Any,
+                _ => Carries::Http,
+            };
+            let tls = self.server_configs.get(certificates, validation, carries, &self.credentials);
+            ports.entry(listener.port.number).or_default().terminate(name, tls, validation.is_some());
+        }
+        ports
+    }
+}
+
+/// Returns whether a configuration has a rule. Routes that forward connections have one.
+fn has_rule(config: &Config, route: &RouteName, index: usize) -> bool {
+    match config.routes.get(route) {
+        Some(route) => route.rules.iter().any(|rule| rule.index == index),
+        None => config.layer4_routes.contains_key(route),
+    }
+}
+
+/// Returns the ports whose connections are forwarded whatever they carry.
+fn tcp(config: &Config) -> HashMap<u16, Arc<str>> {
+    let listeners = config.listeners.iter().filter(|(_, listener)| listener.protocol == Protocol::Tcp);
+    listeners.map(|(name, listener)| (listener.port.number, name.as_str().into())).collect()
+}
+
+/// Compiles the target of a reference.
+fn target(target: &config::Target, index: &mut impl FnMut(&BackendKey) -> BackendIndex) -> Target {
+    match target {
+        config::Target::Backend(key) => Target::Backend(index(key)),
+        config::Target::Invalid(fault) => Target::Invalid(fault.clone()),
+    }
+}
+
+/// Compiles the session persistence of a backend or a reference to it.
+fn persistence(settings: &Option<SessionPersistence>, backend: &BackendKey) -> Option<Arc<Persistence>> {
+    Persistence::new(settings.as_ref()?, backend).map(Arc::new)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,141 @@
+//! Callouts: requests of the gateway's own, which filters send to other services to learn what to do.
+
+use std::pin::pin;
+
+use bytes::{Bytes, BytesMut};
+use http::{HeaderMap, StatusCode};
+use pingora::http::RequestHeader;
+use postern_config::AppProtocol;
+use tokio::time::{Instant, timeout};
+
+use crate::backend::upstream::Upstream;
+use crate::backend::{self, Backend, Connection, Resends};
+use crate::codec::body::Framing;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::fault::Fault;
+use crate::codec::headers::RequestHead;
+use crate::http::proxy::ConnectionContext;
+use crate::telemetry::traces::TraceHeaders;
+use crate::telemetry::traces::request::{RequestTrace, grpc_status};
+
+/// A whole request.
+pub(super) struct Callout {
+    /// Method and headers.
+    pub(super) head: RequestHeader,
+    pub(super) host: String,
+    pub(super) path_and_query: String,
+    pub(super) body: Bytes,
+}
+
+/// The whole response.
+pub(super) struct CalloutResponse {
+    pub(super) status: StatusCode,
+    pub(super) headers: HeaderMap,
+    pub(super) body: Bytes,
+    pub(super) trailers: Option<HeaderMap>,
+}
+
+/// The largest body of a response, in bytes.
+const MAX_RESPONSE: usize = 256 * 1024;
+
+impl Callout {
+    /// Sends the request and returns the response. Fails if there is none within [`crate::Limits::callout`].
+    pub(super) async fn send(
+        self,
+        backend: &Backend,
+        protocol: AppProtocol,
+        context: &ConnectionContext,
+        trace: &RequestTrace,
+    ) -> Result<CalloutResponse, Fault> {
+        let began = Instant::now();
+        let trying = self.try_endpoints(backend, protocol, context, trace);
+        let responded = timeout(context.limits().callout, trying).await;
+        let response = responded.map_err(|_| Fault::Timeout)??;
+        context.inbound.shared.metrics.callout(&backend.name, began.elapsed());
+        Ok(response)
+    }
+
+    /// Tries another endpoint if one refuses the connection, and a new connection if a kept one was closed. Services that
+    /// decide can be asked twice.
+    async fn try_endpoints(
+        &self,
+        backend: &Backend,
+        protocol: AppProtocol,
+        context: &ConnectionContext,
+        trace: &RequestTrace,
+    ) -> Result<CalloutResponse, Fault> {
+        let mut resends = Resends::new(backend);
+        loop {
+            let endpoint = resends.connects.choose(backend).ok_or(Fault::NoEndpoint)?;
+            let path = Some(&*self.path_and_query);
+            let (mut span, headers) = trace.client_span(&self.head, path, backend, endpoint.address);
+            let connecting =
+                backend::connect(backend, &endpoint, protocol, resends.is_resent, &context.inbound);
+            let outcome = match connecting.await {
+                Ok(connection) => self.exchange(connection, headers.as_ref(), context).await,
+                Err(error) => Err(error.into()),
+            };
+            span.answered(outcome.as_ref().map(|response| response.status));
+            if let Ok(CalloutResponse { headers, trailers, .. }) = &outcome {
+                span.grpc_answered(trailers.as_ref().and_then(grpc_status).or_else(|| grpc_status(headers)));
+            }
+            span.end(outcome.as_ref());
+            match outcome {
+                Err(fault) if resends.take(&fault, endpoint.address, true) => {}
+                outcome => return outcome,
+            }
+        }
+    }
+
+    async fn exchange(
+        &self,
+        connection: Connection,
+        trace: Option<&TraceHeaders>,
+        context: &ConnectionContext,
+    ) -> Result<CalloutResponse, Fault> {
+        let framing = Framing::Length(self.body.len() as u64);
+        let head = RequestHead::new(&self.head, &self.host, &self.path_and_query, framing, trace);
+        let (mut upstream, mut writer) = Upstream::start(connection, &head)?;
+        let written = writer.write(self.body.clone()).and_then(|()| writer.finish(None));
+        written.map_err(|_| Fault::Upstream("closed while the request was sent".into()))?;
+        // The timeout of the whole callout is enough.
+        let deadlines = Deadlines::new();
+        let mut is_sent = false;
+        {
+            let mut head = pin!(upstream.read_final_head());
+            tokio::select! {
+                biased;
+                head = &mut head => head?,
+                flushed = writer.flush(&deadlines) => {
+                    // A service may respond without reading all of the body.
+                    is_sent = flushed.is_ok();
+                    head.await?;
+                }
+            }
+        }
+        let response = read_response(&mut upstream).await?;
+        if is_sent {
+            upstream.return_to_pool(context.limits());
+        }
+        Ok(response)
+    }
+}
+
+/// Reads the rest of a response whose head was read. Fails if the body is larger than [`MAX_RESPONSE`].
+async fn read_response(upstream: &mut Upstream) -> Result<CalloutResponse, Fault> {
+    let (status, headers) = (upstream.head().status, upstream.head().headers.clone());
+    let mut body = BytesMut::new();
+    let trailers = loop {
+        if upstream.is_done()? {
+            break None;
+        }
+        let Some(chunk) = upstream.read_body().await? else {
+            break upstream.read_trailers().await?;
+        };
+        if body.len() + chunk.len() > MAX_RESPONSE {
+            return Err(Fault::Upstream(format!("the response has more than {MAX_RESPONSE} bytes")));
+        }
+        body.extend_from_slice(&chunk);
+    };
+    Ok(CalloutResponse { status, headers, body: body.freeze(), trailers })
+}

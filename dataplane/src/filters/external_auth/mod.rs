@@ -1,0 +1,127 @@
+//! ExternalAuth: asks an authorization service about each request. Only what it allows is forwarded: without an answer, or
+//! with one that cannot be followed to the letter, the request fails.
+
+mod grpc_service;
+mod http_service;
+mod query;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use http::HeaderName;
+use postern_config::{AppProtocol, AuthService};
+
+use self::grpc_service::{AddedResponseHeaders, GrpcService};
+use self::http_service::HttpService;
+use super::{FilterContext, FilteredRequest, FilteredResponse, HttpFilter};
+use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::net::LogLimit;
+use crate::state::BackendIndex;
+
+#[derive(Debug)]
+pub(super) struct ExternalAuth {
+    backend: BackendIndex,
+    protocol: AppProtocol,
+    service: Service,
+    max_body: usize,
+    log_limit: LogLimit,
+}
+
+#[derive(Debug)]
+enum Service {
+    Http(HttpService),
+    Grpc(GrpcService),
+}
+
+impl ExternalAuth {
+    pub(super) fn new(auth: &postern_config::ExternalAuth, backend: BackendIndex) -> Self {
+        let service = match &auth.service {
+            AuthService::Http(settings) => Service::Http(HttpService::new(settings)),
+            AuthService::Grpc(settings) => Service::Grpc(GrpcService::new(settings, &auth.backend)),
+        };
+        let max_body = auth.max_body.unwrap_or(0) as usize;
+        Self { backend, protocol: auth.protocol, service, max_body, log_limit: LogLimit::default() }
+    }
+
+    /// Follows the service's decision. Returns its response if it denies the request, or why there is no decision.
+    async fn ask(
+        &self,
+        request: &mut FilteredRequest<'_>,
+        context: &FilterContext<'_>,
+    ) -> Result<Option<LocalReply>, String> {
+        let body = if self.max_body > 0 { context.body.clone() } else { Bytes::new() };
+        let callout = match &self.service {
+            Service::Http(service) => service.request(request, body),
+            Service::Grpc(service) => service.request(request, body, &context.connection.inbound),
+        };
+        let backend = context.state.backend(self.backend);
+        let response = callout.send(backend, self.protocol, context.connection, context.trace).await;
+        let response = response.map_err(|fault| match fault.cause() {
+            Some(cause) => format!("{fault}: {cause}"),
+            None => fault.to_string(),
+        })?;
+        match &self.service {
+            Service::Http(service) => service.decide(response, request),
+            Service::Grpc(_) => grpc_service::decide(self.id(), response, request),
+        }
+    }
+
+    /// Returns what tells the filter from others that the same request passes.
+    fn id(&self) -> usize {
+        std::ptr::from_ref(self).addr()
+    }
+
+    fn log_failure(&self, backend: &str, error: &str) {
+        if self.log_limit.permits() {
+            tracing::warn!(backend, error, "authorization service does not decide");
+        }
+    }
+}
+
+impl HttpFilter for ExternalAuth {
+    fn request_async<'a>(
+        &'a self,
+        request: &'a mut FilteredRequest<'_>,
+        context: &'a FilterContext<'_>,
+    ) -> Option<BoxFuture<'a, Result<Option<LocalReply>, Fault>>> {
+        Some(Box::pin(async {
+            // Another filter may take larger ones.
+            if self.max_body > 0 && context.body.len() > self.max_body {
+                return Err(Fault::BodyTooLarge);
+            }
+            self.ask(request, context).await.map_err(|error| {
+                self.log_failure(&context.state.backend(self.backend).name, &error);
+                Fault::Authorization(error)
+            })
+        }))
+    }
+
+    fn waits(&self) -> bool {
+        true
+    }
+
+    fn response(&self, response: &mut FilteredResponse<'_>) {
+        if let Some(added) = response.extensions.get::<AddedResponseHeaders>() {
+            added.apply(self.id(), response.headers);
+        }
+    }
+
+    fn changes_responses(&self) -> bool {
+        matches!(self.service, Service::Grpc(_))
+    }
+
+    /// The service may get them, and its answer may replace them.
+    fn changes_forwarding(&self) -> bool {
+        true
+    }
+
+    fn max_body(&self) -> usize {
+        self.max_body
+    }
+}
+
+/// Returns the names that HTTP allows; translation has rejected the others before. `None` if there are none.
+fn names(names: &[String]) -> Option<Vec<HeaderName>> {
+    let valid = || names.iter().filter_map(|name| HeaderName::from_bytes(name.as_bytes()).ok());
+    (!names.is_empty()).then(|| valid().collect())
+}

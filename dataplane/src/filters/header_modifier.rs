@@ -1,0 +1,110 @@
+//! RequestHeaderModifier and ResponseHeaderModifier: set, add and remove headers, in this order.
+
+use http::{HeaderName, HeaderValue, header};
+use postern_config::HeaderModifier;
+
+use super::{FilteredRequest, FilteredResponse, HttpFilter};
+use crate::codec::forwarding::is_forwarding_header;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::sanitize::{remove_header, set_header};
+
+#[derive(Debug)]
+pub(super) struct RequestHeaders {
+    changes: HeaderChanges,
+    changes_forwarding: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct ResponseHeaders(HeaderChanges);
+
+#[derive(Debug)]
+struct HeaderChanges {
+    set: Vec<(HeaderName, HeaderValue)>,
+    add: Vec<(HeaderName, HeaderValue)>,
+    remove: Vec<HeaderName>,
+}
+
+impl HeaderChanges {
+    /// Skips names and values that HTTP does not allow; translation has rejected them before.
+    fn new(modifier: &HeaderModifier) -> Self {
+        let name = |name: &str| HeaderName::from_bytes(name.as_bytes()).ok().filter(is_changeable);
+        let lines = |values: &[postern_config::HeaderValue]| {
+            let line = |line: &postern_config::HeaderValue| {
+                Some((name(&line.name)?, HeaderValue::from_str(&line.value).ok()?))
+            };
+            values.iter().filter_map(line).collect()
+        };
+        Self {
+            set: lines(&modifier.set),
+            add: lines(&modifier.add),
+            remove: modifier.remove.iter().filter_map(|removed| name(removed)).collect(),
+        }
+    }
+
+    fn names(&self) -> impl Iterator<Item = &HeaderName> {
+        self.set.iter().chain(&self.add).map(|(name, _)| name).chain(&self.remove)
+    }
+}
+
+/// Returns whether a header modifier may change a header. `Host` belongs to URLRewrite, and what frames the
+/// message to the gateway: changing either would change what the message means.
+pub(super) fn is_changeable(name: &HeaderName) -> bool {
+    ![header::HOST, header::CONTENT_LENGTH, header::TRANSFER_ENCODING, header::CONNECTION].contains(name)
+}
+
+impl RequestHeaders {
+    pub(super) fn new(modifier: &HeaderModifier) -> Self {
+        let changes = HeaderChanges::new(modifier);
+        let changes_forwarding =
+            changes.names().any(|name| is_forwarding_header(name) || *name == header::VIA);
+        Self { changes, changes_forwarding }
+    }
+}
+
+impl HttpFilter for RequestHeaders {
+    fn request(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
+        for (name, value) in &self.changes.set {
+            set_header(request.head, name, value.clone());
+        }
+        for (name, value) in &self.changes.add {
+            // Fails only for invalid names and values, which `HeaderChanges` does not contain.
+            let _ = request.head.append_header(name, value);
+        }
+        for name in &self.changes.remove {
+            remove_header(request.head, name);
+        }
+        None
+    }
+
+    fn changes_forwarding(&self) -> bool {
+        self.changes_forwarding
+    }
+}
+
+impl ResponseHeaders {
+    pub(super) fn new(modifier: &HeaderModifier) -> Self {
+        Self(HeaderChanges::new(modifier))
+    }
+}
+
+impl HttpFilter for ResponseHeaders {
+    fn response(&self, response: &mut FilteredResponse<'_>) {
+        // What is set for the responses of a backend, such as Cache-Control, is wrong for a fault.
+        if response.is_fault {
+            return;
+        }
+        for (name, value) in &self.0.set {
+            response.headers.insert(name, value.clone());
+        }
+        for (name, value) in &self.0.add {
+            response.headers.append(name, value.clone());
+        }
+        for name in &self.0.remove {
+            response.headers.remove(name);
+        }
+    }
+
+    fn changes_responses(&self) -> bool {
+        true
+    }
+}

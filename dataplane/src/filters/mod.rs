@@ -1,0 +1,270 @@
+//! Filters, compiled for use on requests and responses.
+//!
+//! A filter is a file in this folder and an arm of [`compile`].
+
+mod callout;
+mod cors;
+mod external_auth;
+mod fail;
+mod header_modifier;
+mod path;
+mod preview;
+mod request_mirror;
+mod request_redirect;
+mod url_rewrite;
+
+use std::fmt::Debug;
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use http::{Extensions, HeaderMap};
+use pingora::http::RequestHeader;
+use postern_config::{BackendKey, Filter, Scheme};
+
+pub use self::preview::{Preview, PreviewRequest, PreviewResponse, preview};
+use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::target::Rewrites;
+use crate::http::proxy::ConnectionContext;
+use crate::http::proxy::mirror::MirrorTarget;
+use crate::listen::Inbound;
+use crate::state::{BackendIndex, BackendRef, Forward, State};
+use crate::telemetry::traces::request::RequestTrace;
+
+/// A compiled filter. What it does not implement, it leaves unchanged.
+trait HttpFilter: Debug + Send + Sync {
+    /// Changes a request on its way to the backend, or responds to it. After a response, no further filter and
+    /// no backend sees the request.
+    fn request(&self, _request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
+        None
+    }
+
+    /// Continues [`HttpFilter::request`] where a filter has to wait for another service. `None` if there is nothing to wait
+    /// for. A fault ends the request, which no backend sees.
+    fn request_async<'a>(
+        &'a self,
+        _request: &'a mut FilteredRequest<'_>,
+        _context: &'a FilterContext<'_>,
+    ) -> Option<BoxFuture<'a, Result<Option<LocalReply>, Fault>>> {
+        None
+    }
+
+    /// Returns whether [`HttpFilter::request_async`] ever waits.
+    fn waits(&self) -> bool {
+        false
+    }
+
+    /// Changes a response on its way to the client.
+    fn response(&self, _response: &mut FilteredResponse<'_>) {}
+
+    /// Returns whether [`HttpFilter::response`] does anything.
+    fn changes_responses(&self) -> bool {
+        false
+    }
+
+    /// Returns whether [`HttpFilter::request`] reads or changes forwarding headers.
+    fn changes_forwarding(&self) -> bool {
+        false
+    }
+
+    /// Returns the size in bytes of the largest request body that the filter has to see as a whole, or 0 if it needs none.
+    /// Those of a backendRef get none: they run when its backend is chosen.
+    fn max_body(&self) -> usize {
+        0
+    }
+}
+
+/// A request as filters see and change it.
+pub(crate) struct FilteredRequest<'a> {
+    /// The head. Host and target stay as the client sent them.
+    pub(crate) head: &'a mut RequestHeader,
+    /// What replaces them.
+    pub(crate) rewrites: Rewrites,
+    /// How many bytes at the end of the path follow the matched PathPrefix; `None` for other matches.
+    pub(crate) after_prefix: Option<usize>,
+    /// The scheme of the client's connection.
+    pub(crate) scheme: Scheme,
+    /// The port of the listener.
+    pub(crate) port: u16,
+    /// Where copies of the request go.
+    pub(crate) mirrors: Vec<MirrorTarget>,
+    /// What a filter needs to know of the request when it changes the response.
+    pub(crate) extensions: &'a mut Extensions,
+}
+
+impl<'a> FilteredRequest<'a> {
+    /// Prepares a request of a connection for its first filter.
+    pub(crate) fn new(
+        head: &'a mut RequestHeader,
+        rewrites: Rewrites,
+        after_prefix: Option<usize>,
+        inbound: &Inbound,
+        extensions: &'a mut Extensions,
+    ) -> Self {
+        let (scheme, port) = (inbound.scheme(), inbound.port);
+        Self { head, rewrites, after_prefix, scheme, port, mirrors: Vec::new(), extensions }
+    }
+}
+
+/// What filters need to ask other services about a request.
+pub(crate) struct FilterContext<'a> {
+    /// The configuration that the request belongs to.
+    pub(crate) state: &'a State,
+    pub(crate) connection: &'a ConnectionContext,
+    /// The whole body, if [`HttpFilter::max_body`] of a filter asks for it.
+    pub(crate) body: Bytes,
+    /// The trace that the request belongs to.
+    pub(crate) trace: &'a RequestTrace,
+}
+
+/// A response as filters see and change it.
+pub(crate) struct FilteredResponse<'a> {
+    pub(crate) headers: &'a mut HeaderMap,
+    /// What filters have kept of the request.
+    pub(crate) extensions: &'a Extensions,
+    /// Whether the gateway reports a fault or a denial, instead of a backend or a filter responding.
+    pub(crate) is_fault: bool,
+}
+
+/// The filters of a listener, a rule or a backendRef, in order.
+#[derive(Debug, Default)]
+pub(crate) struct Filters {
+    filters: Box<[Box<dyn HttpFilter>]>,
+    wait: bool,
+    change_responses: bool,
+    change_forwarding: bool,
+    max_body: usize,
+}
+
+/// The filters that a request has passed, and that its response passes on the way back.
+#[derive(Default)]
+pub(crate) struct PassedFilters<'a> {
+    pub(crate) listener: Option<Arc<Filters>>,
+    pub(crate) rule: Option<&'a Filters>,
+    pub(crate) backend_ref: Option<&'a Filters>,
+    /// See [`FilteredRequest::extensions`].
+    pub(crate) extensions: Extensions,
+}
+
+/// Compiles a filter. `backend` finds the backends that filters have themselves.
+fn compile(filter: &Filter, backend: &mut dyn FnMut(&BackendKey) -> BackendIndex) -> Box<dyn HttpFilter> {
+    match filter {
+        Filter::RequestHeaderModifier(modifier) => Box::new(header_modifier::RequestHeaders::new(modifier)),
+        Filter::ResponseHeaderModifier(modifier) => Box::new(header_modifier::ResponseHeaders::new(modifier)),
+        Filter::RequestRedirect(redirect) => Box::new(request_redirect::Redirect::new(redirect)),
+        Filter::UrlRewrite(rewrite) => Box::new(url_rewrite::Rewrite::new(rewrite)),
+        Filter::Cors(settings) => Box::new(cors::Cors::new(settings)),
+        Filter::RequestMirror(mirror) => {
+            Box::new(request_mirror::Mirror::new(mirror, backend(&mirror.backend)))
+        }
+        Filter::ExternalAuth(auth) => {
+            Box::new(external_auth::ExternalAuth::new(auth, backend(&auth.backend)))
+        }
+        Filter::Fail(cause) => Box::new(fail::Fail::new(cause)),
+    }
+}
+
+/// What a request has become after all filters: the backendRef that takes it, what replaces parts of it, and where copies go.
+type Filtered<'a> = (&'a BackendRef, Rewrites, Vec<MirrorTarget>);
+
+/// Runs the filters of a rule, and then those of the backendRef that was chosen, which it adds to `passed`. Breaks off with
+/// the response of a filter, if one responds.
+pub(crate) async fn run<'a>(
+    rule: &Forward,
+    backend_ref: Option<&'a BackendRef>,
+    mut request: FilteredRequest<'_>,
+    context: &FilterContext<'_>,
+    passed: &mut Option<&'a Filters>,
+) -> Result<ControlFlow<LocalReply, Filtered<'a>>, Fault> {
+    if let Some(reply) = rule.filters.request(&mut request, context).await? {
+        return Ok(ControlFlow::Break(reply));
+    }
+    // HTTPBackendRef: "When a HTTPBackendRef is invalid, 500 status codes MUST be returned for requests that would have
+    // otherwise been routed to an invalid backend." The same holds when no backendRef has a weight.
+    let backend_ref = backend_ref.ok_or(Fault::InvalidBackend)?;
+    *passed = Some(&backend_ref.filters);
+    if let Some(reply) = backend_ref.filters.request(&mut request, context).await? {
+        return Ok(ControlFlow::Break(reply));
+    }
+    Ok(ControlFlow::Continue((backend_ref, request.rewrites, request.mirrors)))
+}
+
+impl Filters {
+    /// Compiles filters that translation has validated. `backend` finds the backends that filters have themselves.
+    pub(crate) fn compile(filters: &[Filter], backend: &mut dyn FnMut(&BackendKey) -> BackendIndex) -> Self {
+        Self::new(filters.iter().map(|filter| compile(filter, backend)).collect())
+    }
+
+    fn new(filters: Box<[Box<dyn HttpFilter>]>) -> Self {
+        Self {
+            wait: filters.iter().any(|filter| filter.waits()),
+            change_responses: filters.iter().any(|filter| filter.changes_responses()),
+            change_forwarding: filters.iter().any(|filter| filter.changes_forwarding()),
+            max_body: filters.iter().map(|filter| filter.max_body()).max().unwrap_or(0),
+            filters,
+        }
+    }
+
+    /// Returns whether any of them waits for another service.
+    pub(crate) fn wait(&self) -> bool {
+        self.wait
+    }
+
+    /// Returns the size in bytes of the largest request body that they have to see as a whole, or 0 if they need none.
+    pub(crate) fn max_body(&self) -> usize {
+        self.max_body
+    }
+
+    /// Applies the filters to a request, up to the first one that responds.
+    pub(crate) async fn request(
+        &self,
+        request: &mut FilteredRequest<'_>,
+        context: &FilterContext<'_>,
+    ) -> Result<Option<LocalReply>, Fault> {
+        if self.change_forwarding
+            && let Some(forwarding) = request.rewrites.forwarding(&context.connection.forwarding)
+        {
+            forwarding.insert_into(request.head);
+            request.rewrites.has_forwarding = true;
+        }
+        for filter in &self.filters {
+            if let Some(reply) = filter.request(request) {
+                return Ok(Some(reply));
+            }
+            if self.wait
+                && let Some(waiting) = filter.request_async(request, context)
+                && let Some(reply) = waiting.await?
+            {
+                return Ok(Some(reply));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Applies the filters to a request that nobody has sent, without those that would have to wait.
+    pub(crate) fn preview(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
+        self.filters.iter().find_map(|filter| filter.request(request))
+    }
+}
+
+impl PassedFilters<'_> {
+    fn iter(&self) -> impl Iterator<Item = &Filters> {
+        // In reverse, the listener has the last word.
+        self.backend_ref.into_iter().chain(self.rule).chain(self.listener.as_deref())
+    }
+
+    /// Returns whether any of them changes responses.
+    pub(crate) fn change_responses(&self) -> bool {
+        self.iter().any(|filters| filters.change_responses)
+    }
+
+    /// Applies the filters to the headers of a response. `is_fault` is [`FilteredResponse::is_fault`].
+    pub(crate) fn response(&self, headers: &mut HeaderMap, is_fault: bool) {
+        let mut response = FilteredResponse { headers, extensions: &self.extensions, is_fault };
+        for filter in self.iter().flat_map(|filters| &filters.filters) {
+            filter.response(&mut response);
+        }
+    }
+}

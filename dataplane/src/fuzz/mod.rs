@@ -1,0 +1,30 @@
+//! Targets for coverage-guided fuzzing. Each panics where a parser breaks a law. `tests/fuzz/run` runs them.
+
+mod connections;
+mod messages;
+
+/// Takes any bytes.
+pub type Target = fn(&[u8]);
+
+/// The targets by name.
+pub const TARGETS: [(&str, Target); 6] = [
+    ("chunk", messages::chunk),
+    ("frame", connections::frame),
+    ("head", messages::head),
+    ("host", messages::host),
+    ("path", messages::path),
+    ("proxy", connections::proxy),
+];
+
+#[cfg(test)]
+mod tests {
+    use base64::prelude::{BASE64_STANDARD, Engine};
+
+    #[test]
+    fn corpora_break_no_law() {
+        for (name, target) in super::TARGETS {
+            let corpus = std::fs::read_to_string(format!("tests/fuzz/{name}.corpus")).expect(name);
+            corpus.lines().for_each(|line| target(&BASE64_STANDARD.decode(line).expect("Base64")));
+        }
+    }
+}

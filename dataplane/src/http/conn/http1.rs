@@ -1,0 +1,214 @@
+//! Serves an HTTP/1 connection: one request after another until it closes.
+
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::{Buf as _, BytesMut};
+use tokio::time::{Instant, Sleep, sleep, timeout};
+
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::{AfterResponse, Downstream, Http1Downstream};
+use crate::codec::fault::Fault;
+use crate::codec::headers::ResponseHead;
+use crate::codec::http1::head_scanner;
+use crate::codec::local_reply;
+use crate::http::proxy::{ConnectionContext, serve};
+use crate::listen::Inbound;
+use crate::net::Conn;
+
+/// How soon the next request of a busy client follows. Until then, its connection does not look for a drain, whose signal all
+/// connections share.
+const PAUSE: Duration = Duration::from_millis(200);
+/// How long to keep reading after a final response, in total and per pause. Closing a socket with unread data
+/// resets the connection, and the client could lose the response.
+const LINGER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(1));
+/// The bytes that a new connection sends without waiting (RFC 6928). More may still be in the kernel, where a reset discards them.
+const FIRST_FLIGHT: u64 = 14_600;
+
+/// Serves HTTP/1 until the connection ends. The head of the first request has been arriving for `waited`.
+pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, waited: Duration) {
+    let context = ConnectionContext::new(inbound);
+    let deadlines = Deadlines::new();
+    let mut timer = pin!(sleep(context.limits().idle));
+    let mut drain = pin!(context.inbound.drain.grace_elapsed());
+    let mut next = BytesMut::new();
+    let mut remaining = request_limit(&context);
+    let mut now = Instant::now();
+    let mut first = Some(waited);
+    loop {
+        deadlines.start(now, None, context.limits().idle);
+        tokio::select! {
+            biased;
+            has_begun = await_request(&conn, &mut next) => if !has_begun { return },
+            () = &mut drain => return close_idle(&conn).await,
+            _ = deadlines.expired(timer.as_mut()) => return close_idle(&conn).await,
+        }
+        // Boxed: a connection is idle most of the time, and this future is most of its size.
+        let served = Box::pin(serve_requests(
+            &conn,
+            next,
+            &context,
+            &deadlines,
+            timer.as_mut(),
+            &mut remaining,
+            first.take(),
+        ));
+        let Some(reusable) = served.await else { return };
+        (next, now) = reusable;
+    }
+}
+
+/// Serves requests until none follows at once. Returns what [`exchange`] does for the last one. `first` is there for the
+/// first request of a connection, with the time for which its head has been arriving.
+async fn serve_requests(
+    conn: &Conn,
+    mut next: BytesMut,
+    context: &ConnectionContext,
+    deadlines: &Deadlines,
+    mut timer: Pin<&mut Sleep>,
+    remaining: &mut u32,
+    first: Option<Duration>,
+) -> Option<(BytesMut, Instant)> {
+    loop {
+        let waited = first.unwrap_or_default();
+        let exchanged = exchange(conn, next, context, deadlines, timer.as_mut(), remaining, waited).await;
+        let (rest, now) = exchanged?;
+        next = rest;
+        // Many clients ask only once, and a burst of them would keep as many of these futures in memory.
+        if first.is_some() {
+            return Some((next, now));
+        }
+        deadlines.start(now, None, PAUSE.min(context.limits().idle));
+        tokio::select! {
+            biased;
+            has_begun = await_request(conn, &mut next) => if !has_begun { return None },
+            _ = deadlines.expired(timer.as_mut()) => return Some((next, now)),
+        }
+    }
+}
+
+/// Reads the first bytes of the next request. Returns `false` if the client closes instead.
+async fn await_request(conn: &Conn, next: &mut BytesMut) -> bool {
+    loop {
+        // RFC 9112 section 2.2 allows empty lines before a request. They are no request yet.
+        while next.starts_with(b"\r\n") {
+            next.advance(2);
+        }
+        if !next.is_empty() {
+            return true;
+        }
+        if !matches!(conn.read(next).await, Ok(true)) {
+            return false;
+        }
+    }
+}
+
+/// Serves one request. Returns the bytes that were read ahead and the time this request ended, if the
+/// connection can carry another.
+async fn exchange(
+    conn: &Conn,
+    next: BytesMut,
+    context: &ConnectionContext,
+    deadlines: &Deadlines,
+    mut timer: Pin<&mut Sleep>,
+    remaining: &mut u32,
+    waited: Duration,
+) -> Option<(BytesMut, Instant)> {
+    let mut downstream = match read_request(conn, next, context, deadlines, timer.as_mut(), waited).await {
+        Ok(downstream) => downstream?,
+        Err(fault) => {
+            reject(conn, &fault, context).await;
+            return None;
+        }
+    };
+    *remaining -= 1;
+    if *remaining == 0 || context.inbound.should_close() {
+        downstream.disable_keep_alive();
+    }
+    let now = serve(&mut downstream, context, deadlines, timer).await.at;
+    let Downstream::H1(downstream) = downstream else { return None };
+    match downstream.after_response() {
+        AfterResponse::KeepAlive => {}
+        AfterResponse::Done
+            if conn.bytes_sent() <= FIRST_FLIGHT && conn.is_flushed() && conn.is_reusable() =>
+        {
+            close_idle(conn).await;
+            return None;
+        }
+        AfterResponse::Done | AfterResponse::Close => {
+            linger(conn).await;
+            return None;
+        }
+        AfterResponse::Reset => return None,
+    }
+    Some((downstream.into_next(), now))
+}
+
+/// Returns how many requests a connection may carry: the limit minus up to 10 %, so that clients do not all
+/// reconnect at once.
+pub(super) fn request_limit(context: &ConnectionContext) -> u32 {
+    let limit = context.limits().requests.max(1);
+    limit.saturating_sub(fastrand::u32(0..=limit / 10)).max(1)
+}
+
+/// Reads the next request head within its time limit, of which `waited` is over. Returns `None` if the client closed instead.
+async fn read_request(
+    conn: &Conn,
+    mut next: BytesMut,
+    context: &ConnectionContext,
+    deadlines: &Deadlines,
+    timer: Pin<&mut Sleep>,
+    waited: Duration,
+) -> Result<Option<Downstream>, Fault> {
+    let limits = context.limits();
+    let late = async {
+        // Only a head that does not arrive at once needs a timer.
+        let left = limits.head_time.saturating_sub(waited);
+        deadlines.start(Instant::now(), Some(left), left);
+        deadlines.expired(timer).await
+    };
+    let head = tokio::select! {
+        biased;
+        head = head_scanner::read_head(conn, &mut next, limits.head_bytes as usize) => head?,
+        _ = late => return Err(Fault::ClientTooSlow),
+    };
+    Ok(head.map(|(request, framing)| {
+        Downstream::H1(Box::new(Http1Downstream::new(request, framing, next, conn.clone())))
+    }))
+}
+
+/// Responds to bytes that are not a valid request, then closes.
+async fn reject(conn: &Conn, fault: &Fault, context: &ConnectionContext) {
+    let Some(status) = fault.status() else { return };
+    context.inbound.shared.metrics.malformed(fault.reason());
+    let (headers, body) = local_reply::body(fault);
+    let response = ResponseHead::new(status, &headers);
+    let framing = response.framing(false, false, false);
+    conn.put(|out| {
+        response.write_http1(framing, Some("close"), out);
+        out.extend_from_slice(&body);
+    });
+    linger(conn).await;
+}
+
+/// Closes an idle connection.
+async fn close_idle(conn: &Conn) {
+    // Best effort: the connection ends either way.
+    let _ = timeout(LINGER.1, conn.close()).await;
+}
+
+/// Closes after a response so that the client receives all of it.
+async fn linger(conn: &Conn) {
+    let (whole, pause) = LINGER;
+    let lingering = async {
+        let mut rest = BytesMut::new();
+        let mut more = conn.close().await.is_ok();
+        while more {
+            rest.clear();
+            more = matches!(timeout(pause, conn.read(&mut rest)).await, Ok(Ok(true)));
+        }
+    };
+    // After the total time the connection is dropped as it is.
+    let _ = timeout(whole, lingering).await;
+}

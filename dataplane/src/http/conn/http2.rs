@@ -1,0 +1,178 @@
+//! Serves an HTTP/2 connection, with a task for each stream.
+
+use std::future::poll_fn;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use pingora::protocols::Stream;
+use pingora::protocols::http::v2::server::{default_h2_options, handshake};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, Sleep, sleep, timeout};
+
+use super::http1::request_limit;
+use crate::backend::connection_window;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::http2::conn::Http2Conn;
+use crate::codec::http2::downstream::Http2Downstream;
+use crate::codec::http2::frame_limit::ClientFrames;
+use crate::http::proxy::{ConnectionContext, serve};
+use crate::listen::Inbound;
+use crate::net::{Budget, Conn, Step};
+
+type Connection = h2::server::Connection<Stream, Bytes>;
+
+/// Malformed requests that a connection survives. Valid requests in between do not reset the count.
+const MAX_MALFORMED: u32 = 32;
+/// Streams that the client may reset before their response has ended ("rapid reset", CVE-2023-44487): each costs a backend a
+/// request. Those that end orderly, and time, make up for others. A client that cancels every second request, or a hundred at once
+/// and then some more, is fine.
+const MAX_RESETS: u32 = 500;
+const RESETS_PER_SECOND: u64 = 10;
+/// The flow-control window for the body of a request. The connection's window has room for all streams, so that
+/// stalled uploads do not hold up the others.
+const STREAM_WINDOW: u32 = 256 * 1024;
+/// Response bytes buffered per stream, beside the chunk that waits for room: two frames of the usual size.
+const SEND_BUFFER: usize = 32 * 1024;
+/// How long a client may take to react to GOAWAY.
+const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a client that is sent away may take to read why. Closing with unread frames resets the connection, and the kernel
+/// drops what it has not sent yet.
+const LINGER: Duration = Duration::from_millis(500);
+
+/// Serves HTTP/2 until the connection ends, which also ends its streams.
+pub(crate) async fn serve_http2(conn: Conn, inbound: Arc<Inbound>) {
+    let context = Arc::new(ConnectionContext::new(inbound));
+    let limits = context.limits();
+    let mut options = default_h2_options();
+    options
+        .max_concurrent_streams(limits.streams)
+        .max_header_list_size(limits.head_bytes)
+        .initial_window_size(STREAM_WINDOW)
+        .initial_connection_window_size(connection_window(STREAM_WINDOW, limits.streams as usize))
+        .max_send_buffer_size(SEND_BUFFER);
+    let (conn, frames) = Http2Conn::from_client(conn);
+    let shaken = timeout(limits.head_time, handshake(Box::new(conn), Some(options))).await;
+    let Ok(Ok(mut connection)) = shaken else { return };
+    // Each returns whether the client has reset it.
+    let mut streams = JoinSet::new();
+    accept_streams(&mut connection, &mut streams, &frames, &context).await;
+    // The remaining streams notice that the client is gone. Each still writes its access log line.
+    drop(connection);
+    while streams.join_next().await.is_some() {}
+}
+
+/// Accepts streams until the connection is to be dropped.
+///
+/// h2 ends a graceful shutdown when the client has answered a PING and all streams are closed. Clients that never
+/// answer get [`GOAWAY_TIMEOUT`].
+async fn accept_streams(
+    connection: &mut Connection,
+    streams: &mut JoinSet<bool>,
+    frames: &ClientFrames,
+    context: &Arc<ConnectionContext>,
+) {
+    let limits = context.limits();
+    let (mut malformed, mut remaining) = (0, request_limit(context));
+    let mut resets = Budget::new(MAX_RESETS, RESETS_PER_SECOND);
+    let mut goaway_sent: Option<Instant> = None;
+    let mut idle_since = Instant::now();
+    let mut drain = pin!(context.inbound.drain.started());
+    let mut timer = pin!(sleep(limits.idle));
+    loop {
+        let accepted = tokio::select! {
+            biased;
+            () = &mut drain, if goaway_sent.is_none() => {
+                goaway_sent = Some(go_away(connection, timer.as_mut()));
+                continue;
+            }
+            accepted = connection.accept() => accepted,
+            () = poll_fn(|_| frames.poll_used_up()) => return calm(connection, context, "frames").await,
+            Some(ended) = streams.join_next(), if !streams.is_empty() => {
+                match ended {
+                    Ok(true) if resets.spend(1) => return calm(connection, context, "resets").await,
+                    Ok(true) => {}
+                    _ => resets.earn(1),
+                }
+                if streams.is_empty() {
+                    idle_since = Instant::now();
+                    let pause = if goaway_sent.is_some() { GOAWAY_TIMEOUT } else { limits.idle };
+                    timer.as_mut().reset(idle_since + pause);
+                }
+                continue;
+            }
+            () = &mut timer, if streams.is_empty() => {
+                // The client may still be reading the end of a response, which h2 has buffered.
+                let is_reading = connection.has_streams() && idle_since.elapsed() < limits.idle;
+                match goaway_sent {
+                    None => goaway_sent = Some(go_away(connection, timer.as_mut())),
+                    Some(_) if is_reading => timer.as_mut().reset(Instant::now() + GOAWAY_TIMEOUT),
+                    Some(_) => return,
+                }
+                continue;
+            }
+        };
+        let (request, response) = match accepted {
+            Some(Ok(stream)) => stream,
+            Some(Err(error)) if is_rapid_reset(&error) => {
+                return context.inbound.shared.metrics.refused("resets");
+            }
+            Some(Err(_)) | None => return,
+        };
+        let Some(mut stream) = Http2Downstream::accept(request, response) else {
+            malformed += 1;
+            if malformed == MAX_MALFORMED {
+                return calm(connection, context, "malformed").await;
+            }
+            continue;
+        };
+        if goaway_sent.is_some_and(|at| at.elapsed() > GOAWAY_TIMEOUT) {
+            if streams.is_empty() {
+                return;
+            }
+            stream.reset(h2::Reason::REFUSED_STREAM);
+            continue;
+        }
+        frames.record_request();
+        streams.spawn(serve_stream(Box::new(stream), Arc::clone(context)));
+        remaining = remaining.saturating_sub(1);
+        let is_last = remaining == 0 || context.inbound.shared.overload.stops(Step::KeepAlive);
+        if is_last && goaway_sent.is_none() {
+            goaway_sent = Some(go_away(connection, timer.as_mut()));
+        }
+    }
+}
+
+/// Closes the connection of a client that is a burden to others. The reason is for metrics.
+async fn calm(connection: &mut Connection, context: &ConnectionContext, reason: &'static str) {
+    context.inbound.shared.metrics.refused(reason);
+    connection.abrupt_shutdown(h2::Reason::ENHANCE_YOUR_CALM);
+    // The client may have left no room for it.
+    let _ = timeout(GOAWAY_TIMEOUT, poll_fn(|cx| connection.poll_closed(cx))).await;
+    sleep(LINGER).await;
+}
+
+/// Returns whether h2 has closed a connection because its client resets streams before they are accepted. Its other limits, which
+/// few clients can reach before ours, look the same.
+fn is_rapid_reset(error: &h2::Error) -> bool {
+    error.is_library() && error.reason() == Some(h2::Reason::ENHANCE_YOUR_CALM)
+}
+
+/// Sends the first GOAWAY of two: streams that are already on their way are still accepted (RFC 9113 section 6.8).
+/// Returns the current time.
+fn go_away(connection: &mut Connection, timer: Pin<&mut Sleep>) -> Instant {
+    let now = Instant::now();
+    connection.graceful_shutdown();
+    timer.reset(now + GOAWAY_TIMEOUT);
+    now
+}
+
+/// Serves a request. Returns whether the client has reset the stream.
+async fn serve_stream(stream: Box<Http2Downstream>, context: Arc<ConnectionContext>) -> bool {
+    let deadlines = Deadlines::new();
+    let mut timer = pin!(sleep(context.limits().idle));
+    let mut downstream = Downstream::H2(stream);
+    serve(&mut downstream, &context, &deadlines, timer.as_mut()).await.is_abandoned
+}

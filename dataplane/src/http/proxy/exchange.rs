@@ -1,0 +1,239 @@
+//! One exchange with an endpoint: the request body is sent while the response is received.
+
+use std::future::poll_fn;
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::task::Poll;
+
+use http::{HeaderMap, StatusCode};
+
+use super::tunnel;
+use super::upload::Upload;
+use crate::backend::persistence::Session;
+use crate::backend::upstream::{Upstream, is_interim};
+use crate::codec::body::BodyWriter;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::codec::headers::ResponseHead;
+use crate::codec::local_reply::is_grpc;
+use crate::filters::PassedFilters;
+use crate::listen::Inbound;
+use crate::settings::Limits;
+use crate::telemetry::traces::request::grpc_status;
+
+/// How the response to the client differs from the endpoint's.
+#[derive(Clone, Copy)]
+pub(super) struct ResponseOptions<'a> {
+    /// The filters that change it.
+    pub(super) filters: &'a PassedFilters<'a>,
+    /// The client's session, if it needs a token to stay on this endpoint.
+    pub(super) session: Option<(&'a Session, SocketAddr)>,
+    /// The value of `x-postern-route`.
+    pub(super) route: Option<&'a str>,
+    /// The client's connection. It decides when the response head is written whether it closes after this
+    /// response.
+    pub(super) inbound: &'a Inbound,
+    pub(super) limits: &'a Limits,
+}
+
+/// How far a response got, including one that broke off.
+#[derive(Debug, Default)]
+pub(super) struct ResponseProgress {
+    /// The status that was sent to the client.
+    pub(super) status: Option<StatusCode>,
+    /// When the response head arrived from the endpoint.
+    pub(super) first_byte: Option<tokio::time::Instant>,
+    /// Body bytes passed on to the client.
+    pub(super) bytes: u64,
+    /// Whether the request is a gRPC call.
+    pub(super) is_grpc: bool,
+    /// Its status, once it is known.
+    pub(super) grpc_status: Option<u8>,
+}
+
+impl ResponseProgress {
+    /// Looks for the status of a gRPC call in headers or trailers.
+    pub(super) fn read_grpc_status(&mut self, headers: &HeaderMap) {
+        if self.is_grpc {
+            self.grpc_status = grpc_status(headers).or(self.grpc_status);
+        }
+    }
+}
+
+/// Waits for the response head while the request body is sent. Passes interim responses on to the client.
+pub(super) async fn receive_head(
+    downstream: &mut Downstream,
+    upstream: &mut Upstream,
+    upload: &mut Upload,
+    deadlines: &Deadlines,
+) -> Result<(), Fault> {
+    loop {
+        read_response_head(downstream, upstream, upload, deadlines).await?;
+        deadlines.record_activity();
+        let head = upstream.head();
+        if !is_interim(head.status) {
+            return Ok(());
+        }
+        if downstream.accepts_interim() {
+            downstream.interim(&head).await?;
+        }
+    }
+}
+
+/// Passes the response on to the client, whose head has been received. The request cannot be sent again afterwards.
+pub(super) async fn respond(
+    downstream: &mut Downstream,
+    mut upstream: Upstream,
+    upload: &mut Upload,
+    options: &ResponseOptions<'_>,
+    deadlines: &Deadlines,
+    progress: &mut ResponseProgress,
+) -> Result<(), Fault> {
+    let now = tokio::time::Instant::now();
+    progress.first_byte = Some(now);
+    if progress.is_grpc && !is_grpc(upstream.head().headers) {
+        // Any client may claim to make a call, and only a backend makes it one.
+        deadlines.set_idle(now, options.limits.idle);
+        deadlines.require_bytes(options.limits.idle_bytes);
+    }
+    upload.answered();
+    if upstream.head().status == StatusCode::SWITCHING_PROTOCOLS {
+        return Box::pin(tunnel::run(downstream, upstream, upload, options, deadlines, progress)).await;
+    }
+
+    let copied = copy_response(downstream, &mut upstream, upload, options, deadlines, progress).await;
+    match &copied {
+        Ok(()) if upload.is_sent() => upstream.return_to_pool(options.limits),
+        Err(Fault::ClientGone) if downstream.can_cancel() => upstream.cancel(),
+        Ok(()) | Err(_) => {}
+    }
+    copied
+}
+
+/// Copies the response to the client, while the rest of the request body is sent.
+async fn copy_response(
+    downstream: &mut Downstream,
+    upstream: &mut Upstream,
+    upload: &mut Upload,
+    options: &ResponseOptions<'_>,
+    deadlines: &Deadlines,
+    progress: &mut ResponseProgress,
+) -> Result<(), Fault> {
+    let ended = upstream.is_done()?;
+    let mut writer = write_head(downstream, &upstream.head(), ended, options)?;
+    progress.status = Some(upstream.head().status);
+    progress.read_grpc_status(upstream.head().headers);
+    let mut response = pin!(copy_response_body(upstream, &mut writer, deadlines, progress));
+    while !upload.is_sent() {
+        tokio::select! {
+            biased;
+            // The end of the response ends the exchange.
+            response = &mut response => return response,
+            sent = upload.send(downstream, deadlines) => sent?,
+        }
+    }
+    response.await
+}
+
+/// Waits for the next response head while the request body is sent.
+async fn read_response_head(
+    downstream: &mut Downstream,
+    upstream: &mut Upstream,
+    upload: &mut Upload,
+    deadlines: &Deadlines,
+) -> Result<(), Fault> {
+    let mut head = pin!(upstream.read_head());
+    while !upload.is_sent() {
+        tokio::select! {
+            biased;
+            head = &mut head => return head,
+            sent = upload.send(downstream, deadlines) => sent?,
+        }
+    }
+    tokio::select! {
+        biased;
+        head = &mut head => head,
+        () = downstream.closed() => Err(Fault::ClientGone),
+    }
+}
+
+impl ResponseOptions<'_> {
+    /// Returns the endpoint's headers as the client gets them, or `None` if they stay as they are.
+    pub(super) fn changed(&self, headers: &HeaderMap) -> Option<HeaderMap> {
+        let mut changed = None;
+        if self.filters.change_responses() {
+            self.filters.response(changed.insert(headers.clone()), false);
+        }
+        // After the filters: a header modifier cannot end the session.
+        if let Some((session, endpoint)) = self.session {
+            session.insert_token(changed.get_or_insert_with(|| headers.clone()), endpoint);
+        }
+        changed
+    }
+}
+
+fn write_head(
+    downstream: &mut Downstream,
+    head: &ResponseHead<'_>,
+    ended: bool,
+    options: &ResponseOptions<'_>,
+) -> Result<BodyWriter, Fault> {
+    let closing = options.inbound.should_close();
+    let changed = options.changed(head.headers);
+    let headers = changed.as_ref().unwrap_or(head.headers);
+    downstream.respond(&ResponseHead { route: options.route, headers, ..*head }, ended, closing)
+}
+
+/// Copies the response body to the client. Data is flushed when the endpoint pauses or the buffer is full.
+async fn copy_response_body(
+    upstream: &mut Upstream,
+    writer: &mut BodyWriter,
+    deadlines: &Deadlines,
+    progress: &mut ResponseProgress,
+) -> Result<(), Fault> {
+    let trailers = loop {
+        // Checked before flushing, so that the last chunk and the end of the body leave in one write.
+        if writer.is_complete() || upstream.is_done()? {
+            break None;
+        }
+        if writer.is_full() {
+            flush_to_client(writer, deadlines).await?;
+            deadlines.record_activity();
+        }
+        let chunk = {
+            let mut read = pin!(upstream.read_body());
+            poll_fn(|cx| {
+                if let Poll::Ready(chunk) = read.as_mut().poll(cx) {
+                    return Poll::Ready(chunk);
+                }
+                match writer.poll_flush(cx) {
+                    Poll::Ready(Err(_)) => return Poll::Ready(Err(Fault::ClientGone)),
+                    Poll::Ready(Ok(())) | Poll::Pending => {}
+                }
+                writer.poll_closed(cx).map(|()| Err(Fault::ClientGone))
+            })
+            .await?
+        };
+        deadlines.record_activity();
+        match chunk {
+            Some(chunk) => {
+                progress.bytes += chunk.len() as u64;
+                writer.write(chunk).map_err(|_| Fault::Upstream("more than announced".into()))?;
+            }
+            None => break upstream.read_trailers().await?,
+        }
+    };
+    if let Some(trailers) = &trailers {
+        progress.read_grpc_status(trailers);
+    }
+    writer.finish(trailers).map_err(|_| Fault::Upstream("less than announced".into()))?;
+    flush_to_client(writer, deadlines).await
+}
+
+async fn flush_to_client(writer: &mut BodyWriter, deadlines: &Deadlines) -> Result<(), Fault> {
+    deadlines.set_awaits_reader(true);
+    let flushed = writer.flush(deadlines).await;
+    deadlines.set_awaits_reader(false);
+    flushed.map_err(|_| Fault::ClientGone)
+}

@@ -1,0 +1,66 @@
+//! Filters of listeners (GEP-5224): they see a request before a rule is selected, and what they change decides which one that is.
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use pingora::http::RequestHeader;
+use postern_config::routing;
+use tokio::time::Instant;
+
+use super::ConnectionContext;
+use super::record::RequestRecord;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::target::{self, Rewrites};
+use crate::filters::{FilterContext, FilteredRequest, Filters, PassedFilters};
+use crate::state::State;
+
+/// Returns the filters of the listener that a request is for, if it has any, with its name.
+pub(super) fn find(
+    request: &RequestHeader,
+    context: &ConnectionContext,
+    state: &State,
+) -> Option<(Arc<str>, Arc<Filters>)> {
+    // Few Gateways have such filters.
+    if state.listener_filters.is_empty() {
+        return None;
+    }
+    let (listener, filters) = state.filters(&context.inbound, &routing::host(target::authority(request)))?;
+    Some((Arc::clone(listener), Arc::clone(filters)))
+}
+
+/// Runs the filters of the listener, which are the first that a request passes. Returns what the request has become, or the response
+/// of a filter, if one responds.
+pub(super) async fn run(
+    downstream: &mut Downstream,
+    context: &ConnectionContext,
+    state: &State,
+    rewrites: Rewrites,
+    deadlines: &Deadlines,
+    passed: &mut PassedFilters<'_>,
+    record: &mut RequestRecord,
+) -> Result<ControlFlow<LocalReply, Rewrites>, Fault> {
+    let PassedFilters { listener: Some(filters), extensions, .. } = passed else {
+        return Ok(ControlFlow::Continue(rewrites));
+    };
+    let body = match filters.max_body() {
+        0 => Bytes::new(),
+        limit => record.upload.read_ahead(downstream, limit, deadlines).await?,
+    };
+    let filter_context = FilterContext { state, connection: context, body, trace: &record.trace };
+    // Filters get a copy of the head, because watching the client takes all of its session.
+    let mut head = Box::new(downstream.request().clone());
+    let mut request = FilteredRequest::new(&mut head, rewrites, None, &context.inbound, extensions);
+    let reply = tokio::select! {
+        biased;
+        reply = filters.request(&mut request, &filter_context) => reply?,
+        () = downstream.closed() => return Err(Fault::ClientGone),
+    };
+    let rewrites = request.rewrites;
+    *downstream.request_mut() = *head;
+    deadlines.pause(Instant::now());
+    Ok(reply.map_or_else(|| ControlFlow::Continue(rewrites), ControlFlow::Break))
+}

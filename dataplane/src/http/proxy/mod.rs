@@ -1,0 +1,358 @@
+//! The life of an HTTP request, from its head to its line in the access log.
+//!
+//! [`serve`] is all of it. The loops of a connection ([`http1`], [`http2`]) read request heads and call it.
+//! The protocols stay behind [`Downstream`] and [`upstream::Upstream`].
+
+mod exchange;
+mod listener_filters;
+pub(crate) mod mirror;
+mod record;
+mod retry;
+mod tunnel;
+mod upload;
+mod upstream_call;
+
+use std::ops::ControlFlow;
+use std::pin::Pin;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use http::Extensions;
+use pingora::http::RequestHeader;
+use postern_config::routing;
+use postern_config::{AppProtocol, Timeouts};
+use tokio::time::{Instant, Sleep};
+
+use self::exchange::ResponseOptions;
+use self::record::RequestRecord;
+use self::upload::Upload;
+use self::upstream_call::UpstreamCall;
+use crate::backend::persistence;
+use crate::codec::deadlines::{Deadlines, Expired};
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::codec::forwarding::Forwarding;
+use crate::codec::http1::head_scanner;
+use crate::codec::local_reply::{self, LocalReply};
+use crate::codec::sanitize;
+use crate::codec::target::{self, Rewrites};
+use crate::filters::{self, FilterContext, FilteredRequest, PassedFilters};
+use crate::listen::Inbound;
+use crate::net::Step;
+use crate::settings::Limits;
+use crate::state::{self, Action, Behavior, NoListener, State};
+use crate::telemetry::traces::request::RequestTrace;
+
+type StateGuard = arc_swap::Guard<Arc<State>>;
+
+/// What the requests of a connection have in common.
+pub(crate) struct ConnectionContext {
+    pub(crate) inbound: Arc<Inbound>,
+    pub(crate) forwarding: Forwarding,
+}
+
+/// How a request has ended.
+pub(super) struct Ended {
+    pub(super) at: Instant,
+    /// Whether the client has left, or has reset the stream, before the end of the response.
+    pub(super) is_abandoned: bool,
+}
+
+/// The rule that takes a request.
+struct MatchedRoute {
+    listener: Arc<str>,
+    action: Arc<Action>,
+    /// What replaces parts of the head, unless filters of the rule change it.
+    rewrites: Rewrites,
+    /// How many bytes of the path follow the matched prefix.
+    after_prefix: Option<usize>,
+}
+
+impl ConnectionContext {
+    pub(super) fn new(inbound: Arc<Inbound>) -> Self {
+        Self { forwarding: Forwarding::new(&inbound), inbound }
+    }
+
+    pub(crate) fn limits(&self) -> &Limits {
+        &self.inbound.shared.settings.limits
+    }
+
+    /// Returns the value of `x-postern-route` for a rule, if responses carry that header.
+    fn label<'a>(&self, matched: &'a MatchedRoute) -> Option<&'a str> {
+        let wanted = self.inbound.shared.settings.route_header;
+        if wanted { matched.action.rule.label.to_str().ok() } else { None }
+    }
+}
+
+/// Serves a request whose head was read, from routing to the access log.
+pub(super) async fn serve(
+    downstream: &mut Downstream,
+    context: &ConnectionContext,
+    deadlines: &Deadlines,
+    mut timer: Pin<&mut Sleep>,
+) -> Ended {
+    let began = Instant::now();
+    let _active = context.inbound.shared.metrics.active();
+    deadlines.start(began, None, context.limits().idle);
+    deadlines.require_bytes(context.limits().idle_bytes);
+    let mut record = RequestRecord { upload: Upload::new(downstream.has_body()), ..RequestRecord::default() };
+    record.progress.is_grpc = local_reply::is_grpc(&downstream.request().headers);
+    let mut filters = PassedFilters::default();
+    let routed = route(downstream, context, deadlines, timer.as_mut(), &mut filters, &mut record).await;
+    let (matched, state) = match routed {
+        Ok(ControlFlow::Continue(routed)) => routed,
+        ended => {
+            let outcome = ended.map(ControlFlow::break_value);
+            conclude(downstream, outcome, &filters, None, &mut record).await;
+            return record.report(downstream, context, None, began);
+        }
+    };
+    deadlines.set_request(began, matched.timeouts().request);
+    let outcome = tokio::select! {
+        biased;
+        outcome = forward(downstream, context, &matched, state, deadlines, &mut filters, &mut record) => outcome,
+        expired = deadlines.expired(timer) => Err(overdue(expired, downstream, &record)),
+    };
+    conclude(downstream, outcome, &filters, context.label(&matched), &mut record).await;
+    record.report(downstream, context, Some(&matched), began)
+}
+
+/// Returns the fault of a request for which a timeout has expired.
+fn overdue(expired: Expired, downstream: &Downstream, record: &RequestRecord) -> Fault {
+    match expired {
+        Expired::Deadline => Fault::Timeout,
+        Expired::Idle if record.upload.awaits_client(downstream) => Fault::ClientTooSlow,
+        Expired::Idle => Fault::Idle,
+    }
+}
+
+/// Selects the rule for a request, once the filters of its listener have seen it. Returns it with the state that it belongs to, or
+/// the response of a filter, if one responds.
+async fn route(
+    downstream: &mut Downstream,
+    context: &ConnectionContext,
+    deadlines: &Deadlines,
+    timer: Pin<&mut Sleep>,
+    filters: &mut PassedFilters<'_>,
+    record: &mut RequestRecord,
+) -> Result<ControlFlow<LocalReply, (MatchedRoute, StateGuard)>, Fault> {
+    if context.inbound.shared.overload.stops(Step::Requests) {
+        return Err(Fault::Overload);
+    }
+    head_scanner::check(downstream.request())?;
+    sanitize::sanitize(downstream.request_mut(), context.inbound.is_trusted_proxy)?;
+    let mut rewrites = Rewrites::normalized(downstream.request());
+    let mut state = context.inbound.shared.state.load();
+    if let Some(tracer) = &state.tracer {
+        record.trace = RequestTrace::begin(tracer, downstream.request(), &context.inbound);
+    }
+    if let Some((listener, found)) = listener_filters::find(downstream.request(), context, &state) {
+        record.listener = Some(listener);
+        filters.listener = Some(found);
+        state = without_slot(state);
+        // Boxed: few Gateways have such filters, and this future would enlarge that of every connection.
+        let filtering = Box::pin(listener_filters::run(
+            downstream, context, &state, rewrites, deadlines, filters, record,
+        ));
+        let filtered = tokio::select! {
+            biased;
+            filtered = filtering => filtered?,
+            expired = deadlines.expired(timer) => return Err(overdue(expired, downstream, record)),
+        };
+        match filtered {
+            ControlFlow::Continue(filtered) => rewrites = filtered,
+            ControlFlow::Break(reply) => return Ok(ControlFlow::Break(reply)),
+        }
+    }
+    let matched = select(downstream.request(), context, &state, rewrites, record)?;
+    Ok(ControlFlow::Continue((matched, state)))
+}
+
+/// Selects the rule for a request.
+fn select(
+    head: &RequestHeader,
+    context: &ConnectionContext,
+    state: &State,
+    rewrites: Rewrites,
+    record: &mut RequestRecord,
+) -> Result<MatchedRoute, Fault> {
+    let host = routing::host(target::authority(head));
+    let listener = state.listener(&context.inbound, &host).map_err(|error| match error {
+        NoListener::NotFound => Fault::NoRoute,
+        NoListener::Misdirected => Fault::Misdirected,
+    })?;
+    let target = rewrites.path_and_query(head);
+    let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
+    let request = routing::Request { host: &host, path, query, method: &head.method, headers: &head.headers };
+    let selected = listener.select(&request).map_err(|routing::TooLong| Fault::HeadTooLarge)?;
+    let selected = selected.ok_or(Fault::NoRoute)?;
+    if listener.is_ambiguous(&request, selected.candidate) {
+        return Err(Fault::Malformed("servers could read the path as that of another rule"));
+    }
+    // The filters of a listener may have told a service about the trace already.
+    if record.listener.is_none() {
+        record.trace.resample(selected.candidate.route(), head, &context.inbound);
+    }
+    record.trace.matched(request.method, selected.candidate);
+    Ok(MatchedRoute {
+        listener: Arc::clone(listener.name()),
+        action: Arc::clone(selected.action),
+        after_prefix: selected.candidate.after_prefix(path).map(str::len),
+        rewrites,
+    })
+}
+
+/// Returns a state that may be held for long. Each thread has few slots for guards, and without a free one, loading the state costs
+/// all requests more.
+fn without_slot(state: StateGuard) -> StateGuard {
+    StateGuard::from_inner(StateGuard::into_inner(state))
+}
+
+/// Runs the filters of a rule and forwards the request to one of its backends. Returns the response of a filter,
+/// if one responds.
+async fn forward<'a>(
+    downstream: &mut Downstream,
+    context: &ConnectionContext,
+    matched: &'a MatchedRoute,
+    state: StateGuard,
+    deadlines: &Deadlines,
+    filters: &mut PassedFilters<'a>,
+    record: &mut RequestRecord,
+) -> Result<Option<LocalReply>, Fault> {
+    let rule = match &matched.action.behavior {
+        Behavior::Forward(rule) => rule,
+        Behavior::Fail(fault) => return Err(invalid(Fault::InvalidRule, fault)),
+    };
+    let backend_ref = rule.backends.choose();
+    // Read before filters change the headers.
+    let (headers, scheme) = (&downstream.request().headers, context.inbound.scheme());
+    let session = backend_ref.and_then(|chosen| persistence::find(chosen, &state, headers, scheme));
+    filters.rule = Some(&rule.filters);
+    let state = if rule.filters.wait() { without_slot(state) } else { state };
+    let body = match rule.filters.max_body() {
+        0 => Bytes::new(),
+        // Boxed: few rules need it, and its future would enlarge that of every connection.
+        limit => Box::pin(record.upload.read_ahead(downstream, limit, deadlines)).await?,
+    };
+    let filter_context = FilterContext { state: &state, connection: context, body, trace: &record.trace };
+    let PassedFilters { backend_ref: passed, extensions, .. } = &mut *filters;
+    let filtered = if rule.filters.wait() {
+        // Filters get a copy of the head, because watching the client takes all of its session.
+        let mut head = Box::new(downstream.request().clone());
+        let request = matched.filtered_request(&mut head, context, extensions);
+        let filtered = tokio::select! {
+            biased;
+            filtered = Box::pin(filters::run(rule, backend_ref, request, &filter_context, passed)) => filtered?,
+            () = downstream.closed() => return Err(Fault::ClientGone),
+        };
+        *downstream.request_mut() = *head;
+        // The backend has the whole idle timeout, however long a decision has taken.
+        deadlines.pause(Instant::now());
+        filtered
+    } else {
+        let request = matched.filtered_request(downstream.request_mut(), context, extensions);
+        filters::run(rule, backend_ref, request, &filter_context, passed).await?
+    };
+    let (backend_ref, rewrites, mirrors) = match filtered {
+        ControlFlow::Continue(filtered) => filtered,
+        ControlFlow::Break(reply) => return Ok(Some(reply)),
+    };
+    let backend_index = match &backend_ref.target {
+        state::Target::Backend(index) => *index,
+        state::Target::Invalid(fault) => return Err(invalid(Fault::InvalidBackend, fault)),
+    };
+    let backend = Arc::clone(state.backend(backend_index));
+    let copies = mirror::start(&mirrors, &rewrites, downstream, &state, context, &record.trace);
+    record.upload.copy_to(copies);
+    if backend_ref.protocol == AppProtocol::H2c && downstream.is_grpc_call() {
+        // The messages of a stream may be as far apart as its application likes.
+        deadlines.set_idle(Instant::now(), context.limits().tunnel_idle);
+    }
+    // A tunnel may live for hours and must not keep a whole configuration alive.
+    drop(state);
+    record.backend = Some(Arc::clone(&backend.name));
+    let mut call = UpstreamCall {
+        context,
+        deadlines,
+        protocol: backend_ref.protocol,
+        backend,
+        backend_index,
+        rewrites,
+        limit: rule.timeouts.backend_request,
+        retry: rule.retry.as_ref(),
+        session: session.as_deref(),
+        options: ResponseOptions {
+            filters,
+            session: None,
+            route: context.label(matched),
+            inbound: &context.inbound,
+            limits: context.limits(),
+        },
+    };
+    call.run(downstream, record).await.map(|()| None)
+}
+
+/// Logs why translation has rejected a rule or a backendRef, which the status of the route says, too.
+pub(crate) fn invalid(fault: Fault, cause: &postern_config::Fault) -> Fault {
+    tracing::debug!(reason = cause.reason, message = cause.message, "rule or backendRef is invalid");
+    fault
+}
+
+/// Sends the local reply that a filter or a fault asks for. A response that has begun is aborted instead.
+async fn conclude(
+    downstream: &mut Downstream,
+    outcome: Result<Option<LocalReply>, Fault>,
+    filters: &PassedFilters<'_>,
+    label: Option<&str>,
+    record: &mut RequestRecord,
+) {
+    if let Some(status) = record.progress.status {
+        record.status = status.as_u16();
+    }
+    let reply = match outcome {
+        Ok(None) => return,
+        Ok(Some(reply)) => {
+            record.reason = reply.reason;
+            reply
+        }
+        Err(fault) => {
+            tracing::debug!(reason = fault.reason(), cause = fault.cause(), "request failed");
+            record.reason = Some(fault.reason());
+            record.is_abandoned = matches!(fault, Fault::ClientGone);
+            if let (Fault::Reset(code), true) = (&fault, downstream.is_grpc_call()) {
+                // Servers end calls like this when their deadline is over, which only the client can tell from a cancellation.
+                (record.is_aborted, record.progress.grpc_status) = (true, Some(fault.grpc_status()));
+                return downstream.reset(*code);
+            }
+            let Some(status) = fault.status().filter(|_| !downstream.is_response_started()) else {
+                record.is_aborted = true;
+                return downstream.abort();
+            };
+            if fault.closes_connection() {
+                downstream.disable_keep_alive();
+            }
+            LocalReply::fault(&fault, status, &downstream.request().headers)
+        }
+    };
+    record.progress.read_grpc_status(&reply.headers);
+    record.status = reply.send(downstream, filters, label).await;
+}
+
+impl MatchedRoute {
+    fn timeouts(&self) -> Timeouts {
+        match &self.action.behavior {
+            Behavior::Forward(rule) => rule.timeouts,
+            Behavior::Fail(_) => Timeouts::default(),
+        }
+    }
+
+    /// Prepares the request for filters.
+    fn filtered_request<'a>(
+        &self,
+        head: &'a mut RequestHeader,
+        context: &ConnectionContext,
+        extensions: &'a mut Extensions,
+    ) -> FilteredRequest<'a> {
+        FilteredRequest::new(head, self.rewrites.clone(), self.after_prefix, &context.inbound, extensions)
+    }
+}

@@ -1,0 +1,85 @@
+//! What is known of a request when it ends, for metrics and the access log.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use postern_config::routing;
+use tokio::time::Instant;
+
+use super::exchange::ResponseProgress;
+use super::upload::Upload;
+use super::{ConnectionContext, Ended, MatchedRoute};
+use crate::codec::downstream::Downstream;
+use crate::codec::target;
+use crate::telemetry::report::{Report, Times};
+use crate::telemetry::traces::request::{RequestTrace, status_name};
+
+/// What the report on a request needs, collected while it is served.
+#[derive(Default)]
+pub(super) struct RequestRecord {
+    pub(super) status: u16,
+    pub(super) reason: Option<&'static str>,
+    /// See [`Ended::is_abandoned`].
+    pub(super) is_abandoned: bool,
+    /// The listener whose filters the request has reached.
+    pub(super) listener: Option<Arc<str>>,
+    pub(super) backend: Option<Arc<str>>,
+    pub(super) endpoint: Option<SocketAddr>,
+    pub(super) tries: u32,
+    /// Whether anything of the request was sent to the endpoint that was tried last.
+    pub(super) is_sent: bool,
+    pub(super) connect: Option<Duration>,
+    pub(super) upload: Upload,
+    pub(super) progress: ResponseProgress,
+    /// Whether the response was broken off, or never begun.
+    pub(super) is_aborted: bool,
+    pub(super) trace: RequestTrace,
+}
+
+impl RequestRecord {
+    /// Reports a request to metrics, the access log and its trace. Returns how it ended.
+    pub(super) fn report(
+        &mut self,
+        downstream: &Downstream,
+        context: &ConnectionContext,
+        matched: Option<&MatchedRoute>,
+        began: Instant,
+    ) -> Ended {
+        let ended = Instant::now();
+        let request = downstream.request();
+        let mut authority = target::authority(request);
+        if authority.contains('@') {
+            // Requests with a user and a password before the host are refused, and reported like all others.
+            authority = authority.rsplit('@').next().unwrap_or_default();
+        }
+        let report = Report {
+            inbound: &context.inbound,
+            method: &request.method,
+            version: request.version,
+            host: &routing::host(authority),
+            path: request.uri.path(),
+            headers: &request.headers,
+            status: self.status,
+            reason: self.reason,
+            listener: matched.map(|matched| &*matched.listener).or(self.listener.as_deref()),
+            rule: matched.map(|matched| &*matched.action.rule),
+            backend: self.backend.as_deref(),
+            endpoint: self.endpoint,
+            tries: self.tries,
+            request_bytes: self.upload.bytes,
+            response_bytes: self.progress.bytes,
+            times: Times {
+                total: ended.duration_since(began),
+                connect: self.connect,
+                first_byte: self.progress.first_byte.map(|at| at.duration_since(began)),
+            },
+            grpc_status: self.progress.grpc_status.map(|status| status_name(Some(status))),
+            trace_id: self.trace.id(),
+            is_sampled: self.trace.is_sampled(),
+        };
+        context.inbound.shared.report(&report);
+        self.trace.end(&report, self.is_aborted, self.progress.grpc_status);
+        Ended { at: ended, is_abandoned: self.is_abandoned }
+    }
+}

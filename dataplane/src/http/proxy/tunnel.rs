@@ -1,0 +1,75 @@
+//! Tunnels: after a 101, bytes are copied both ways until both sides have closed.
+
+use std::time::Duration;
+
+use http::{StatusCode, header};
+use tokio::time::Instant;
+
+use super::exchange::{ResponseOptions, ResponseProgress};
+use super::upload::Upload;
+use crate::backend::upstream::Upstream;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::codec::headers::ResponseHead;
+use crate::net::{Conn, CopyError, copy, idle};
+
+/// Turns the exchange into a tunnel. The timeouts of the request end with its response, the 101; a tunnel has only
+/// an idle timeout.
+pub(super) async fn run(
+    downstream: &mut Downstream,
+    mut upstream: Upstream,
+    upload: &mut Upload,
+    options: &ResponseOptions<'_>,
+    deadlines: &Deadlines,
+    progress: &mut ResponseProgress,
+) -> Result<(), Fault> {
+    // RFC 9110 section 15.2.2: a 101 is only valid as the response to an Upgrade.
+    let (Some((endpoint, begun)), Some(client)) = (upstream.upgraded(), downstream.upgradable().cloned())
+    else {
+        return Err(Fault::Upstream("a 101 without an upgrade".into()));
+    };
+    let head = upstream.head();
+    let mut changed = options.changed(head.headers);
+    if let (Some(changed), Some(protocol)) = (&mut changed, head.headers.get(header::UPGRADE)) {
+        // A filter may hide which protocols a backend offers, but not which one follows.
+        changed.insert(header::UPGRADE, protocol.clone());
+    }
+    downstream.switch_protocols(&ResponseHead { headers: changed.as_ref().unwrap_or(head.headers), ..head });
+    client.put(|out| out.extend_from_slice(&begun));
+    // Frees its buffers: a tunnel may be silent for long.
+    drop(upstream);
+    progress.status = Some(StatusCode::SWITCHING_PROTOCOLS);
+    deadlines.start(Instant::now(), None, Duration::MAX);
+
+    let before = (client.bytes_read(), endpoint.bytes_read());
+    let ended = copy_both_ways(&client, &endpoint, options.limits.tunnel_idle).await;
+    upload.bytes = client.bytes_read() - before.0;
+    progress.bytes = endpoint.bytes_read() - before.1 + begun.len() as u64;
+    ended
+}
+
+/// Copies until both sides have closed, neither sends anything, or one of them fails. Once the backend has closed, the response
+/// is complete, whatever becomes of the client.
+async fn copy_both_ways(client: &Conn, endpoint: &Conn, idle_limit: Duration) -> Result<(), Fault> {
+    let mut is_complete = false;
+    let received = async {
+        copy(endpoint, client).await.map_err(|error| match error {
+            CopyError::Read(error) => Fault::Upstream(error.to_string()),
+            CopyError::Write(_) => Fault::ClientGone,
+        })?;
+        is_complete = true;
+        Ok(())
+    };
+    let sent = async {
+        copy(client, endpoint).await.map_err(|error| match error {
+            CopyError::Read(_) => Fault::ClientGone,
+            CopyError::Write(error) => Fault::Upstream(error.to_string()),
+        })
+    };
+    let ended = tokio::select! {
+        ended = async { tokio::try_join!(received, sent) } => ended.map(drop),
+        () = idle(client, endpoint, idle_limit) => Err(Fault::Idle),
+    };
+    if is_complete { Ok(()) } else { ended }
+}

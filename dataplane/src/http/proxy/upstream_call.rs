@@ -1,0 +1,240 @@
+//! Sends a request to an endpoint of a backend. Connects to another endpoint if one refuses, sends the request once more
+//! if an attempt failed and that is safe, and then as often as the rule says.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use postern_config::{AppProtocol, Retry};
+use tokio::time::{Instant, sleep_until, timeout_at};
+
+use super::ConnectionContext;
+use super::exchange::{ResponseOptions, receive_head, respond};
+use super::record::RequestRecord;
+use super::retry::Retries;
+use super::upload::Upload;
+use crate::backend::persistence::Session;
+use crate::backend::upstream::Upstream;
+use crate::backend::{self, Backend, Connection, DialError, InFlight, Resends};
+use crate::codec::body::Framing;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::codec::headers::{self, RequestHead};
+use crate::codec::target::{self, Rewrites};
+use crate::state::BackendIndex;
+use crate::telemetry::traces::TraceHeaders;
+
+/// One request to a backend: where it goes, and how the response is changed.
+pub(super) struct UpstreamCall<'a> {
+    pub(super) context: &'a ConnectionContext,
+    pub(super) deadlines: &'a Deadlines,
+    pub(super) backend: Arc<Backend>,
+    /// Where the configuration has it.
+    pub(super) backend_index: BackendIndex,
+    /// The protocol that the endpoints speak.
+    pub(super) protocol: AppProtocol,
+    pub(super) rewrites: Rewrites,
+    /// The time limit of one attempt (`timeouts.backendRequest`). Waiting for the client does not count.
+    pub(super) limit: Option<Duration>,
+    /// The retries of the rule.
+    pub(super) retry: Option<&'a Retry>,
+    /// The client's session, which decides the endpoint.
+    pub(super) session: Option<&'a Session>,
+    pub(super) options: ResponseOptions<'a>,
+}
+
+/// How long a client may have to wait for a fault because the response of the backend is being discarded.
+const DISCARD_TIME: Duration = Duration::from_millis(25);
+
+impl UpstreamCall<'_> {
+    /// Sends the request and copies the response to the client.
+    pub(super) async fn run(
+        &mut self,
+        downstream: &mut Downstream,
+        record: &mut RequestRecord,
+    ) -> Result<(), Fault> {
+        let mut retries = Retries::new(self.retry, self.backend.retry_budget.clone());
+        let mut resends = Resends::new(&self.backend);
+        let mut held = self.session.and_then(Session::endpoint);
+        loop {
+            record.tries += 1;
+            let kept = held.and_then(|held| self.backend.take(held));
+            let endpoint =
+                kept.or_else(|| resends.connects.choose(&self.backend)).ok_or(Fault::NoEndpoint)?;
+            record.endpoint = Some(endpoint.address);
+            let path = self.rewrites.path_and_query.as_deref();
+            let (mut span, trace) =
+                record.trace.client_span(downstream.request(), path, &self.backend, endpoint.address);
+            span.resent(record.tries - 1);
+            let outcome =
+                self.attempt(&endpoint, resends.is_resent, trace.as_ref(), downstream, record).await;
+            span.answered(outcome.as_ref().map(|upstream| upstream.head().status));
+            if let Err(fault) = &outcome {
+                // Whatever else happens, a session is retried on its own endpoint.
+                held = held.filter(|_| !fault.is_refused());
+                let is_repeatable = is_repeatable(downstream, &record.upload);
+                if record.upload.is_replayable() && resends.take(fault, endpoint.address, is_repeatable) {
+                    continue;
+                }
+            }
+            if !retries.applies(&outcome, downstream.request().method.is_idempotent(), record) {
+                let upstream = outcome?;
+                let options = self.options_for(endpoint.address);
+                let RequestRecord { upload, progress, .. } = record;
+                let ended = tokio::select! {
+                    biased;
+                    ended = respond(downstream, upstream, upload, &options, self.deadlines, progress) => ended,
+                    () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
+                };
+                span.grpc_answered(progress.grpc_status);
+                span.end(ended.as_ref());
+                return ended;
+            }
+            span.end(outcome.as_ref());
+            resends.connects.failed.push(endpoint.address);
+            drop(endpoint);
+            record.upload.stop();
+            // Boxed: retries are rare, and their future would enlarge that of every request.
+            let unwanted = outcome.ok().filter(|_| record.upload.is_sent());
+            Box::pin(self.pause(retries.take(), unwanted, downstream)).await?;
+            self.refresh_backend();
+        }
+    }
+
+    /// Takes over the endpoints that the backend has by now: a retry may be for one that is being replaced. As long as there
+    /// are none, the old ones are tried.
+    fn refresh_backend(&mut self) {
+        let state = self.context.inbound.shared.state.load();
+        let now = state.backends.get(self.backend_index.0);
+        if let Some(now) = now.filter(|now| now.name == self.backend.name && !now.endpoints().is_empty()) {
+            self.backend = Arc::clone(now);
+        }
+    }
+
+    /// Waits before a retry, or fails at once if there is none. `unwanted` is the response that is retried. Its rest is read,
+    /// so that its connection can be used again.
+    async fn pause(
+        &self,
+        pause: Option<Duration>,
+        unwanted: Option<Upstream>,
+        downstream: &mut Downstream,
+    ) -> Result<(), Fault> {
+        let until = Instant::now() + pause.unwrap_or(DISCARD_TIME);
+        self.deadlines.pause(until);
+        let waiting = async {
+            if let Some(upstream) = unwanted {
+                // A connection whose response is too long is closed.
+                let _ = timeout_at(until, upstream.discard(self.context.limits())).await;
+            }
+            if pause.is_none() {
+                return Err(Fault::RetryBudget);
+            }
+            sleep_until(until).await;
+            Ok(())
+        };
+        tokio::select! {
+            biased;
+            () = downstream.closed() => Err(Fault::ClientGone),
+            waited = waiting => waited,
+        }
+    }
+
+    /// Sends the request to an endpoint, and waits for the response head until the limit of the attempt.
+    async fn attempt(
+        &self,
+        endpoint: &InFlight,
+        is_resent: bool,
+        trace: Option<&TraceHeaders>,
+        downstream: &mut Downstream,
+        record: &mut RequestRecord,
+    ) -> Result<Upstream, Fault> {
+        record.is_sent = false;
+        self.deadlines.start_attempt(self.limit);
+        tokio::select! {
+            biased;
+            outcome = self.send(endpoint, is_resent, trace, downstream, record) => outcome,
+            () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
+        }
+    }
+
+    /// Sends the request to an endpoint, and waits for the response head.
+    async fn send(
+        &self,
+        endpoint: &InFlight,
+        is_resent: bool,
+        trace: Option<&TraceHeaders>,
+        downstream: &mut Downstream,
+        record: &mut RequestRecord,
+    ) -> Result<Upstream, Fault> {
+        let inbound = &self.context.inbound;
+        let can_cancel = downstream.can_cancel();
+        let connecting = backend::connect(&self.backend, endpoint, self.protocol, is_resent, inbound);
+        let connection = tokio::select! {
+            biased;
+            connected = connecting => connected?,
+            () = downstream.closed(), if can_cancel => return Err(Fault::ClientGone),
+        };
+        let body = downstream.framing();
+        match &connection {
+            Connection::Http1 { connect_time, .. } => record.connect = *connect_time,
+            // pingora's HTTP/2 client drops 1xx responses, so the gateway sends the 100 itself.
+            Connection::Http2 { .. } if body != Framing::None => downstream.send_continue().await?,
+            Connection::Http2 { .. } => {}
+        }
+        record.is_sent = true;
+        let (mut upstream, writer) =
+            Upstream::start(connection, &self.request_head(downstream, body, trace))?;
+        let is_reused = record.connect.is_none();
+        record.upload.start(writer, self.deadlines).await.map_err(|_| match is_reused {
+            true => Fault::Stale("closed while the request was sent".into()),
+            false => Fault::Upstream("closed while the request was sent".into()),
+        })?;
+        let received = receive_head(downstream, &mut upstream, &mut record.upload, self.deadlines).await;
+        match &received {
+            Err(Fault::Tls(cause)) => {
+                let error = DialError::Tls(cause.clone());
+                backend::record_failure(&self.backend, endpoint, &error, &inbound.shared);
+            }
+            Err(Fault::ClientGone) if can_cancel => upstream.cancel(),
+            Err(_) | Ok(()) => {}
+        }
+        received.map(|()| upstream)
+    }
+
+    /// Returns the options for a response of this endpoint.
+    fn options_for(&self, endpoint: SocketAddr) -> ResponseOptions<'_> {
+        let session = self.session.filter(|session| session.needs_token(endpoint));
+        ResponseOptions { session: session.map(|session| (session, endpoint)), ..self.options }
+    }
+
+    fn request_head<'a>(
+        &'a self,
+        downstream: &'a Downstream,
+        body: Framing,
+        trace: Option<&'a TraceHeaders>,
+    ) -> RequestHead<'a> {
+        let (request, rewrites) = (downstream.request(), &self.rewrites);
+        let is_http1 = self.protocol == AppProtocol::Http1;
+        let is_upgradable = is_http1 && body == Framing::None && downstream.upgradable().is_some();
+        RequestHead {
+            request,
+            host: rewrites.host(request),
+            original_host: target::authority(request),
+            path_and_query: rewrites.path_and_query(request),
+            body,
+            upgrade: if is_upgradable { headers::requested_upgrade(request) } else { None },
+            expect: is_http1 && body != Framing::None && downstream.expects_continue(),
+            forwarding: rewrites.forwarding(&self.context.forwarding),
+            trace,
+        }
+    }
+}
+
+/// Returns whether a request may be sent again although an endpoint may have received it.
+///
+/// RFC 9110 section 9.2.2: "A proxy MUST NOT automatically retry non-idempotent requests." A backend that has received nothing of
+/// an announced body cannot have acted on the request.
+fn is_repeatable(downstream: &Downstream, upload: &Upload) -> bool {
+    downstream.request().method.is_idempotent() || (upload.bytes == 0 && !upload.is_read())
+}

@@ -1,0 +1,216 @@
+//! The life of a connection that is forwarded as it is: route, endpoint, bytes both ways, report.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use crate::backend::{self, Backend, Connects, DialError, InFlight, ProxyHeader};
+use crate::control::plane::Shared;
+use crate::listen;
+use crate::net::{Conn, copy, idle};
+use crate::state::{RuleName, State, Target};
+use crate::telemetry::report::ConnectionReport;
+
+/// A connection from a client, and what is known about it.
+pub(crate) struct Connection {
+    pub(crate) conn: Conn,
+    /// The address of the client.
+    pub(crate) client: SocketAddr,
+    /// The address that the client has connected to.
+    pub(crate) local: SocketAddr,
+    /// The listener port, as configured.
+    pub(crate) port: u16,
+    /// The listener that took it.
+    pub(crate) listener: Arc<str>,
+    pub(crate) tls: Tls,
+}
+
+/// Who terminates the TLS of a connection.
+pub(crate) enum Tls {
+    /// Nobody: it may carry TLS, and the gateway does not look.
+    None,
+    /// The gateway.
+    Terminated(listen::Tls),
+    /// The endpoint. The client has asked for this server name.
+    Passthrough(Option<Box<str>>),
+}
+
+/// Why a connection ends before both sides have closed it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Fault {
+    /// The listener has no route for the server name.
+    NoRoute,
+    /// The reference to the chosen backend is invalid, or no backend has a weight.
+    InvalidBackend,
+    NoEndpoint,
+    /// There are too many connections to this endpoint, or to all of them.
+    ConnectionLimit,
+    /// No endpoint accepts the connection.
+    Connect,
+    /// An endpoint does not complete the TLS handshake that its backend asks for.
+    EndpointTls,
+    /// Neither side has sent anything for too long.
+    Idle,
+    /// One side has reset the connection, or vanished.
+    Reset,
+}
+
+/// What becomes of a connection.
+#[derive(Default)]
+pub(crate) struct Record {
+    pub(crate) rule: Option<Arc<RuleName>>,
+    pub(crate) backend: Option<Arc<Backend>>,
+    pub(crate) endpoint: Option<SocketAddr>,
+    tries: u32,
+    connect: Option<Duration>,
+    /// Bytes that the endpoint has sent.
+    sent: u64,
+}
+
+/// Forwards a connection until both sides have closed it.
+pub(crate) async fn serve(shared: Arc<Shared>, connection: Connection) {
+    let began = Instant::now();
+    let mut record = Record::default();
+    let fault = forward(&shared, &connection, &mut record).await.err();
+    if fault.is_some() {
+        // Neither side may take what it has got for everything.
+        connection.conn.reset_on_close();
+    }
+    shared.report_connection(&ConnectionReport {
+        port: connection.port.into(),
+        client: connection.client,
+        server_name: connection.server_name(),
+        tls_version: connection.tls_version(),
+        listener: &connection.listener,
+        rule: record.rule.as_deref(),
+        backend: record.backend.as_deref().map(|backend| &*backend.name),
+        endpoint: record.endpoint,
+        tries: record.tries,
+        reason: fault.as_ref().map(|fault| fault.reason()),
+        received: connection.conn.bytes_read(),
+        sent: record.sent,
+        connect: record.connect,
+        total: began.elapsed(),
+    });
+}
+
+async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) -> Result<(), Fault> {
+    let server_name = connection.server_name().unwrap_or_default();
+    let backend = choose(&shared.state.load(), &connection.listener, server_name, record)?;
+    let (_in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
+    let client = &connection.conn;
+    let outcome = tokio::select! {
+        biased;
+        copied = async { tokio::try_join!(copy(client, &endpoint), copy(&endpoint, client)) } => {
+            copied.map(drop).map_err(|_| Fault::Reset)
+        }
+        () = watch(client, &endpoint, shared.settings.limits.tunnel_idle) => Err(Fault::Idle),
+    };
+    record.sent = endpoint.bytes_read();
+    if outcome.is_err() {
+        endpoint.reset_on_close();
+    }
+    outcome
+}
+
+/// Looks after a connection whose first bytes have been forwarded, if there were any. Returns when it has been idle for `limit`.
+async fn watch(client: &Conn, endpoint: &Conn, limit: Duration) {
+    // The endpoint may be the one to speak first.
+    endpoint.acknowledge();
+    let later = async {
+        // Many connections end sooner, and need not pay five system calls.
+        tokio::time::sleep(limit.min(Duration::from_secs(1))).await;
+        endpoint.watch_endpoint();
+    };
+    tokio::join!(later, idle(client, endpoint, limit));
+}
+
+/// Chooses the route, and one of its backends by weight.
+pub(crate) fn choose(
+    state: &State,
+    listener: &str,
+    server_name: &str,
+    record: &mut Record,
+) -> Result<Arc<Backend>, Fault> {
+    let route = state.layer4.select(listener, server_name).ok_or(Fault::NoRoute)?;
+    record.rule = Some(Arc::clone(&route.action.rule));
+    let Some(Target::Backend(index)) = route.action.backends.choose() else {
+        return Err(Fault::InvalidBackend);
+    };
+    let backend = Arc::clone(state.backend(*index));
+    record.backend = Some(Arc::clone(&backend));
+    Ok(backend)
+}
+
+/// Returns the backends that [`choose`] can return.
+pub(crate) fn backends<'s>(state: &'s State, listener: &str, server_name: &str) -> Vec<&'s Arc<Backend>> {
+    let route = state.layer4.select(listener, server_name);
+    let targets = route.into_iter().flat_map(|route| route.action.backends.iter());
+    let backend = |target: &Target| match target {
+        Target::Backend(index) => Some(state.backend(*index)),
+        Target::Invalid(_) => None,
+    };
+    targets.filter_map(backend).collect()
+}
+
+/// Connects to an endpoint. Tries others if it refuses.
+async fn connect(
+    shared: &Shared,
+    connection: &Connection,
+    backend: &Backend,
+    record: &mut Record,
+) -> Result<(InFlight, Conn), Fault> {
+    let is_passthrough = matches!(connection.tls, Tls::Passthrough(_));
+    let proxy_header = ProxyHeader::new(backend, connection.client, connection.local);
+    let mut connects = Connects::new(backend);
+    loop {
+        record.tries += 1;
+        let endpoint = connects.choose(backend).ok_or(Fault::NoEndpoint)?;
+        record.endpoint = Some(endpoint.address);
+        let began = Instant::now();
+        match backend::connect_layer4(backend, &endpoint, is_passthrough, proxy_header, shared).await {
+            Ok(conn) => {
+                record.connect = Some(began.elapsed());
+                return Ok((endpoint, conn));
+            }
+            Err(DialError::Budget) => return Err(Fault::ConnectionLimit),
+            Err(_) if connects.refused(endpoint.address) => {}
+            Err(DialError::Tls(_)) => return Err(Fault::EndpointTls),
+            Err(_) => return Err(Fault::Connect),
+        }
+    }
+}
+
+impl Connection {
+    /// Returns the server name that the client has asked for, in lower case.
+    fn server_name(&self) -> Option<&str> {
+        match &self.tls {
+            Tls::None => None,
+            Tls::Terminated(tls) => tls.server_name.as_deref(),
+            Tls::Passthrough(server_name) => server_name.as_deref(),
+        }
+    }
+
+    fn tls_version(&self) -> Option<&'static str> {
+        match &self.tls {
+            Tls::Terminated(tls) => Some(tls.version),
+            Tls::None | Tls::Passthrough(_) => None,
+        }
+    }
+}
+
+impl Fault {
+    /// Returns the reason for logs and metrics, in the words of those for requests.
+    pub(crate) fn reason(self) -> &'static str {
+        match self {
+            Self::NoRoute => "no_route",
+            Self::InvalidBackend => "rule_not_served",
+            Self::NoEndpoint => "no_endpoint",
+            Self::ConnectionLimit => "connection_limit",
+            Self::Connect => "connect",
+            Self::EndpointTls => "backend_tls",
+            Self::Idle => "idle",
+            Self::Reset => "reset",
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! A socket, cleartext or TLS, with buffers for both directions.
+
+use std::io::{self, IoSlice};
+use std::pin::{Pin, pin};
+use std::task::{Context, Poll, ready};
+
+use bytes::BytesMut;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
+use tokio_rustls::TlsStream;
+
+use super::socket::Socket;
+use super::write_buffer::WriteBuffer;
+
+/// A stream with buffers. Everything that is written goes behind `out`.
+pub(crate) struct Buffered {
+    transport: Transport,
+    /// Bytes that were read ahead, to be read again.
+    pub(crate) unread: BytesMut,
+    /// Bytes to be written to the transport.
+    pub(crate) out: WriteBuffer,
+    /// The number of bytes read so far.
+    pub(crate) bytes_read: u64,
+}
+
+/// The least room for a read. Most request heads fit.
+pub(crate) const READ_SIZE: usize = 4096;
+
+/// The underlying stream.
+pub(crate) enum Transport {
+    Tcp(Socket),
+    Tls(Box<TlsStream<Socket>>),
+}
+
+/// Calls the same method on either kind of stream.
+macro_rules! each {
+    ($transport:expr, $stream:ident => $call:expr) => {
+        match $transport {
+            Transport::Tcp($stream) => $call,
+            Transport::Tls($stream) => $call,
+        }
+    };
+}
+
+impl Buffered {
+    pub(crate) fn new(transport: Transport) -> Self {
+        Self { transport, unread: BytesMut::new(), out: WriteBuffer::default(), bytes_read: 0 }
+    }
+
+    pub(crate) fn socket(&self) -> &Socket {
+        match &self.transport {
+            Transport::Tcp(socket) => socket,
+            Transport::Tls(stream) => stream.get_ref().0,
+        }
+    }
+
+    /// Returns whether there may be something to read that has left the socket already.
+    fn has_plaintext(&self) -> bool {
+        match &self.transport {
+            Transport::Tcp(_) => false,
+            Transport::Tls(stream) => !stream.get_ref().1.wants_read(),
+        }
+    }
+
+    /// Reads ahead into `unread`. Returns `false` at the end of the stream.
+    pub(crate) fn poll_read_ahead(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<bool>> {
+        let mut unread = std::mem::take(&mut self.unread);
+        let read = self.poll_read_into(&mut unread, READ_SIZE, cx);
+        self.unread = unread;
+        read
+    }
+
+    /// Reads what is available beyond `unread` and appends it to `into`, which gets room for `room` bytes at
+    /// least. Returns `false` at the end of the stream.
+    pub(crate) fn poll_read_into(
+        &mut self,
+        into: &mut BytesMut,
+        room: usize,
+        cx: &mut Context<'_>,
+    ) -> Poll<io::Result<bool>> {
+        if !self.has_plaintext() {
+            // Allocates nothing while nothing has arrived. Readiness is only a hint, though: it survives a
+            // read that fills its buffer, and only a read that finds nothing takes it back.
+            ready!(self.socket().tcp().poll_read_ready(cx))?;
+        }
+        let is_new = into.capacity() == 0;
+        into.reserve(room);
+        let read = each!(&mut self.transport, stream => pin!(stream.read_buf(into)).poll(cx));
+        if read.is_pending() && is_new {
+            // An idle connection keeps no buffer.
+            *into = BytesMut::new();
+        }
+        let read = ready!(read)?;
+        self.bytes_read += read as u64;
+        Poll::Ready(Ok(read > 0))
+    }
+
+    /// Reads into a buffer of fixed size, first what was read ahead.
+    pub(crate) fn poll_read(
+        &mut self,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        if self.unread.is_empty() {
+            let before = buffer.filled().len();
+            ready!(each!(&mut self.transport, stream => Pin::new(stream).poll_read(cx, buffer)))?;
+            self.bytes_read += (buffer.filled().len() - before) as u64;
+        } else {
+            let count = self.unread.len().min(buffer.remaining());
+            buffer.put_slice(&self.unread.split_to(count));
+        }
+        Poll::Ready(Ok(()))
+    }
+
+    /// Returns whether the kernel has taken everything. An empty write buffer is not enough: TLS has a buffer of its own.
+    pub(crate) fn is_flushed(&self) -> bool {
+        let is_tls_flushed = match &self.transport {
+            Transport::Tcp(_) => true,
+            Transport::Tls(stream) => !stream.get_ref().1.wants_write(),
+        };
+        self.out.len() == 0 && is_tls_flushed
+    }
+
+    /// Writes without a copy to the write buffer.
+    pub(crate) fn poll_write(
+        &mut self,
+        cx: &mut Context<'_>,
+        slices: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        ready!(self.poll_drain(cx))?;
+        each!(&mut self.transport, stream => Pin::new(stream).poll_write_vectored(cx, slices))
+    }
+
+    /// Sends what can be sent now. Ready when the kernel has taken everything.
+    pub(crate) fn poll_flush(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        ready!(self.poll_drain(cx))?;
+        each!(&mut self.transport, stream => Pin::new(stream).poll_flush(cx))
+    }
+
+    /// Sends the write buffer and closes the sending side.
+    pub(crate) fn poll_shutdown(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        ready!(self.poll_drain(cx))?;
+        each!(&mut self.transport, stream => Pin::new(stream).poll_shutdown(cx))
+    }
+
+    fn poll_drain(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        while self.out.len() > 0 {
+            let slices = self.out.slices();
+            let written = match &slices {
+                // Most often, there is only text, for which the kernel has a shorter way.
+                [before, shared, text] if before.is_empty() && shared.is_empty() => {
+                    each!(&mut self.transport, stream => Pin::new(stream).poll_write(cx, text))
+                }
+                all => each!(&mut self.transport, stream => Pin::new(stream).poll_write_vectored(cx, all)),
+            };
+            match ready!(written)? {
+                0 => return Poll::Ready(Err(io::ErrorKind::WriteZero.into())),
+                count => self.out.advance(count),
+            }
+        }
+        Poll::Ready(Ok(()))
+    }
+}

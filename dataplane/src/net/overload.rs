@@ -1,0 +1,139 @@
+//! Takes on less, the closer this process gets to its memory limit. At the limit, the kernel would kill it, and with it all
+//! connections.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU8, Ordering::Relaxed};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use super::limits::Connections;
+use super::log_limit::LogLimit;
+
+/// How far a data plane is overloaded, which every request asks.
+#[derive(Debug, Default)]
+pub(crate) struct Overload(AtomicU8);
+
+/// What an overloaded data plane stops doing, one after another.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Step {
+    /// To keep connections for further requests.
+    KeepAlive = 1,
+    /// To serve requests.
+    Requests = 2,
+    /// To accept connections.
+    Connections = 3,
+}
+
+/// The percentages of the memory limit at which the steps begin.
+const BOUNDS: [u64; 3] = [80, 90, 95];
+/// How often the use of memory is read.
+const INTERVAL: Duration = Duration::from_millis(250);
+
+impl Overload {
+    /// Starts a thread that watches these control groups, and ends after this is dropped.
+    pub(crate) fn watch(groups: Vec<PathBuf>, connections: &Arc<Connections>) -> io::Result<Arc<Self>> {
+        let overload = Arc::new(Self::default());
+        if !groups.is_empty() {
+            let (watched, connections) = (Arc::downgrade(&overload), Arc::clone(connections));
+            let thread = std::thread::Builder::new().name("postern-memory".into());
+            thread.spawn(move || update(&watched, &groups, &connections))?;
+        }
+        Ok(overload)
+    }
+
+    /// Returns whether a data plane has stopped doing something.
+    pub(crate) fn stops(&self, what: Step) -> bool {
+        self.step() >= what as u8
+    }
+
+    /// Returns the number of the step that has been reached; 0 if there is no overload.
+    pub(crate) fn step(&self) -> u8 {
+        self.0.load(Relaxed)
+    }
+}
+
+fn update(overload: &Weak<Overload>, groups: &[PathBuf], connections: &Connections) {
+    let log_limit = LogLimit::default();
+    loop {
+        std::thread::sleep(INTERVAL);
+        let Some(overload) = overload.upgrade() else { return };
+        let percent = groups.iter().filter_map(|group| used_percent(group)).max().unwrap_or(0);
+        // Without clients, memory is used by something that refusing them does not change.
+        let is_idle = connections.open() == 0;
+        let step = if is_idle { 0 } else { BOUNDS.partition_point(|bound| *bound <= percent) as u8 };
+        if overload.0.swap(step, Relaxed) < step && log_limit.permits() {
+            tracing::warn!(
+                percent,
+                step,
+                "memory is running out: keep-alive, requests, connections are refused"
+            );
+        }
+    }
+}
+
+/// Where a version of control groups says what.
+struct Version {
+    root: &'static str,
+    /// The second field of its line in `/proc/self/cgroup`.
+    controller: &'static str,
+    limit: &'static str,
+    used: &'static str,
+    /// The fields of `memory.stat` with what the kernel can take back.
+    reclaimable: &'static [&'static str],
+}
+
+const VERSIONS: [Version; 2] = [
+    Version {
+        root: "/sys/fs/cgroup",
+        controller: "",
+        limit: "memory.max",
+        used: "memory.current",
+        reclaimable: &["active_file", "inactive_file", "slab_reclaimable"],
+    },
+    Version {
+        root: "/sys/fs/cgroup/memory",
+        controller: "memory",
+        limit: "memory.limit_in_bytes",
+        used: "memory.usage_in_bytes",
+        reclaimable: &["total_active_file", "total_inactive_file"],
+    },
+];
+
+impl Version {
+    /// Returns how much of its memory limit a group uses, without what the kernel can take back; `None` if it has no limit.
+    fn used_percent(&self, group: &Path) -> Option<u64> {
+        let read = |file: &str| fs::read_to_string(group.join(file)).ok();
+        let bytes = |file: &str| read(file)?.trim().parse::<u64>().ok();
+        // No limit is `max` in version 2, and almost 2^63 in version 1.
+        let limit = bytes(self.limit).filter(|limit| *limit < 1 << 62)?;
+        let stat = read("memory.stat")?;
+        let fields = stat.lines().filter_map(|line| line.split_once(' '));
+        let reclaimable = fields.filter(|(name, _)| self.reclaimable.contains(name));
+        let reclaimable: u64 = reclaimable.filter_map(|(_, bytes)| bytes.parse::<u64>().ok()).sum();
+        let used = bytes(self.used)?.saturating_sub(reclaimable);
+        Some(used.saturating_mul(100) / limit.max(1))
+    }
+
+    /// Returns the group of a process and those above it, given its file `cgroup`. In a container, the root is its own group.
+    fn groups(&self, of_process: &str) -> Vec<PathBuf> {
+        let own = of_process
+            .lines()
+            .find_map(|line| line.split_once(':')?.1.strip_prefix(self.controller)?.strip_prefix(":/"));
+        let own = own.map(|own| Path::new(self.root).join(own));
+        let with_parents =
+            own.iter().flat_map(|own| own.ancestors()).take_while(|group| group.starts_with(self.root));
+        with_parents.filter(|group| group.join(self.limit).exists()).map(Path::to_owned).collect()
+    }
+}
+
+fn used_percent(group: &Path) -> Option<u64> {
+    VERSIONS.iter().find_map(|version| version.used_percent(group))
+}
+
+/// Returns the control groups of this process that can have a memory limit, of either version.
+pub fn own_cgroups() -> Vec<PathBuf> {
+    let of_process = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
+    VERSIONS.iter().flat_map(|version| version.groups(&of_process)).collect()
+}

@@ -1,0 +1,224 @@
+//! A TCP socket that counts what it sends: beneath TLS, nothing else tells a slow receiver from a silent one.
+
+use std::io::{self, IoSlice};
+use std::pin::Pin;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use socket2::{SockRef, TcpKeepalive};
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::net::TcpStream;
+
+/// A TCP socket.
+pub(crate) struct Socket {
+    tcp: TcpStream,
+    sent: u64,
+    reader: Reader,
+    /// While it is being read.
+    hello: Option<Box<Hello>>,
+}
+
+/// How the peer reads, which decides whether the socket can have a user timeout.
+#[derive(Clone, Copy, Eq, PartialEq)]
+enum Reader {
+    /// It always does.
+    Steady,
+    /// So many bytes had been sent when it last sent something itself, and it has room for those since.
+    Answered(u64),
+    /// It may have had no room for more.
+    Slow,
+}
+
+/// A ClientHello that is being read.
+#[derive(Default)]
+struct Hello {
+    length: usize,
+    /// A copy, as long as a backend may be the one to read and answer it.
+    recorded: Option<Vec<u8>>,
+}
+
+/// The largest ClientHello that is accepted, in bytes, with its records. Anybody can send one, and it waits in memory until it is
+/// complete. Those of browsers have two thousand.
+const MAX_HELLO: usize = 16 * 1024;
+/// What fits into the receive buffer of any peer, though it reads nothing, in bytes.
+const MAX_UNREAD: u64 = 16 * 1024;
+
+/// Has the kernel close a connection when its peer vanishes, as with a node that loses power: after `idle` without a sign of
+/// life, and three probes at this interval. The sockets that a listening socket accepts inherit it.
+pub(crate) fn notice_vanished(socket: &SockRef<'_>, idle: Duration, interval: Duration) -> io::Result<()> {
+    const PROBES: u32 = 3;
+    let keepalive = TcpKeepalive::new().with_time(idle).with_interval(interval).with_retries(PROBES);
+    socket.set_tcp_keepalive(&keepalive)?;
+    // Data under way stops the probes. Without a user timeout, the kernel sends it again for a quarter of an hour.
+    #[cfg(target_os = "linux")]
+    socket.set_tcp_user_timeout(Some(idle + PROBES * interval))?;
+    Ok(())
+}
+
+impl Socket {
+    /// Wraps a socket whose peer may take its time to read.
+    ///
+    /// The user timeout would also close the connection of a peer that is alive but has had no room for more for so long. It ends
+    /// as soon as that could be the case.
+    pub(crate) fn new(tcp: TcpStream) -> Self {
+        Self { tcp, sent: 0, reader: Reader::Answered(0), hello: None }
+    }
+
+    /// Wraps a socket whose peer always reads, as HTTP/2 does: its streams have flow control of their own.
+    pub(crate) fn of_reader(tcp: TcpStream) -> Self {
+        Self { reader: Reader::Steady, ..Self::new(tcp) }
+    }
+
+    /// Wraps a socket from which a ClientHello is read next. `is_recorded` keeps a copy and sends nothing meanwhile: no alert
+    /// either.
+    pub(crate) fn before_hello(tcp: TcpStream, is_recorded: bool) -> Self {
+        let hello = Hello { length: 0, recorded: is_recorded.then(Vec::new) };
+        Self { hello: Some(Box::new(hello)), ..Self::new(tcp) }
+    }
+
+    /// Ends the ClientHello. Returns its copy, if there is one, with what was read behind it.
+    pub(crate) fn take_hello(&mut self) -> Vec<u8> {
+        self.hello.take().and_then(|hello| hello.recorded).unwrap_or_default()
+    }
+
+    /// Has the kernel close the connection within 30 s when its endpoint vanishes.
+    pub(crate) fn watch_endpoint(&self) {
+        // A socket that is closed already needs no option.
+        let _ = notice_vanished(&SockRef::from(&self.tcp), Duration::from_secs(15), Duration::from_secs(5));
+        if self.reader == Reader::Slow {
+            self.end_user_timeout();
+        }
+    }
+
+    pub(crate) fn into_tcp(self) -> TcpStream {
+        self.tcp
+    }
+
+    pub(crate) fn tcp(&self) -> &TcpStream {
+        &self.tcp
+    }
+
+    /// Returns the number of bytes that the kernel has taken so far.
+    pub(crate) fn sent(&self) -> u64 {
+        self.sent
+    }
+
+    /// Returns the size of a write that is left out, if it is.
+    fn withheld(&self, size: usize) -> Option<Poll<io::Result<usize>>> {
+        let is_recorded = self.hello.as_ref().is_some_and(|hello| hello.recorded.is_some());
+        is_recorded.then_some(Poll::Ready(Ok(size)))
+    }
+
+    fn count(&mut self, written: Poll<io::Result<usize>>) -> Poll<io::Result<usize>> {
+        if let Poll::Ready(Ok(count)) = written {
+            self.sent += count as u64;
+            if matches!(self.reader, Reader::Answered(before) if self.sent - before > MAX_UNREAD) {
+                self.reader = Reader::Slow;
+                self.end_user_timeout();
+            }
+        }
+        written
+    }
+
+    fn end_user_timeout(&self) {
+        // A socket that is closed already needs no option.
+        #[cfg(target_os = "linux")]
+        let _ = SockRef::from(&self.tcp).set_tcp_user_timeout(None);
+    }
+}
+
+impl AsyncRead for Socket {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let Self { tcp, sent, reader, hello } = &mut *self;
+        let Some(hello) = hello else {
+            let read = Pin::new(tcp).poll_read(cx, buffer);
+            if let (Poll::Ready(_), Reader::Answered(before)) = (&read, reader) {
+                *before = *sent;
+            }
+            return read;
+        };
+        if hello.length >= MAX_HELLO {
+            let error = io::Error::new(io::ErrorKind::InvalidData, "the ClientHello is too long");
+            return Poll::Ready(Err(error));
+        }
+        let before = buffer.filled().len();
+        let read = Pin::new(tcp).poll_read(cx, buffer);
+        let new = &buffer.filled()[before..];
+        hello.length += new.len();
+        if let Some(recorded) = &mut hello.recorded {
+            recorded.extend_from_slice(new);
+        }
+        read
+    }
+}
+
+impl AsyncWrite for Socket {
+    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        if let Some(withheld) = self.withheld(bytes.len()) {
+            return withheld;
+        }
+        let written = Pin::new(&mut self.tcp).poll_write(cx, bytes);
+        self.count(written)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        slices: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        // The kernel has a shorter way for a single one.
+        if let [bytes] = slices {
+            return self.poll_write(cx, bytes);
+        }
+        if let Some(withheld) = self.withheld(slices.iter().map(|slice| slice.len()).sum()) {
+            return withheld;
+        }
+        let written = Pin::new(&mut self.tcp).poll_write_vectored(cx, slices);
+        self.count(written)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.tcp.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.tcp).poll_flush(cx)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.tcp).poll_shutdown(cx)
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn user_timeout_ends_when_a_slow_reader_may_have_no_room() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+        let tcp = TcpStream::connect(listener.local_addr().expect("bound")).await.expect("open");
+        let (mut peer, _) = listener.accept().await.expect("open");
+        let second = Duration::from_secs(1);
+        let mut socket = Socket::new(tcp);
+        socket.watch_endpoint();
+        let timeout = |socket: &Socket| SockRef::from(&socket.tcp).tcp_user_timeout().expect("a socket");
+        for _ in 0..5 {
+            socket.write_all(&[0; 10_000]).await.expect("open");
+            assert_eq!(timeout(&socket), Some(30 * second), "everything was answered");
+            peer.write_all(b"x").await.expect("open");
+            socket.read_exact(&mut [0]).await.expect("open");
+        }
+        socket.write_all(&[0; 20_000]).await.expect("open");
+        assert_eq!(timeout(&socket), None);
+        socket.watch_endpoint();
+        assert_eq!(timeout(&socket), None, "a late watch does not bring it back");
+    }
+}

@@ -1,0 +1,104 @@
+//! What a connection has to send: text that was written here, and a large part of a body that is not copied.
+
+use std::io::IoSlice;
+
+use bytes::Bytes;
+
+/// Bytes to be sent, in order: text, a shared part, and the text behind it.
+#[derive(Default)]
+pub(crate) struct WriteBuffer {
+    text: Vec<u8>,
+    shared: Bytes,
+    /// How much of the text precedes the shared part.
+    before: usize,
+    /// How many of all bytes have been sent.
+    sent: usize,
+}
+
+/// Smaller parts are copied, which costs less than to keep track of them.
+const MIN_SHARED: usize = 16 * 1024;
+/// The largest text for which an idle connection keeps room.
+const MAX_IDLE_TEXT: usize = 4096;
+
+impl WriteBuffer {
+    /// Returns the text behind everything else, to be appended to.
+    pub(crate) fn text(&mut self) -> &mut Vec<u8> {
+        &mut self.text
+    }
+
+    /// Appends a part of a body.
+    pub(crate) fn put(&mut self, part: Bytes) {
+        if part.len() < MIN_SHARED || !self.shared.is_empty() {
+            return self.text.extend_from_slice(&part);
+        }
+        (self.before, self.shared) = (self.text.len(), part);
+    }
+
+    /// Returns the number of bytes that are left.
+    pub(crate) fn len(&self) -> usize {
+        self.text.len() + self.shared.len() - self.sent
+    }
+
+    /// Returns what is left.
+    pub(crate) fn slices(&self) -> [IoSlice<'_>; 3] {
+        let mut sent = self.sent;
+        [&self.text[..self.before], &self.shared[..], &self.text[self.before..]].map(|part| {
+            let (done, left) = part.split_at(sent.min(part.len()));
+            sent -= done.len();
+            IoSlice::new(left)
+        })
+    }
+
+    /// Removes bytes that were sent.
+    pub(crate) fn advance(&mut self, count: usize) {
+        self.sent += count;
+        if self.len() == 0 {
+            self.clear();
+        }
+    }
+
+    /// Removes everything.
+    pub(crate) fn clear(&mut self) {
+        if self.text.capacity() > MAX_IDLE_TEXT {
+            self.text = Vec::new();
+        }
+        self.text.clear();
+        (self.shared, self.before, self.sent) = (Bytes::new(), 0, 0);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Sends everything, `step` bytes at a time.
+    fn sent(buffer: &mut WriteBuffer, step: usize) -> Vec<u8> {
+        let mut sent = Vec::new();
+        while buffer.len() > 0 {
+            let left = buffer.slices().iter().flat_map(|slice| slice.to_vec()).collect::<Vec<_>>();
+            assert_eq!(left.len(), buffer.len());
+            let count = step.min(left.len());
+            sent.extend_from_slice(&left[..count]);
+            buffer.advance(count);
+        }
+        sent
+    }
+
+    #[test]
+    fn bytes_are_sent_in_the_order_in_which_they_were_written() {
+        let (large, small) = (Bytes::from(vec![b'x'; MIN_SHARED]), Bytes::from_static(b"small"));
+        for step in [1000, MIN_SHARED, usize::MAX] {
+            let mut buffer = WriteBuffer::default();
+            for round in 0..2 {
+                let mut expected = Vec::new();
+                for part in [&small, &large, &small, &large, &small] {
+                    buffer.text().extend_from_slice(b"text");
+                    buffer.put(part.clone());
+                    expected.extend_from_slice(b"text");
+                    expected.extend_from_slice(part);
+                }
+                assert!(sent(&mut buffer, step) == expected, "steps of {step}, round {round}");
+            }
+        }
+    }
+}

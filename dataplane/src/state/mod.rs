@@ -1,0 +1,208 @@
+//! The compiled configuration that requests read.
+
+use std::collections::{BTreeSet, HashMap};
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use http::HeaderValue;
+use postern_config::routing::{Layer4Table, ListenerTable, RouteTable};
+use postern_config::{AppProtocol, Config, Fault, Port, Retry, SharedMap, Timeouts};
+
+use crate::backend::persistence::{Persistence, SessionKeys};
+use crate::backend::{Backend, Weighted};
+use crate::filters::Filters;
+use crate::listen::Inbound;
+use crate::telemetry::access_log::CommonFields;
+use crate::telemetry::otlp::Destination;
+use crate::telemetry::traces::Tracer;
+use crate::tls::{ListenerTls, TlsId, TlsPort};
+
+/// A compiled configuration. A request loads it once and keeps it to the end, so that nothing changes
+/// underneath it.
+pub(crate) struct State {
+    pub(crate) table: Arc<RouteTable<Arc<Action>>>,
+    /// What requests pass before a rule is selected, by listener. Most listeners have nothing here.
+    pub(crate) listener_filters: Arc<ListenerFilters>,
+    /// The routes of connections that are forwarded as they are.
+    pub(crate) layer4: Arc<Layer4Table<Arc<Forwarding>>>,
+    pub(crate) tls: Arc<HashMap<u16, TlsPort>>,
+    /// The ports whose connections are forwarded whatever they carry, each with its listener.
+    pub(crate) tcp: Arc<HashMap<u16, Arc<str>>>,
+    pub(crate) backends: Box<[Arc<Backend>]>,
+    /// Addresses of all endpoints.
+    pub(crate) addresses: Addresses,
+    pub(crate) session_keys: Arc<SessionKeys>,
+    /// Traces requests, if the configuration wants that.
+    pub(crate) tracer: Option<Arc<Tracer>>,
+    /// Who gets the access log by OTLP, if anybody.
+    pub(crate) log_destination: Option<Destination>,
+}
+
+/// The addresses of endpoints, each with the TLS settings of backends that it serves, and how many these are.
+pub(crate) type Addresses = SharedMap<(SocketAddr, Option<TlsId>), i32>;
+
+/// The filters of listeners, by name.
+pub(crate) type ListenerFilters = HashMap<Box<str>, Arc<Filters>>;
+
+/// A compiled rule.
+#[derive(Debug)]
+pub(crate) struct Action {
+    /// The rule's identity.
+    pub(crate) rule: Arc<RuleName>,
+    pub(crate) behavior: Behavior,
+}
+
+/// The identity of a rule, in the forms that every request needs.
+#[derive(Debug)]
+pub(crate) struct RuleName {
+    /// The route as text, for logs and metrics: `HTTPRoute/shop/web`.
+    pub(crate) route_text: Box<str>,
+    /// The index of the rule in its object.
+    pub(crate) index: usize,
+    /// The value of `x-postern-route`: `shop/web rule 0`.
+    pub(crate) label: HeaderValue,
+    /// Identifies the rule within this process. Stable across configuration changes.
+    pub(crate) id: u32,
+    /// Route and index, as the access log writes them.
+    pub(crate) log_fields: CommonFields,
+}
+
+/// What a rule does with a request.
+#[derive(Debug)]
+pub(crate) enum Behavior {
+    /// Applies filters and forwards to one of the backends.
+    Forward(Forward),
+    /// Responds with 500, because the rule is invalid.
+    Fail(Fault),
+}
+
+/// The filters and backends of a rule.
+#[derive(Debug)]
+pub(crate) struct Forward {
+    pub(crate) filters: Filters,
+    pub(crate) timeouts: Timeouts,
+    pub(crate) retry: Option<Retry>,
+    /// The backendRefs by weight. Responds with 500 if none has a weight.
+    pub(crate) backends: Weighted<BackendRef>,
+}
+
+/// A compiled backendRef.
+#[derive(Debug)]
+pub(crate) struct BackendRef {
+    pub(crate) target: Target,
+    pub(crate) protocol: AppProtocol,
+    pub(crate) filters: Filters,
+    pub(crate) persistence: Option<Arc<Persistence>>,
+}
+
+/// Where the connections of a route of layer 4 go.
+#[derive(Debug)]
+pub(crate) struct Forwarding {
+    pub(crate) rule: Arc<RuleName>,
+    /// The backends by weight. Connections are closed if none has a weight.
+    pub(crate) backends: Weighted<Target>,
+}
+
+/// The target of a backendRef.
+#[derive(Debug)]
+pub(crate) enum Target {
+    /// A backend, resolved by [`State::backend`].
+    Backend(BackendIndex),
+    /// Responds with 500, because the reference is invalid.
+    Invalid(Fault),
+}
+
+/// The index of a backend in the [`State`] that it was compiled for.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BackendIndex(pub(crate) usize);
+
+/// The reason why no listener takes a request.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum NoListener {
+    /// 404: no listener on the port matches the host.
+    NotFound,
+    /// 421: the host belongs to another listener than the TLS server name, or the listener validates its clients in
+    /// another way than when this one connected.
+    Misdirected,
+}
+
+impl State {
+    /// Returns a state that serves nothing.
+    pub(crate) fn empty() -> Self {
+        Self {
+            table: Arc::default(),
+            listener_filters: Arc::default(),
+            layer4: Arc::new(Layer4Table::build(&Config::default(), |_, _| {
+                unreachable!("there is no route")
+            })),
+            tls: Arc::default(),
+            tcp: Arc::default(),
+            backends: Box::default(),
+            addresses: Addresses::default(),
+            session_keys: Arc::default(),
+            tracer: None,
+            log_destination: None,
+        }
+    }
+
+    /// Returns the listener that takes a request for `host` on a connection.
+    ///
+    /// Looks up both the host and the TLS server name in the current configuration, so that a connection
+    /// older than a change stays usable as long as both lead to the same listener.
+    pub(crate) fn listener(
+        &self,
+        inbound: &Inbound,
+        host: &str,
+    ) -> Result<&ListenerTable<Arc<Action>>, NoListener> {
+        let port = self.table.port(inbound.port).ok_or(NoListener::NotFound)?;
+        let listener = port.listener(host).ok_or(NoListener::NotFound)?;
+        match (&inbound.tls, self.tls.get(&inbound.port)) {
+            (None, None) => Ok(listener),
+            (Some(client), Some(tls)) => {
+                let named = port.listener(client.server_name.as_deref().unwrap_or_default());
+                let is_same = named.is_some_and(|named| named.name() == listener.name());
+                let is_admitted = is_same && tls.admits(client, listener.name());
+                if is_admitted { Ok(listener) } else { Err(NoListener::Misdirected) }
+            }
+            // A port that switched to TLS must not serve its old cleartext connections, and vice versa.
+            _ => Err(NoListener::Misdirected),
+        }
+    }
+
+    /// Returns the filters of the listener that takes a request for `host` on a connection, if it has any, with its name.
+    pub(crate) fn filters(&self, inbound: &Inbound, host: &str) -> Option<(&Arc<str>, &Arc<Filters>)> {
+        let listener = self.listener(inbound, host).ok()?.name();
+        Some((listener, self.listener_filters.get(&**listener)?))
+    }
+
+    /// Returns the backend at an index.
+    pub(crate) fn backend(&self, index: BackendIndex) -> &Arc<Backend> {
+        &self.backends[index.0]
+    }
+
+    /// Returns whether connections to the port begin with a TLS handshake.
+    pub(crate) fn is_tls(&self, port: u16) -> bool {
+        self.tls.contains_key(&port)
+    }
+
+    /// Returns the listener for a client that asks for `host`, and what it does; `None` rejects the handshake.
+    pub(crate) fn listener_tls(&self, port: u16, host: &str) -> Option<(&Arc<str>, &ListenerTls)> {
+        let listener = self.table.port(port)?.listener(host)?;
+        Some((listener.name(), self.tls.get(&port)?.listener(listener.name())?))
+    }
+
+    /// Returns the listener of a UDP port. Nothing tells datagrams apart, so there is only one.
+    pub(crate) fn udp_listener(&self, port: Port) -> Option<&Arc<str>> {
+        Some(self.table.port(port)?.listener("")?.name())
+    }
+
+    /// Returns the listener ports.
+    pub(crate) fn ports(&self) -> BTreeSet<Port> {
+        self.table.ports().map(|(port, _)| port).collect()
+    }
+
+    /// Returns whether the address belongs to an endpoint of any backend with these TLS settings.
+    pub(crate) fn has_endpoint(&self, address: SocketAddr, tls: Option<TlsId>) -> bool {
+        self.addresses.contains_key(&(address, tls))
+    }
+}

@@ -1,0 +1,176 @@
+//! The lines of a worker: one of JSON per request, or per connection that is forwarded as it is.
+
+use std::net::SocketAddr;
+use std::sync::OnceLock;
+use std::time::SystemTime;
+
+use http::HeaderMap;
+use postern_config::{AccessLogSettings, CREDENTIAL_HEADERS};
+
+use super::json::{address, digits, key, number, seconds, text};
+use crate::state::RuleName;
+use crate::telemetry::metrics::version;
+use crate::telemetry::report::{ConnectionReport, Report};
+use crate::telemetry::traces::hexadecimal;
+
+/// Lines that wait for the writer.
+#[derive(Default)]
+pub(super) struct Lines {
+    pub(super) text: Vec<u8>,
+    pub(super) count: u64,
+    second: u64,
+    second_text: String,
+}
+
+/// Fields that many lines have in common. Written when the first line needs them, and copied from then on.
+#[derive(Debug, Default)]
+pub(crate) struct CommonFields(OnceLock<Vec<u8>>);
+
+impl CommonFields {
+    fn copy(&self, out: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
+        let fields = self.0.get_or_init(|| {
+            let mut fields = Vec::with_capacity(128);
+            write(&mut fields);
+            fields
+        });
+        out.extend_from_slice(fields);
+    }
+}
+
+impl Lines {
+    pub(super) fn add(&mut self, report: &Report<'_>, settings: Option<&AccessLogSettings>) {
+        self.begin();
+        let inbound = report.inbound;
+        let out = &mut self.text;
+        text(out, key!("http.request.method"), report.method.as_str());
+        text(out, key!("url.scheme"), inbound.scheme().as_str());
+        text(out, key!("server.address"), report.host);
+        number(out, key!("server.port"), inbound.port.into());
+        text(out, key!("url.path"), report.path);
+        text(out, key!("network.protocol.version"), version(report.version));
+        number(out, key!("http.response.status_code"), report.status.into());
+        if let Some(status) = report.grpc_status {
+            text(out, key!("rpc.response.status_code"), status);
+        }
+        if let Some(reason) = report.reason {
+            text(out, key!("reason"), reason);
+        }
+        inbound.log_fields.copy(out, |out| {
+            let tls = inbound.tls.as_ref();
+            let server_name = tls.and_then(|tls| tls.server_name.as_deref());
+            client(out, inbound.client, tls.map(|tls| tls.version), server_name);
+        });
+        if let Some(listener) = report.listener {
+            text(out, key!("listener"), listener);
+        }
+        destination(out, report.rule, report.backend, report.endpoint, report.tries);
+        number(out, key!("http.request.body.size"), report.request_bytes);
+        number(out, key!("http.response.body.size"), report.response_bytes);
+        for name in settings.iter().flat_map(|settings| &settings.request_headers) {
+            request_header(out, report.headers, name);
+        }
+        if let Some(id) = report.trace_id {
+            let mut quoted = [b'"'; 34];
+            hexadecimal(&id.to_bytes(), &mut quoted[1..]);
+            out.extend_from_slice(key!("trace_id"));
+            out.extend_from_slice(&quoted);
+        }
+        if let Some(connect) = report.times.connect {
+            seconds(out, key!("duration.connect"), connect);
+        }
+        if let Some(first_byte) = report.times.first_byte {
+            seconds(out, key!("duration.first_byte"), first_byte);
+        }
+        seconds(out, key!("duration"), report.times.total);
+        out.extend_from_slice(b"}\n");
+    }
+
+    pub(super) fn add_connection(&mut self, report: &ConnectionReport<'_>) {
+        self.begin();
+        let out = &mut self.text;
+        text(out, key!("network.transport"), report.port.transport.as_str());
+        number(out, key!("server.port"), report.port.number.into());
+        if let Some(reason) = report.reason {
+            text(out, key!("reason"), reason);
+        }
+        client(out, report.client, report.tls_version, report.server_name);
+        text(out, key!("listener"), report.listener);
+        destination(out, report.rule, report.backend, report.endpoint, report.tries);
+        number(out, key!("bytes.received"), report.received);
+        number(out, key!("bytes.sent"), report.sent);
+        if let Some(connect) = report.connect {
+            seconds(out, key!("duration.connect"), connect);
+        }
+        seconds(out, key!("duration"), report.total);
+        out.extend_from_slice(b"}\n");
+    }
+
+    /// Starts a line with the time in RFC 3339. Formats all but the milliseconds once per second.
+    fn begin(&mut self) {
+        self.count += 1;
+        let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        if self.second != now.as_secs() || self.second_text.is_empty() {
+            self.second = now.as_secs();
+            let time = jiff::Timestamp::from_second(now.as_secs().cast_signed()).unwrap_or_default();
+            self.second_text = time.strftime("{\"time\":\"%Y-%m-%dT%H:%M:%S.").to_string();
+        }
+        self.text.extend_from_slice(self.second_text.as_bytes());
+        digits(&mut self.text, now.subsec_millis().into(), 3);
+        self.text.extend_from_slice(b"Z\"");
+    }
+}
+
+/// Writes the values of a header as one list, if the request has it. Its name is a token then, which needs no escapes.
+fn request_header(out: &mut Vec<u8>, headers: &HeaderMap, name: &str) {
+    const MAX_LENGTH: usize = 256;
+    if !headers.contains_key(name)
+        || CREDENTIAL_HEADERS.iter().any(|secret| secret.eq_ignore_ascii_case(name))
+    {
+        return;
+    }
+    let list = headers.get_all(name).iter().flat_map(|value| b",".iter().chain(value.as_bytes()));
+    let list: Vec<u8> = list.skip(1).take(MAX_LENGTH).copied().collect();
+    out.extend_from_slice(b",\"http.request.header.");
+    out.extend_from_slice(name.as_bytes());
+    text(out, b"\":", &String::from_utf8_lossy(&list));
+}
+
+/// Writes who the client is, and how it encrypts.
+fn client(
+    out: &mut Vec<u8>,
+    client: SocketAddr,
+    tls_version: Option<&'static str>,
+    server_name: Option<&str>,
+) {
+    address(out, key!("client.address"), client.ip().to_canonical(), None);
+    number(out, key!("client.port"), client.port().into());
+    if let Some(version) = tls_version {
+        text(out, key!("tls.protocol.version"), version);
+    }
+    if let Some(name) = server_name {
+        text(out, key!("tls.server_name"), name);
+    }
+}
+
+/// Writes where a request or a connection went, as far as it got.
+fn destination(
+    out: &mut Vec<u8>,
+    rule: Option<&RuleName>,
+    backend: Option<&str>,
+    endpoint: Option<SocketAddr>,
+    tries: u32,
+) {
+    if let Some(rule) = rule {
+        rule.log_fields.copy(out, |out| {
+            text(out, key!("route"), &rule.route_text);
+            number(out, key!("rule"), rule.index as u64);
+        });
+    }
+    if let Some(backend) = backend {
+        text(out, key!("backend"), backend);
+    }
+    if let Some(endpoint) = endpoint {
+        address(out, key!("endpoint"), endpoint.ip(), Some(endpoint.port()));
+        number(out, key!("tries"), tries.into());
+    }
+}

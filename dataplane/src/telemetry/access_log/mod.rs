@@ -1,0 +1,215 @@
+//! The access log: one line of JSON per request, or per connection that is forwarded as it is, with OpenTelemetry
+//! attribute names.
+//!
+//! Never blocks a request. Each worker buffers lines and hands full buffers to a writer thread, which gives them back. If that
+//! cannot keep up, buffers are dropped and their lines counted.
+
+mod filter;
+mod json;
+mod lines;
+mod reshape;
+
+use std::cell::RefCell;
+use std::fmt;
+use std::io::{self, Write};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use arc_swap::ArcSwapOption;
+use opentelemetry_proto::tonic::logs::v1::LogRecord;
+use postern_config::AccessLogSettings;
+
+use self::filter::Outcome;
+pub(crate) use self::lines::CommonFields;
+use self::lines::Lines;
+use super::metrics::Metrics;
+use super::otlp;
+use super::report::{ConnectionReport, Report};
+
+/// The destination of the access log.
+#[derive(Default)]
+pub enum AccessLogOutput {
+    /// Nowhere but to the collector that a configuration may name.
+    #[default]
+    Off,
+    /// Standard output.
+    Stdout,
+    /// Any other writer. It may block, because it has a thread of its own.
+    Writer(Box<dyn Write + Send + Sync>),
+}
+
+/// The access log of a plane.
+pub(crate) struct AccessLog {
+    to: Sender<Vec<u8>>,
+    has_output: bool,
+    queue: Arc<Queue>,
+    metrics: Metrics,
+}
+
+/// What the workers share with the writer thread, beside the channel to it.
+struct Queue {
+    settings: ArcSwapOption<AccessLogSettings>,
+    /// Takes lines for a collector.
+    records: Arc<otlp::Queue<LogRecord>>,
+    /// The size of all buffers that wait for the writer, or are being written.
+    size: AtomicUsize,
+    /// Buffers that were written, for the next lines. Their memory is there already.
+    spare: Mutex<Vec<Vec<u8>>>,
+}
+
+/// A buffer is handed to the writer when it reaches this size, or at the next flush interval. The writer may have to share the
+/// core of a worker, so it should not wake up often.
+const FLUSH_SIZE: usize = 256 * 1024;
+/// The limit on the size of the queue.
+const MAX_QUEUE_SIZE: usize = 4 * 1024 * 1024;
+/// The limit on spare buffers.
+const MAX_SPARE: usize = 4;
+/// The longest time that a line stays buffered.
+pub(crate) const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
+
+/// How long shutdown waits for the last lines to be written.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
+
+thread_local! {
+    static LINES: RefCell<Lines> = RefCell::default();
+}
+
+impl fmt::Debug for AccessLogOutput {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Off => "Off",
+            Self::Stdout => "Stdout",
+            Self::Writer(_) => "Writer",
+        })
+    }
+}
+
+impl AccessLog {
+    /// Starts the writer thread.
+    pub(crate) fn start(to: AccessLogOutput, metrics: Metrics) -> io::Result<Self> {
+        let counts = metrics.clone();
+        let queue = Arc::new(Queue {
+            settings: ArcSwapOption::empty(),
+            records: otlp::Queue::new(move |count| counts.log_lines_dropped(count as u64)),
+            size: AtomicUsize::new(0),
+            spare: Mutex::default(),
+        });
+        let has_output = !matches!(to, AccessLogOutput::Off);
+        let writer: Box<dyn Write + Send> = match to {
+            AccessLogOutput::Off => Box::new(io::sink()),
+            AccessLogOutput::Stdout => Box::new(io::stdout()),
+            AccessLogOutput::Writer(writer) => writer,
+        };
+        let ((to, from), of_thread) = (channel(), Arc::clone(&queue));
+        std::thread::Builder::new()
+            .name("postern-access-log".into())
+            .spawn(move || of_thread.write_all(writer, &from))?;
+        Ok(Self { to, has_output, queue, metrics })
+    }
+
+    /// Replaces the settings.
+    pub(crate) fn configure(&self, settings: Option<Arc<AccessLogSettings>>) {
+        self.queue.settings.store(settings);
+    }
+
+    /// Returns the lines that are meant for a collector.
+    pub(crate) fn records(&self) -> &Arc<otlp::Queue<LogRecord>> {
+        &self.queue.records
+    }
+
+    /// Waits for the queued lines to be written, but not for a writer that is stuck.
+    pub(crate) fn await_writer(&self) {
+        let began = Instant::now();
+        while self.queue.size.load(Relaxed) > 0 && began.elapsed() < SHUTDOWN_TIMEOUT {
+            std::thread::sleep(Duration::from_millis(1));
+        }
+    }
+
+    /// Adds the line of a request.
+    pub(crate) fn write(&self, report: &Report<'_>) {
+        self.add(|| report.into(), |lines, settings| lines.add(report, settings));
+    }
+
+    /// Adds the line of a connection that was forwarded as it is.
+    pub(crate) fn write_connection(&self, report: &ConnectionReport<'_>) {
+        self.add(|| report.into(), |lines, _| lines.add_connection(report));
+    }
+
+    fn add<'a>(
+        &self,
+        outcome: impl FnOnce() -> Outcome<'a>,
+        line: impl FnOnce(&mut Lines, Option<&AccessLogSettings>),
+    ) {
+        let settings = self.queue.settings.load();
+        let is_wanted = match &*settings {
+            Some(settings) => (self.has_output || settings.export.is_some()) && outcome().passes(settings),
+            None => self.has_output,
+        };
+        if !is_wanted {
+            return;
+        }
+        let full = LINES.with_borrow_mut(|lines| {
+            line(lines, settings.as_deref());
+            lines.text.len() >= FLUSH_SIZE
+        });
+        if full {
+            self.flush();
+        }
+    }
+
+    /// Hands the buffered lines of this thread to the writer.
+    pub(crate) fn flush(&self) {
+        let (text, count) = LINES.with_borrow_mut(|lines| {
+            if lines.count == 0 {
+                return Default::default();
+            }
+            let room = self.queue.spare().pop().unwrap_or_else(|| Vec::with_capacity(lines.text.len()));
+            (std::mem::replace(&mut lines.text, room), std::mem::take(&mut lines.count))
+        });
+        if count == 0 {
+            return;
+        }
+        let size = text.len();
+        let is_full = self.queue.size.fetch_add(size, Relaxed) + size > MAX_QUEUE_SIZE;
+        if is_full || self.to.send(text).is_err() {
+            self.queue.size.fetch_sub(size, Relaxed);
+            self.metrics.log_lines_dropped(count);
+        }
+    }
+}
+
+impl Queue {
+    fn spare(&self) -> MutexGuard<'_, Vec<Vec<u8>>> {
+        self.spare.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Writes all buffers of the channel until it closes.
+    fn write_all(&self, mut writer: Box<dyn Write + Send>, from: &Receiver<Vec<u8>>) {
+        for mut text in from {
+            let reshaped =
+                self.settings.load_full().and_then(|it| reshape::reshape(&text, &it, &self.records));
+            // A broken destination must not affect traffic.
+            if let Err(error) =
+                writer.write_all(reshaped.as_ref().unwrap_or(&text)).and_then(|()| writer.flush())
+            {
+                tracing::warn!(%error, "cannot write the access log");
+            }
+            self.size.fetch_sub(text.len(), Relaxed);
+            // Others come from workers with so little to do that they need no large one.
+            let is_reusable = text.len() >= FLUSH_SIZE;
+            text.clear();
+            let mut spare = self.spare();
+            if is_reusable && spare.len() < MAX_SPARE {
+                spare.push(text);
+            }
+        }
+    }
+}
+
+impl Drop for AccessLog {
+    fn drop(&mut self) {
+        self.await_writer();
+    }
+}

@@ -1,0 +1,180 @@
+//! The names, labels and meanings of the metrics.
+
+use std::collections::HashMap;
+use std::sync::atomic::Ordering::Relaxed;
+
+use foldhash::fast::RandomState;
+
+use super::exposition::{Exposition, Format, Kind, Labels};
+use super::process::ProcessStats;
+use super::tally::Tally;
+use super::{Key, Metrics, Series, lock};
+use crate::net::Connections;
+
+impl Tally {
+    fn encode_requests(&self, out: &mut Exposition) {
+        let all = sorted(&self.requests);
+        let all = || all.iter().map(|(key, series)| (series.labels(key), *series));
+        let help = "Duration of HTTP requests, from the end of the request head to the end of the response";
+        out.histograms(
+            "http_server_request_duration_seconds",
+            help,
+            all().map(|(labels, it)| (labels, &it.duration)),
+        );
+        let received = all().map(|(labels, it)| (labels, it.request_bytes as f64));
+        out.numbers(
+            Kind::Counter,
+            "http_server_request_body_bytes",
+            "Bytes received in request bodies",
+            received,
+        );
+        let sent = all().map(|(labels, it)| (labels, it.response_bytes as f64));
+        out.numbers(Kind::Counter, "http_server_response_body_bytes", "Bytes sent in response bodies", sent);
+        let calls = sorted(&self.calls).into_iter().map(|(key, series)| {
+            let status = ("rpc_response_status_code", key.reason.unwrap_or_default().into());
+            (
+                [("rpc_system_name", "grpc".into()), status]
+                    .into_iter()
+                    .chain(series.rule_labels())
+                    .collect(),
+                &series.duration,
+            )
+        });
+        out.histograms(
+            "rpc_server_call_duration_seconds",
+            "Duration of gRPC calls that ended with a status",
+            calls,
+        );
+    }
+
+    fn encode_backends(&self, out: &mut Exposition) {
+        let all = sorted(&self.backends);
+        let all = || all.iter().map(|(name, series)| (vec![("backend", name.to_string())], *series));
+        let help = "Time from the request to the response head of a backend";
+        out.histograms(
+            "http_client_request_duration_seconds",
+            help,
+            all().map(|(labels, it)| (labels, &it.first_byte)),
+        );
+        let retries = all().map(|(labels, it)| (labels, it.retries as f64));
+        out.numbers(Kind::Counter, "postern_retries", "Attempts after the first one of a request", retries);
+    }
+}
+
+/// Returns the series in a stable order.
+pub(super) fn sorted<K: Ord, V>(series: &HashMap<K, V, RandomState>) -> Vec<(&K, &V)> {
+    let mut sorted: Vec<_> = series.iter().collect();
+    sorted.sort_unstable_by_key(|(key, _)| *key);
+    sorted
+}
+
+impl Metrics {
+    /// Returns all metrics.
+    pub(crate) fn encode(&self, format: Format) -> Vec<u8> {
+        let (mut out, total) = (Exposition::new(format), self.collect());
+        total.tally.encode_requests(&mut out);
+        total.tally.encode_backends(&mut out);
+        total.tally.encode_connections(&mut out);
+        drop(total);
+        self.encode_plain(&mut out);
+        self.encode_process(&mut out);
+        out.finish()
+    }
+
+    fn encode_process(&self, out: &mut Exposition) {
+        let ProcessStats { cpu: (name, help, seconds), gauges } = ProcessStats::read();
+        out.number(Kind::Counter, name, help, seconds);
+        gauges.into_iter().for_each(|(name, help, value)| out.number(Kind::Gauge, name, help, value));
+        let all = self.runtimes();
+        let all =
+            || all.iter().enumerate().map(|(index, runtime)| (vec![("worker", index.to_string())], runtime));
+        let busy = all().map(|(labels, it)| (labels, it.worker_total_busy_duration(0).as_secs_f64()));
+        out.numbers(
+            Kind::Counter,
+            "postern_worker_busy_seconds",
+            "Time in which a worker has not waited",
+            busy,
+        );
+        let tasks = all().map(|(labels, it)| (labels, it.num_alive_tasks() as f64));
+        out.numbers(Kind::Gauge, "postern_worker_tasks", "Tasks of a worker", tasks);
+    }
+
+    fn encode_plain(&self, out: &mut Exposition) {
+        let counts = &self.0;
+        let open = |connections: &Connections| i64::try_from(connections.open()).unwrap_or(i64::MAX);
+        let active: i64 = lock(&counts.shards).iter().map(|shard| lock(shard).active_requests).sum();
+        for (name, help, value) in [
+            ("http_server_active_requests", "Requests in progress", active),
+            (
+                "http_client_open_connections",
+                "Open connections to endpoints",
+                open(&counts.endpoint_connections),
+            ),
+            ("postern_connections", "Open client connections", open(&counts.connections)),
+            ("postern_udp_sessions", "Open UDP sessions", open(&counts.udp_sessions)),
+            (
+                "postern_overload_step",
+                "What is refused for lack of memory: 1 keep-alive, 2 also requests, 3 also connections",
+                counts.overload.step().into(),
+            ),
+        ] {
+            out.number(Kind::Gauge, name, help, value as f64);
+        }
+        for (name, help, value) in [
+            ("postern_tls_handshakes_failed", "TLS handshakes that failed", &counts.handshakes_failed),
+            ("postern_endpoint_connects_failed", "Failed connections to endpoints", &counts.connects_failed),
+            (
+                "postern_endpoint_tls_handshakes_failed",
+                "TLS handshakes with endpoints that failed",
+                &counts.endpoint_handshakes_failed,
+            ),
+            ("postern_mirrors_skipped", "Copies of requests that were not sent", &counts.mirrors_skipped),
+            (
+                "postern_access_log_lines_lost",
+                "Access log lines that were dropped",
+                &counts.log_lines_dropped,
+            ),
+            ("postern_spans_lost", "Spans that the collector of traces did not get", &counts.spans_lost),
+        ] {
+            out.number(Kind::Counter, name, help, value.load(Relaxed) as f64);
+        }
+        for (name, help, reasons) in [
+            ("postern_connections_refused", "Client connections that were refused", &counts.refused),
+            ("postern_requests_malformed", "Requests that could not be parsed", &counts.malformed),
+            (
+                "postern_datagrams_dropped",
+                "Datagrams for which no session was opened",
+                &counts.datagrams_dropped,
+            ),
+        ] {
+            let reasons = lock(reasons).clone().into_iter();
+            out.numbers(
+                Kind::Counter,
+                name,
+                help,
+                reasons.map(|(reason, count)| (vec![("reason", reason.into())], count as f64)),
+            );
+        }
+    }
+}
+
+impl Series {
+    fn labels(&self, key: &Key) -> Labels {
+        let mut labels = vec![
+            ("http_request_method", key.method.into()),
+            ("http_response_status_code", key.status.to_string()),
+            ("network_protocol_version", key.version.into()),
+            ("url_scheme", key.scheme.into()),
+        ];
+        labels.extend(self.rule_labels());
+        labels.extend(key.reason.map(|reason| ("error_type", reason.into())));
+        labels
+    }
+
+    fn rule_labels(&self) -> Labels {
+        match self.route.is_empty() {
+            true => Labels::new(),
+            false => vec![("route", self.route.to_string()), ("rule", self.rule_index.to_string())],
+        }
+    }
+}

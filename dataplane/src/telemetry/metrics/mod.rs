@@ -1,0 +1,347 @@
+//! Metrics of the data plane, with OpenTelemetry names in Prometheus form.
+//!
+//! Each worker counts in a shard of its own. A scrape exchanges their tallies for empty ones, which takes no time, and adds them to
+//! the total. The series of removed rules and backends are pruned. The number of series is limited, so that the routes of one
+//! Gateway cannot fill the memory; requests beyond the limit count as `overflow`.
+
+mod encode;
+mod exposition;
+mod histogram;
+mod layer4;
+mod process;
+mod protobuf;
+mod tally;
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use http::{Method, Version};
+use postern_config::{MetricsSettings, SharedMap};
+use tokio::runtime::{Handle, RuntimeMetrics};
+
+pub(crate) use self::exposition::Format;
+use self::histogram::Histogram;
+pub use self::process::ProcessStats;
+use self::tally::Tally;
+use super::report::{ConnectionReport, Report};
+use crate::net::{Connections, Overload};
+
+/// All metrics of a plane.
+#[derive(Clone)]
+pub(crate) struct Metrics(Arc<Counts>);
+
+struct Counts {
+    overload: Arc<Overload>,
+    connections: Arc<Connections>,
+    udp_sessions: Arc<Connections>,
+    endpoint_connections: Arc<Connections>,
+    shards: Mutex<Vec<Arc<Mutex<Shard>>>>,
+    total: Mutex<Total>,
+    served: Mutex<Served>,
+    settings: Mutex<MetricsSettings>,
+    /// Those of the workers.
+    runtimes: Mutex<Vec<RuntimeMetrics>>,
+    handshakes_failed: AtomicU64,
+    connects_failed: AtomicU64,
+    endpoint_handshakes_failed: AtomicU64,
+    mirrors_skipped: AtomicU64,
+    log_lines_dropped: AtomicU64,
+    spans_lost: AtomicU64,
+    refused: Mutex<BTreeMap<&'static str, u64>>,
+    malformed: Mutex<BTreeMap<&'static str, u64>>,
+    datagrams_dropped: Mutex<BTreeMap<&'static str, u64>>,
+}
+
+/// What a configuration has that series are labeled with.
+#[derive(Clone, Default)]
+pub(crate) struct Served {
+    /// The ids of rules.
+    pub(crate) rules: SharedMap<u32, ()>,
+    /// The names of backends.
+    pub(crate) backends: SharedMap<Arc<str>, ()>,
+}
+
+/// The counts of one worker.
+#[derive(Default)]
+struct Shard {
+    /// Since the last scrape.
+    tally: Tally,
+    active_requests: i64,
+}
+
+/// What all workers had counted when they were asked last. No request waits for its lock.
+#[derive(Default)]
+struct Total {
+    tally: Tally,
+    /// An empty one, for the next worker that is asked.
+    spare: Tally,
+}
+
+/// The labels of a series of requests.
+#[derive(Clone, Copy, Debug, Default, Eq, Hash, Ord, PartialEq, PartialOrd)]
+struct Key {
+    rule: u32,
+    status: u16,
+    method: &'static str,
+    version: &'static str,
+    scheme: &'static str,
+    reason: Option<&'static str>,
+}
+
+struct Series {
+    route: Box<str>,
+    rule_index: usize,
+    duration: Histogram,
+    request_bytes: u64,
+    response_bytes: u64,
+}
+
+#[derive(Default)]
+struct BackendSeries {
+    /// The time to the response head.
+    first_byte: Histogram,
+    /// Attempts after the first one of a request.
+    retries: u64,
+}
+
+/// The limit on series, unless the configuration has another.
+const MAX_SERIES: usize = 10_000;
+/// Pseudo rules: requests that matched no rule, and requests beyond the limit on series.
+const NO_RULE: u32 = 0;
+const OVERFLOW: u32 = u32::MAX;
+/// The route, or the backend, of what is beyond the limit on series.
+const OVERFLOW_NAME: &str = "overflow";
+
+thread_local! {
+    static SHARD: RefCell<Option<Arc<Mutex<Shard>>>> = const { RefCell::new(None) };
+}
+
+/// Counts a request in progress until dropped. Must be dropped on the thread that created it.
+pub(crate) struct Active(());
+
+impl Metrics {
+    /// Counts for a data plane with these connections: of clients, of UDP sessions and to endpoints.
+    pub(crate) fn new(overload: Arc<Overload>, open: [Arc<Connections>; 3]) -> Self {
+        let [connections, udp_sessions, endpoint_connections] = open;
+        Self(Arc::new(Counts {
+            overload,
+            connections,
+            udp_sessions,
+            endpoint_connections,
+            shards: Mutex::default(),
+            total: Mutex::default(),
+            served: Mutex::default(),
+            settings: Mutex::default(),
+            runtimes: Mutex::default(),
+            handshakes_failed: AtomicU64::new(0),
+            connects_failed: AtomicU64::new(0),
+            endpoint_handshakes_failed: AtomicU64::new(0),
+            mirrors_skipped: AtomicU64::new(0),
+            log_lines_dropped: AtomicU64::new(0),
+            spans_lost: AtomicU64::new(0),
+            refused: Mutex::default(),
+            malformed: Mutex::default(),
+            datagrams_dropped: Mutex::default(),
+        }))
+    }
+
+    /// Replaces the settings. If they are others, series with labels begin anew, so that all buckets of a histogram agree.
+    pub(crate) fn configure(&self, settings: MetricsSettings) {
+        if std::mem::replace(&mut *lock(&self.0.settings), settings) != settings {
+            let empty = || Tally { settings, ..Tally::default() };
+            let mut total = lock(&self.0.total);
+            *total = Total { tally: empty(), spare: empty() };
+            lock(&self.0.shards).iter().for_each(|shard| lock(shard).tally = empty());
+        }
+    }
+
+    /// Returns the settings.
+    pub(crate) fn settings(&self) -> MetricsSettings {
+        *lock(&self.0.settings)
+    }
+
+    /// Returns the metrics of the runtime of each worker.
+    pub(crate) fn runtimes(&self) -> Vec<RuntimeMetrics> {
+        lock(&self.0.runtimes).clone()
+    }
+
+    /// Gives the current worker a shard of its own.
+    pub(crate) fn register_thread(&self) {
+        lock(&self.0.runtimes).push(Handle::current().metrics());
+        let (shard, mut shards) = (Arc::<Mutex<Shard>>::default(), lock(&self.0.shards));
+        lock(&shard).tally.settings = self.settings();
+        shards.push(Arc::clone(&shard));
+        SHARD.set(Some(shard));
+    }
+
+    /// Counts a request as active until the returned guard is dropped.
+    pub(crate) fn active(&self) -> Active {
+        update(|shard| shard.active_requests += 1);
+        Active(())
+    }
+
+    /// Counts a finished request.
+    pub(crate) fn record(&self, report: &Report<'_>) {
+        update(|shard| shard.tally.record(report));
+    }
+
+    /// Counts a finished connection that was forwarded as it is.
+    pub(crate) fn record_connection(&self, report: &ConnectionReport<'_>) {
+        update(|shard| shard.tally.record_connection(report));
+    }
+
+    /// Counts a rejected connection.
+    pub(crate) fn refused(&self, reason: &'static str) {
+        *lock(&self.0.refused).entry(reason).or_default() += 1;
+    }
+
+    /// Counts a request that could not be parsed.
+    pub(crate) fn malformed(&self, reason: &'static str) {
+        *lock(&self.0.malformed).entry(reason).or_default() += 1;
+    }
+
+    /// Counts a datagram that no session was opened for.
+    pub(crate) fn datagram_dropped(&self, reason: &'static str) {
+        *lock(&self.0.datagrams_dropped).entry(reason).or_default() += 1;
+    }
+
+    /// Counts a failed TLS handshake.
+    pub(crate) fn handshake_failed(&self) {
+        self.0.handshakes_failed.fetch_add(1, Relaxed);
+    }
+
+    /// Counts the response to a request that a filter has sent to a backend, and the time that it took.
+    pub(crate) fn callout(&self, backend: &str, duration: Duration) {
+        update(|Shard { tally, .. }| {
+            let settings = tally.settings;
+            tally.update_backend(backend, |series| series.first_byte.observe(duration, None, settings));
+        });
+    }
+
+    /// Counts a failed connection to an endpoint.
+    pub(crate) fn connect_failed(&self) {
+        self.0.connects_failed.fetch_add(1, Relaxed);
+    }
+
+    /// Counts a failed TLS handshake with an endpoint.
+    pub(crate) fn endpoint_handshake_failed(&self) {
+        self.0.endpoint_handshakes_failed.fetch_add(1, Relaxed);
+    }
+
+    /// Counts copies of requests that were not sent, so that the requests themselves are not slowed down.
+    pub(crate) fn mirrors_skipped(&self, count: usize) {
+        if count > 0 {
+            self.0.mirrors_skipped.fetch_add(count as u64, Relaxed);
+        }
+    }
+
+    /// Counts access log lines that were dropped.
+    pub(crate) fn log_lines_dropped(&self, count: u64) {
+        self.0.log_lines_dropped.fetch_add(count, Relaxed);
+    }
+
+    /// Counts spans that no collector has got.
+    pub(crate) fn spans_lost(&self, count: usize) {
+        self.0.spans_lost.fetch_add(count as u64, Relaxed);
+    }
+
+    /// Has scrapes remove the series of other rules and backends than these.
+    pub(crate) fn keep_only(&self, served: Served) {
+        *lock(&self.0.served) = served;
+    }
+
+    /// Adds what the workers have counted to the total.
+    fn collect(&self) -> MutexGuard<'_, Total> {
+        let mut total = lock(&self.0.total);
+        let Total { tally, spare } = &mut *total;
+        let served = || lock(&self.0.served).clone();
+        tally.prune(&served());
+        for shard in lock(&self.0.shards).iter() {
+            std::mem::swap(&mut lock(shard).tally, spare);
+            spare.prune(&served());
+            tally.take_from(spare);
+        }
+        total
+    }
+}
+
+impl Drop for Active {
+    fn drop(&mut self) {
+        update(|shard| shard.active_requests -= 1);
+    }
+}
+
+/// Updates the shard of the current thread. Only a scrape ever contends for its lock, and holds it for a moment.
+fn update(change: impl FnOnce(&mut Shard)) {
+    // The shard may be gone already while the thread exits.
+    let _ = SHARD.try_with(|shard| {
+        if let Some(shard) = &*shard.borrow() {
+            change(&mut lock(shard));
+        }
+    });
+}
+
+impl Series {
+    fn new(route: &str, rule_index: usize) -> Self {
+        Self {
+            route: route.into(),
+            rule_index,
+            duration: Histogram::default(),
+            request_bytes: 0,
+            response_bytes: 0,
+        }
+    }
+
+    fn add(&mut self, other: &Self) {
+        self.duration.add(&other.duration);
+        self.request_bytes += other.request_bytes;
+        self.response_bytes += other.response_bytes;
+    }
+}
+
+impl BackendSeries {
+    fn record(&mut self, report: &Report<'_>, settings: MetricsSettings) {
+        if let Some(first_byte) = report.times.first_byte {
+            self.first_byte.observe(first_byte, report.sampled_trace(), settings);
+        }
+        self.retries += u64::from(report.tries.saturating_sub(1));
+    }
+
+    fn add(&mut self, other: &Self) {
+        self.first_byte.add(&other.first_byte);
+        self.retries += other.retries;
+    }
+}
+
+/// Returns the method as a label. Unknown ones become `_OTHER`, since clients may send any word.
+pub(crate) fn method(method: &Method) -> &'static str {
+    match *method {
+        Method::GET => "GET",
+        Method::POST => "POST",
+        Method::PUT => "PUT",
+        Method::DELETE => "DELETE",
+        Method::HEAD => "HEAD",
+        Method::OPTIONS => "OPTIONS",
+        Method::PATCH => "PATCH",
+        Method::CONNECT => "CONNECT",
+        Method::TRACE => "TRACE",
+        _ => "_OTHER",
+    }
+}
+
+/// Returns the `network.protocol.version` of an HTTP version.
+pub(crate) fn version(version: Version) -> &'static str {
+    match version {
+        Version::HTTP_2 => "2",
+        Version::HTTP_10 => "1.0",
+        _ => "1.1",
+    }
+}
+
+/// Locks a mutex, ignoring poisoning: counts stay valid after a panic.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,115 @@
+//! Counts by labels: of each worker since the last scrape, and in total.
+
+use std::collections::HashMap;
+
+use foldhash::fast::RandomState;
+use postern_config::MetricsSettings;
+
+use super::layer4::{ConnectionKey, ConnectionSeries};
+use super::{
+    BackendSeries, Key, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME, Series, Served, method, version,
+};
+use crate::telemetry::report::Report;
+
+/// Counts by labels.
+#[derive(Default)]
+pub(super) struct Tally {
+    pub(super) settings: MetricsSettings,
+    pub(super) requests: HashMap<Key, Series, RandomState>,
+    /// gRPC calls. Their keys have the rule, and the status as the reason.
+    pub(super) calls: HashMap<Key, Series, RandomState>,
+    pub(super) backends: HashMap<Box<str>, BackendSeries, RandomState>,
+    pub(super) connections: HashMap<ConnectionKey, ConnectionSeries, RandomState>,
+}
+
+impl Tally {
+    pub(super) fn record(&mut self, report: &Report<'_>) {
+        let key = Key {
+            rule: report.rule.map_or(NO_RULE, |rule| rule.id),
+            status: report.status,
+            method: method(report.method),
+            version: version(report.version),
+            scheme: report.inbound.scheme().as_str(),
+            reason: report.reason,
+        };
+        let (route, rule_index) = report.rule.map_or(("", 0), |rule| (&*rule.route_text, rule.index));
+        let (settings, max, trace) = (self.settings, self.max_series(), report.sampled_trace());
+        if report.grpc_status.is_some() {
+            let key = Key { rule: key.rule, reason: report.grpc_status, ..Key::default() };
+            series(&mut self.calls, max, key, (route, rule_index)).duration.observe(
+                report.times.total,
+                trace,
+                settings,
+            );
+        }
+        let series = series(&mut self.requests, max, key, (route, rule_index));
+        series.duration.observe(report.times.total, trace, settings);
+        series.request_bytes += report.request_bytes;
+        series.response_bytes += report.response_bytes;
+        if let Some(backend) = report.backend {
+            self.update_backend(backend, |series| series.record(report, settings));
+        }
+    }
+
+    pub(super) fn max_series(&self) -> usize {
+        self.settings.max_series.unwrap_or(MAX_SERIES)
+    }
+
+    pub(super) fn update_backend(&mut self, name: &str, change: impl FnOnce(&mut BackendSeries)) {
+        if let Some(series) = self.backends.get_mut(name) {
+            return change(series);
+        }
+        let name = if self.backends.len() < self.max_series() { name } else { OVERFLOW_NAME };
+        change(self.backends.entry(name.into()).or_default());
+    }
+
+    /// Takes over the counts of another one, which is empty afterwards and keeps its room for more.
+    pub(super) fn take_from(&mut self, other: &mut Self) {
+        let max = self.max_series();
+        for (all, more) in [(&mut self.requests, &mut other.requests), (&mut self.calls, &mut other.calls)] {
+            for (key, it) in drain_overflow_last(more, |key| key.rule == OVERFLOW) {
+                series(all, max, key, (&it.route, it.rule_index)).add(&it);
+            }
+        }
+        for (name, series) in drain_overflow_last(&mut other.backends, |name| **name == *OVERFLOW_NAME) {
+            self.update_backend(&name, |sum| sum.add(&series));
+        }
+        for (key, series) in drain_overflow_last(&mut other.connections, |key| key.rule == OVERFLOW) {
+            self.connection_series(key, &series.route).add(&series);
+        }
+    }
+
+    /// Removes the series of rules and backends that are not served.
+    pub(super) fn prune(&mut self, Served { rules, backends }: &Served) {
+        let keep = |rule: u32| rule == NO_RULE || rule == OVERFLOW || rules.contains_key(&rule);
+        self.requests.retain(|key, _| keep(key.rule));
+        self.calls.retain(|key, _| keep(key.rule));
+        self.connections.retain(|key, _| keep(key.rule));
+        self.backends.retain(|name, _| **name == *OVERFLOW_NAME || backends.contains_key(&**name));
+    }
+}
+
+/// Empties a map. Series of the overflow come last, so that they take the room of none that was counted under its own name.
+fn drain_overflow_last<K, V>(
+    map: &mut HashMap<K, V, RandomState>,
+    is_overflow: impl Fn(&K) -> bool,
+) -> impl Iterator<Item = (K, V)> {
+    let overflow = Vec::from_iter(map.extract_if(|key, _| is_overflow(key)));
+    map.drain().chain(overflow)
+}
+
+/// Returns the series of a key, which belongs to this rule; that for everything beyond `max` if it would be one too many.
+fn series<'a>(
+    all: &'a mut HashMap<Key, Series, RandomState>,
+    max: usize,
+    mut key: Key,
+    (route, rule_index): (&str, usize),
+) -> &'a mut Series {
+    if all.len() >= max && !all.contains_key(&key) {
+        key.rule = OVERFLOW;
+    }
+    all.entry(key).or_insert_with(|| match key.rule {
+        OVERFLOW => Series::new(OVERFLOW_NAME, 0),
+        _ => Series::new(route, rule_index),
+    })
+}

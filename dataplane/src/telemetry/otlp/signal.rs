@@ -1,0 +1,118 @@
+//! What is different between exports of spans and of log records.
+
+use opentelemetry_proto::tonic::common::v1::InstrumentationScope;
+use opentelemetry_proto::tonic::logs::v1::LogRecord;
+use opentelemetry_proto::tonic::resource::v1::Resource;
+use postern_config::ObjectKey;
+use postern_config::wire::RELEASE;
+use prost::Message;
+
+use super::attribute;
+use super::collector::Destination;
+use crate::state::State;
+
+/// The version of the semantic conventions that records follow.
+const SCHEMA: &str = "https://opentelemetry.io/schemas/1.42.0";
+
+/// A kind of record.
+pub(crate) trait Signal: Send + Sync + 'static {
+    /// As in the path of OTLP over HTTP.
+    const NAME: &str;
+    /// The path of OTLP over gRPC.
+    const METHOD: &str;
+
+    /// Returns the record in protobuf.
+    fn encoded(&self) -> Vec<u8>;
+
+    /// Returns who gets those of a Gateway.
+    fn destination(state: &State) -> Option<&Destination>;
+}
+
+/// A span that has ended, in protobuf.
+pub struct EncodedSpan(pub(crate) Vec<u8>);
+
+/// `ExportTraceServiceRequest` and `ExportLogsServiceRequest`, which have the same fields under other names.
+#[derive(Message)]
+pub(super) struct ExportRequest {
+    #[prost(message, required, tag = 1)]
+    resource_records: ResourceRecords,
+}
+
+/// `ResourceSpans` and `ResourceLogs`.
+#[derive(Message)]
+struct ResourceRecords {
+    #[prost(message, required, tag = 1)]
+    resource: Resource,
+    #[prost(message, required, tag = 2)]
+    scope_records: ScopeRecords,
+    #[prost(string, tag = 3)]
+    schema_url: String,
+}
+
+/// `ScopeSpans` and `ScopeLogs`.
+#[derive(Message)]
+struct ScopeRecords {
+    #[prost(message, required, tag = 1)]
+    scope: InstrumentationScope,
+    /// Protobuf has the same form for a message and for its bytes.
+    #[prost(bytes = "vec", repeated, tag = 2)]
+    records: Vec<Vec<u8>>,
+    #[prost(string, tag = 3)]
+    schema_url: String,
+}
+
+impl Signal for EncodedSpan {
+    const NAME: &str = "traces";
+    const METHOD: &str = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
+
+    fn encoded(&self) -> Vec<u8> {
+        self.0.clone()
+    }
+
+    fn destination(state: &State) -> Option<&Destination> {
+        Some(&state.tracer.as_ref()?.destination)
+    }
+}
+
+impl Signal for LogRecord {
+    const NAME: &str = "logs";
+    const METHOD: &str = "/opentelemetry.proto.collector.logs.v1.LogsService/Export";
+
+    fn encoded(&self) -> Vec<u8> {
+        self.encode_to_vec()
+    }
+
+    fn destination(state: &State) -> Option<&Destination> {
+        state.log_destination.as_ref()
+    }
+}
+
+impl ExportRequest {
+    /// Returns the message for the records of a service.
+    pub(super) fn new(service: &ObjectKey, records: &[impl Signal]) -> Self {
+        let records = records.iter().map(Signal::encoded).collect();
+        let scope_records = ScopeRecords { scope: scope(), records, schema_url: SCHEMA.into() };
+        let resource = resource(service);
+        Self { resource_records: ResourceRecords { resource, scope_records, schema_url: SCHEMA.into() } }
+    }
+}
+
+fn resource(service: &ObjectKey) -> Resource {
+    let mut attributes = vec![
+        attribute("service.name", &service.name),
+        attribute("service.namespace", &service.namespace),
+        attribute("service.version", RELEASE),
+    ];
+    // The name of the pod.
+    let instance = std::env::var("HOSTNAME");
+    attributes.extend(instance.iter().map(|name| attribute("service.instance.id", name)));
+    Resource { attributes, ..Resource::default() }
+}
+
+fn scope() -> InstrumentationScope {
+    InstrumentationScope {
+        name: "postern".into(),
+        version: RELEASE.into(),
+        ..InstrumentationScope::default()
+    }
+}

@@ -1,0 +1,157 @@
+//! Traces: which requests belong to which trace, and their spans. The operator makes its own of the same.
+//!
+//! What spans say of requests is in `http/spans.rs`. They are no spans of the crate `tracing`: one check decides whether there are
+//! any, and each has to end on whatever way a request ends.
+
+mod attributes;
+mod propagation;
+mod queue;
+pub(crate) mod request;
+mod span;
+
+use std::sync::Arc;
+
+use http::HeaderMap;
+use opentelemetry::trace::{SpanId, TraceId};
+use postern_config::{AttributeSource, BackendKey, Config, ObjectKey, RouteName, SamplingRate, Tracing};
+
+use self::propagation::Formats;
+pub(crate) use self::propagation::{TraceHeaders, hexadecimal};
+pub use self::queue::SpanQueue;
+pub use self::span::Span;
+use self::span::SpanKind;
+use super::otlp::Destination;
+use crate::state::BackendIndex;
+
+/// Begins traces as a configuration wants them.
+#[derive(Debug)]
+pub(crate) struct Tracer {
+    settings: Arc<Tracing>,
+    formats: Formats,
+    pub(crate) destination: Destination,
+}
+
+/// The trace that a request belongs to.
+pub(crate) struct Trace {
+    tracer: Arc<Tracer>,
+    /// The span that those of backends are below: that of this request, or the one before it if the trace is not sampled.
+    context: SpanContext,
+    /// The span of the request, if the trace is sampled.
+    pub(crate) span: Option<Box<Span>>,
+}
+
+/// What a span has of its trace, and passes on to those below it.
+#[derive(Clone)]
+struct SpanContext {
+    trace: TraceId,
+    span: SpanId,
+    is_sampled: bool,
+    /// The value of `tracestate`.
+    state: Option<Arc<str>>,
+}
+
+impl Tracer {
+    /// Returns the tracer for a configuration, if it wants traces. `index` finds the backend that gets them.
+    pub(crate) fn compile(
+        config: &Config,
+        index: impl FnOnce(&BackendKey) -> BackendIndex,
+    ) -> Option<Arc<Self>> {
+        let settings = config.tracing.values().next()?;
+        let key = &settings.collector;
+        let mut service = settings.gateway.clone();
+        service.name = settings.service_name.clone().unwrap_or(service.name);
+        let destination = Destination::new(config, service, (key, index(key)), &settings.otlp);
+        let formats = Formats::new(&settings.propagation);
+        Some(Arc::new(Self { settings: Arc::clone(settings), formats, destination }))
+    }
+
+    /// Returns the trace of a request with these headers, which begins here unless they tell one.
+    pub(crate) fn begin(self: &Arc<Self>, headers: &HeaderMap, queue: &Arc<SpanQueue>) -> Trace {
+        let Tracing { numerator, denominator, .. } = *self.settings;
+        self.begin_at(SamplingRate { numerator, denominator }, headers, queue)
+    }
+
+    fn begin_at(self: &Arc<Self>, rate: SamplingRate, headers: &HeaderMap, queue: &Arc<SpanQueue>) -> Trace {
+        let settings = &*self.settings;
+        let parent = settings.propagation.iter().find_map(|format| propagation::read(*format, headers));
+        let parent = parent.unwrap_or_default();
+        let is_sampled = match parent.is_sampled {
+            Some(is_sampled) if !settings.ignores_parent => {
+                is_sampled && settings.of_sampled_parents.is_none_or(samples)
+            }
+            _ => samples(rate),
+        };
+        let (trace, parent_id) = parent.ids.unwrap_or_else(|| (new_trace_id(), SpanId::INVALID));
+        let is_first = parent_id == SpanId::INVALID;
+        let span = if is_sampled || is_first { new_span_id() } else { parent_id };
+        let context = SpanContext { trace, span, is_sampled, state: parent.state };
+        let span = is_sampled.then(|| {
+            let mut span = Box::new(Span::new(SpanKind::Server, &context, parent_id, queue));
+            span.custom = self.custom_attributes(headers);
+            span
+        });
+        Trace { tracer: Arc::clone(self), context, span }
+    }
+
+    fn custom_attributes(&self, headers: &HeaderMap) -> Vec<(String, AttributeSource)> {
+        let filled = self.settings.attributes.iter().filter_map(|(key, source)| {
+            let AttributeSource::Header(name) = source else { return Some((key.clone(), source.clone())) };
+            Some((key.clone(), AttributeSource::Literal(headers.get(name)?.to_str().ok()?.into())))
+        });
+        filled.collect()
+    }
+}
+
+/// Decides by chance whether something is among those that are sampled.
+pub(crate) fn samples(rate: SamplingRate) -> bool {
+    fastrand::u32(..rate.denominator.max(1)) < rate.numerator
+}
+
+impl Trace {
+    /// Returns the trace that takes the place of this one, if the route of its request has a sampling rate of its own.
+    pub(crate) fn for_route(
+        &mut self,
+        route: &RouteName,
+        headers: &HeaderMap,
+        queue: &Arc<SpanQueue>,
+    ) -> Option<Self> {
+        let rate = self.tracer.settings.routes.get(route)?;
+        self.span.iter_mut().for_each(|span| span.is_discarded = true);
+        Some(self.tracer.begin_at(*rate, headers, queue))
+    }
+
+    /// Returns the name that the configuration gives to the span of the request, if any.
+    pub(crate) fn span_name(&self) -> Option<String> {
+        self.tracer.settings.span_name.clone()
+    }
+
+    /// Returns the identifier of the trace.
+    pub(crate) fn id(&self) -> TraceId {
+        self.context.trace
+    }
+
+    /// Returns the Gateway that requests are traced for.
+    pub(crate) fn gateway(&self) -> &ObjectKey {
+        &self.tracer.settings.gateway
+    }
+
+    /// Begins the span of a request to a backend, if the trace is sampled. Returns it with the headers of that request.
+    pub(crate) fn client_span(&self) -> (Option<Box<Span>>, TraceHeaders) {
+        let mut context = self.context.clone();
+        let span = self.span.as_ref().map(|parent| {
+            context.span = new_span_id();
+            let mut span = Box::new(Span::new(SpanKind::Client, &context, self.context.span, parent.queue()));
+            span.custom.clone_from(&parent.custom);
+            span
+        });
+        (span, TraceHeaders { formats: self.tracer.formats, context })
+    }
+}
+
+fn new_trace_id() -> TraceId {
+    TraceId::from(fastrand::u128(1..))
+}
+
+fn new_span_id() -> SpanId {
+    SpanId::from(fastrand::u64(1..))
+}

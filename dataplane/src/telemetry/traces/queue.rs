@@ -1,0 +1,32 @@
+//! The way of spans from the threads that end them to the exporter. Never blocks: what has no room is dropped, and counted.
+
+use std::cell::RefCell;
+
+use crate::telemetry::otlp::{BUFFER_SIZE, EncodedSpan, Queue};
+
+/// Takes spans that have ended.
+pub type SpanQueue = Queue<EncodedSpan>;
+
+thread_local! {
+    static SPANS: RefCell<Vec<EncodedSpan>> = const { RefCell::new(Vec::new()) };
+}
+
+impl SpanQueue {
+    /// Adds a span to those of this thread.
+    pub(super) fn add(&self, span: EncodedSpan) {
+        // They may be gone already while the thread exits.
+        let is_full = SPANS.try_with(|spans| {
+            let mut spans = spans.borrow_mut();
+            spans.push(span);
+            spans.len() >= BUFFER_SIZE
+        });
+        if is_full == Ok(true) {
+            self.flush();
+        }
+    }
+
+    /// Hands the spans of this thread to the exporter.
+    pub fn flush(&self) {
+        self.push(SPANS.take());
+    }
+}

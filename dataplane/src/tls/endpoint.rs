@@ -1,0 +1,192 @@
+//! TLS with endpoints (BackendTLSPolicy): the settings of each backend, and the handshake.
+
+use std::collections::HashMap;
+use std::fmt;
+use std::num::NonZeroU64;
+use std::sync::Arc;
+use std::time::Duration;
+
+use postern_config::{AppProtocol, BackendKey, BackendTls, SubjectAltName};
+use rustls::client::Resumption;
+use rustls::pki_types::ServerName;
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::{ClientConfig, RootCertStore};
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
+
+use super::credentials::{Credentials, Loaded, join_authorities};
+use super::endpoint_verifier::EndpointVerifier;
+use crate::net::{LogLimit, Socket};
+
+/// The TLS settings of a backend, ready for handshakes.
+pub(crate) struct EndpointTls {
+    pub(crate) id: TlsId,
+    /// An error if something that the settings refer to cannot be used. Then there are no connections.
+    connectors: Result<Connectors, String>,
+    log_limit: LogLimit,
+}
+
+/// Identifies TLS settings and what they refer to. Connections and sessions are never used across two of them.
+#[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
+pub(crate) struct TlsId(NonZeroU64);
+
+struct Connectors {
+    server_name: ServerName<'static>,
+    /// For anything but HTTP: without ALPN.
+    any: TlsConnector,
+    http1: TlsConnector,
+    http2: TlsConnector,
+}
+
+/// The TLS settings of all backends. An entry stays, with its identity, until something about it changes.
+pub(crate) struct EndpointTlsSettings {
+    entries: HashMap<BackendKey, Entry>,
+    next_id: NonZeroU64,
+}
+
+struct Entry {
+    settings: BackendTls,
+    references: References,
+    tls: Arc<EndpointTls>,
+}
+
+/// What TLS settings refer to.
+#[derive(PartialEq)]
+struct References {
+    authorities: Vec<Loaded<RootCertStore>>,
+    client_certificate: Option<Loaded<CertifiedKey>>,
+}
+
+/// Tickets kept for each backend. rustls keeps up to eight for a server name, and there is only one.
+const SESSIONS: usize = 8;
+/// ALPN protocols.
+const HTTP1: &[u8] = b"http/1.1";
+const HTTP2: &[u8] = b"h2";
+
+impl fmt::Debug for EndpointTls {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?}", self.id)
+    }
+}
+
+impl EndpointTls {
+    /// Does the handshake on a new connection.
+    ///
+    /// Fails with a message for whoever runs the gateway.
+    pub(crate) async fn connect(
+        &self,
+        socket: Socket,
+        protocol: Option<AppProtocol>,
+        limit: Duration,
+    ) -> Result<TlsStream<Socket>, String> {
+        let handshake = timeout(limit, self.handshake(socket, protocol)).await;
+        handshake.unwrap_or_else(|_| Err("the endpoint does not respond".into()))
+    }
+
+    /// Logs why a handshake failed.
+    pub(crate) fn log_failure(&self, backend: &str, error: &str) {
+        if self.log_limit.permits() {
+            tracing::warn!(backend, error, "TLS handshake with an endpoint failed");
+        }
+    }
+
+    async fn handshake(
+        &self,
+        socket: Socket,
+        protocol: Option<AppProtocol>,
+    ) -> Result<TlsStream<Socket>, String> {
+        let Connectors { server_name, any, http1, http2 } = self.connectors.as_ref().map_err(Clone::clone)?;
+        let connector = match protocol {
+            None => any,
+            Some(AppProtocol::Http1) => http1,
+            Some(AppProtocol::H2c) => http2,
+        };
+        let stream = connector.connect(server_name.clone(), socket).await;
+        let stream = stream.map_err(|error| error.to_string())?;
+        // A server without ALPN ignores the offer, and would answer in HTTP/1.
+        if protocol == Some(AppProtocol::H2c) && stream.get_ref().1.alpn_protocol() != Some(HTTP2) {
+            return Err("the endpoint does not choose HTTP/2 by ALPN".into());
+        }
+        Ok(stream)
+    }
+}
+
+impl Default for EndpointTlsSettings {
+    fn default() -> Self {
+        Self { entries: HashMap::new(), next_id: NonZeroU64::MIN }
+    }
+}
+
+impl EndpointTlsSettings {
+    /// Compiles the settings of a backend if they are new or different, or drops them.
+    pub(crate) fn update(
+        &mut self,
+        key: &BackendKey,
+        settings: Option<&BackendTls>,
+        credentials: &Credentials,
+    ) {
+        let Some(settings) = settings else { return drop(self.entries.remove(key)) };
+        let references = References::new(settings, credentials);
+        if self.entries.get(key).is_some_and(|old| old.settings == *settings && old.references == references)
+        {
+            return;
+        }
+        let id = TlsId(self.next_id);
+        self.next_id = self.next_id.saturating_add(1);
+        let connectors = references.connectors(settings, credentials);
+        let tls = Arc::new(EndpointTls { id, connectors, log_limit: LogLimit::default() });
+        self.entries.insert(key.clone(), Entry { settings: settings.clone(), references, tls });
+    }
+
+    /// Returns the settings of a backend; `None` if it is spoken to in cleartext.
+    pub(crate) fn get(&self, key: &BackendKey) -> Option<&Arc<EndpointTls>> {
+        self.entries.get(key).map(|entry| &entry.tls)
+    }
+}
+
+impl References {
+    fn new(settings: &BackendTls, credentials: &Credentials) -> Self {
+        let authorities = match &settings.authorities[..] {
+            [] => vec![credentials.system_authorities()],
+            names => credentials.authorities(names),
+        };
+        let client_certificate = settings.client_certificate.as_ref();
+        let client_certificate = client_certificate.and_then(|name| credentials.certificate(name));
+        Self { authorities, client_certificate }
+    }
+
+    fn connectors(&self, settings: &BackendTls, credentials: &Credentials) -> Result<Connectors, String> {
+        let BackendTls { hostname, subject_alt_names, client_certificate, .. } = settings;
+        let server_name = ServerName::try_from(hostname.to_string());
+        let server_name = server_name.map_err(|_| format!("`{hostname}` is not a server name"))?;
+        if self.authorities.is_empty() {
+            return Err("none of the authorities for its certificate can be used".into());
+        }
+        let verifier = EndpointVerifier {
+            roots: join_authorities(&self.authorities),
+            names: match &subject_alt_names[..] {
+                [] => vec![SubjectAltName::Hostname(hostname.clone())],
+                names => names.to_vec(),
+            },
+            algorithms: credentials.provider.signature_verification_algorithms,
+        };
+        let config = ClientConfig::builder_with_provider(Arc::clone(&credentials.provider))
+            .with_safe_default_protocol_versions()
+            .map_err(|error| error.to_string())?
+            .dangerous()
+            .with_custom_certificate_verifier(Arc::new(verifier));
+        let mut http1 = match (client_certificate, &self.client_certificate) {
+            (None, _) => config.with_no_client_auth(),
+            (Some(_), Some(key)) => {
+                config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(Arc::clone(key))))
+            }
+            (Some(name), None) => return Err(format!("the client certificate {name} cannot be used")),
+        };
+        http1.resumption = Resumption::in_memory_sessions(SESSIONS);
+        let (any, mut http2) = (Arc::new(http1.clone()).into(), http1.clone());
+        http1.alpn_protocols = vec![HTTP1.to_vec()];
+        http2.alpn_protocols = vec![HTTP2.to_vec()];
+        Ok(Connectors { server_name, any, http1: Arc::new(http1).into(), http2: Arc::new(http2).into() })
+    }
+}

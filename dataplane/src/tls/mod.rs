@@ -1,0 +1,14 @@
+//! TLS settings, compiled for handshakes with clients and with endpoints.
+
+mod client_auth;
+mod credentials;
+mod endpoint;
+mod endpoint_verifier;
+mod server;
+pub(crate) mod sni;
+
+pub(crate) use self::client_auth::ClientCertificate;
+pub(crate) use self::credentials::Credentials;
+pub use self::credentials::check_certificate;
+pub(crate) use self::endpoint::{EndpointTls, EndpointTlsSettings, TlsId};
+pub(crate) use self::server::{Carries, Handshake, ListenerTls, ServerConfigs, TlsPort, handshake};
