@@ -1,8 +1,11 @@
-//! One Gateway's data plane: takes a [`Config`] at any time and serves it on real sockets.
+//! One Gateway's data plane: takes a [`postern_config::Config`] at any time and serves it on real sockets.
 //!
 //! A [`Plane`] owns a few worker threads, each with a single-threaded runtime. [`Plane::apply`] compiles a
 //! configuration on the caller's thread, opens and closes ports, and swaps one pointer. Requests in flight
 //! finish on the configuration they started with. [`Plane::drain`] shuts down gracefully.
+//!
+//! The modules are layers, and each imports only from earlier ones: `settings`, `net`, `telemetry`, `codec`, `tls`, `backend`,
+//! `filters`, `state`, `http` and `layer4`, `listen`, `control`, `admin`. `fuzz` is for tests only.
 
 pub mod admin;
 mod backend;
@@ -20,14 +23,12 @@ mod state;
 mod telemetry;
 mod tls;
 
-pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, install_crypto, last_good};
+pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_good};
 pub use self::filters::{Preview, PreviewRequest, PreviewResponse, preview};
-pub use self::listen::Binds;
 pub use self::net::own_cgroups;
-pub use self::settings::{Dns, Limits, ProxyProtocolPorts, Settings};
-pub use self::telemetry::access_log::AccessLogOutput;
+pub use self::settings::{AccessLogOutput, Binds, Dns, Limits, ProxyProtocolPorts, Settings};
 pub use self::telemetry::log_level::{LogHandle, log_filter};
 pub use self::telemetry::metrics::ProcessStats;
 pub use self::telemetry::otlp::Exporter;
 pub use self::telemetry::traces::{Span, SpanQueue};
-pub use self::tls::check_certificate;
+pub use self::tls::{check_certificate, install_crypto};

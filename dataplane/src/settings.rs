@@ -1,18 +1,18 @@
 //! Settings of a data plane, chosen by the program that embeds it.
 
-use std::collections::BTreeSet;
-use std::net::{IpAddr, SocketAddr};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::io::Write;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
 
 use ipnet::IpNet;
+use postern_config::Port;
 use rlimit::Resource;
 
-use crate::listen::Binds;
-use crate::telemetry::access_log::AccessLogOutput;
-
-/// Settings of a [`crate::Plane`]. The defaults suit a developer's machine.
+/// Settings of a `Plane`. The defaults suit a developer's machine.
 #[derive(Debug)]
 pub struct Settings {
     /// The number of worker threads.
@@ -33,8 +33,31 @@ pub struct Settings {
     pub drain: Duration,
     /// How external hostnames are resolved.
     pub dns: Dns,
-    /// The control groups whose memory limits decide what is refused: [`crate::own_cgroups`], if nothing else is in them.
+    /// The control groups whose memory limits decide what is refused: `own_cgroups()`, if nothing else is in them.
     pub cgroups: Vec<PathBuf>,
+}
+
+/// The addresses that listener ports are bound to.
+#[derive(Clone, Debug)]
+pub struct Binds {
+    /// The address for ports without an override.
+    pub ip: IpAddr,
+    /// Added to the ports without an override, because unprivileged users cannot bind ports like 80.
+    pub offset: u16,
+    /// Addresses for individual listener ports. Port 0 picks a free one.
+    pub overrides: BTreeMap<Port, SocketAddr>,
+}
+
+/// The destination of the access log.
+#[derive(Default)]
+pub enum AccessLogOutput {
+    /// Nowhere but to the collector that a configuration may name.
+    #[default]
+    Off,
+    /// Standard output.
+    Stdout,
+    /// Any other writer. It may block, because it has a thread of its own.
+    Writer(Box<dyn Write + Send + Sync>),
 }
 
 /// The listener ports on which each connection has to begin with a PROXY protocol header. Only trusted proxies can connect
@@ -201,5 +224,31 @@ impl Default for Limits {
 pub(crate) fn raise_file_limit() {
     if let Err(error) = rlimit::increase_nofile_limit(u64::MAX) {
         tracing::warn!(%error, "cannot raise the limit on open files");
+    }
+}
+
+impl Default for Binds {
+    fn default() -> Self {
+        Self { ip: Ipv4Addr::LOCALHOST.into(), offset: 8000, overrides: BTreeMap::new() }
+    }
+}
+
+impl Binds {
+    /// Returns the address for a listener port; `None` if the offset leads beyond 65535.
+    pub fn address(&self, port: Port) -> Option<SocketAddr> {
+        match self.overrides.get(&port) {
+            Some(address) => Some(*address),
+            None => Some(SocketAddr::new(self.ip, port.number.checked_add(self.offset)?)),
+        }
+    }
+}
+
+impl fmt::Debug for AccessLogOutput {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Off => "Off",
+            Self::Stdout => "Stdout",
+            Self::Writer(_) => "Writer",
+        })
     }
 }

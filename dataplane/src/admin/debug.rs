@@ -34,7 +34,7 @@ pub(super) async fn page(path: &str, plane: &Weak<Plane>) -> Option<Bytes> {
     let plane = plane.upgrade()?;
     let page = match path.strip_prefix("/debug/")? {
         "config" => {
-            let config = plane.control.lock().await.compiler.config.clone();
+            let config = plane.config().await;
             // Leave this thread to the probes meanwhile.
             let text = spawn_blocking(move || serde_json::to_vec(&config)).await;
             return Some(text.ok()?.ok()?.into());
@@ -48,7 +48,7 @@ pub(super) async fn page(path: &str, plane: &Weak<Plane>) -> Option<Bytes> {
 }
 
 async fn connections(plane: &Plane) -> Value {
-    let mut all = plane.control.lock().await.workers.connections();
+    let mut all = plane.connection_tasks().await;
     all.sort_unstable_by_key(|it| it.since);
     let oldest = all
         .iter()
@@ -56,7 +56,7 @@ async fn connections(plane: &Plane) -> Value {
         .map(|it| json!({ "peer": it.peer, "port": it.port, "seconds": it.since.elapsed().as_secs() }));
     json!({
         "downstream": all.len(),
-        "upstream": plane.shared.endpoint_connections.open().open(),
+        "upstream": plane.shared.dialer.connections.open().open(),
         "udpSessions": plane.shared.udp_sessions.open(),
         "oldest": Vec::from_iter(oldest),
     })

@@ -177,7 +177,7 @@ mod tests {
     use tokio::net::TcpStream;
 
     use super::*;
-    use crate::Settings;
+    use crate::settings::Settings;
 
     async fn get(address: SocketAddr, path: &str) -> String {
         let mut stream = TcpStream::connect(address).await.expect("it listens");

@@ -60,7 +60,7 @@ impl Text {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Settings;
+    use crate::settings::Settings;
 
     #[tokio::test]
     async fn metrics_are_written_once_for_all_who_read_them() {

@@ -14,6 +14,7 @@ use postern_config::{BackendKey, ProxyProtocol};
 
 use super::persistence::Persistence;
 use super::retry_budget::RetryBudget;
+use crate::telemetry::traces::request::Callee;
 use crate::tls::EndpointTls;
 
 /// Weighted items, of which one is chosen at a time.
@@ -39,6 +40,10 @@ pub(crate) struct Backend {
     /// The version of the PROXY protocol header that begins each connection.
     pub(crate) proxy_protocol: Option<ProxyProtocol>,
 }
+
+/// The index of a backend in the state that it was compiled for.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BackendIndex(pub(crate) usize);
 
 /// An address that serves a backend. Kept across configuration changes as long as the address stays.
 #[derive(Debug)]
@@ -110,6 +115,12 @@ impl Backend {
 
     pub(crate) fn endpoints(&self) -> &[Arc<Endpoint>] {
         &self.endpoints
+    }
+
+    /// Describes one of its endpoints for the span of a request.
+    #[inline]
+    pub(crate) fn callee(&self, endpoint: &Endpoint) -> Callee<'_> {
+        Callee { backend: &self.name, endpoint: endpoint.address, is_tls: self.tls.is_some() }
     }
 
     /// Returns the endpoint with this address, if it is there.

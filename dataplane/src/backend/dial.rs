@@ -2,27 +2,41 @@
 
 use std::io;
 use std::net::SocketAddr;
-use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use pingora::connectors::http::v2::ConnectionRef;
-use pingora::protocols::http::v2::client::{Http2Session, drive_connection};
-use pingora::protocols::{Digest, UniqueID};
 use postern_config::{AppProtocol, Scheme};
 use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpSocket, TcpStream};
-use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::balance::{Backend, Endpoint};
-use super::pool::{self, PoolKey, SharedConnection};
+use super::connection_limit::ConnectionBudget;
+use super::pool::{self, OwnConnections, PoolKey, SharedConnection};
 use super::proxy_protocol::ProxyHeader;
-use crate::codec::http2::conn::Http2Conn;
-use crate::control::plane::Shared;
-use crate::listen::Inbound;
-use crate::net::{Conn, Socket};
+use crate::codec::fault::Fault;
+use crate::codec::http2::client::{ConnectionRef, Http2Session, handshake};
+use crate::net::{Conn, Inbound, Socket};
+use crate::settings::{Limits, Settings};
+use crate::telemetry::metrics::Metrics;
 use crate::tls::EndpointTls;
+
+/// What all workers share to connect to endpoints.
+pub(crate) struct Dialer {
+    pub(crate) limits: Limits,
+    pub(crate) connections: ConnectionBudget,
+    pub(crate) metrics: Metrics,
+    /// The most HTTP/2 connections of one worker to one endpoint: its share of the limit per endpoint.
+    max_shared: usize,
+}
+
+/// The client on whose behalf a request is sent to an endpoint.
+#[derive(Clone, Copy)]
+pub(crate) struct Caller<'a> {
+    pub(crate) dialer: &'a Dialer,
+    pub(crate) inbound: &'a Inbound,
+    /// The connections to endpoints that are for this client alone.
+    pub(crate) own_connections: &'a OwnConnections,
+}
 
 /// A connection to an endpoint, ready for the head of a request.
 pub(crate) enum Connection {
@@ -61,19 +75,29 @@ pub(crate) enum DialError {
     Budget,
 }
 
+impl Dialer {
+    pub(crate) fn new(settings: &Settings, connections: ConnectionBudget, metrics: Metrics) -> Self {
+        let max_shared = settings.limits.upstream_connections_per_endpoint.div_ceil(settings.workers.max(1));
+        Self { limits: settings.limits.clone(), connections, metrics, max_shared }
+    }
+}
+
 impl From<io::Error> for DialError {
     fn from(error: io::Error) -> Self {
         Self::Connect(error.to_string())
     }
 }
 
-/// The flow-control window for the body of a response over HTTP/2. The connection's window has room for all
-/// streams, so that clients that stop reading do not hold up the others.
-const STREAM_WINDOW: u32 = 256 * 1024;
-/// The largest frame that an endpoint may send over HTTP/2.
-const MAX_FRAME: u32 = 64 * 1024;
-/// The largest head of a response over HTTP/2. h2 takes it in 20 frames at most, which follows from these two.
-const MAX_HEAD: u32 = 1024 * 1024;
+impl From<DialError> for Fault {
+    fn from(error: DialError) -> Self {
+        match error {
+            DialError::Tls(cause) => Self::Tls(cause),
+            DialError::Budget => Self::ConnectionLimit,
+            other => Self::Connect(other.to_string()),
+        }
+    }
+}
+
 /// A shared connection may turn out to be closing. After this many in a row, the endpoint is at fault.
 const MAX_CLOSING: usize = 3;
 
@@ -86,40 +110,40 @@ pub(crate) async fn connect(
     endpoint: &Endpoint,
     protocol: AppProtocol,
     is_new: bool,
-    inbound: &Inbound,
+    caller: Caller<'_>,
 ) -> Result<Connection, DialError> {
-    let (tls, shared) = (backend.tls.as_deref(), &*inbound.shared);
-    let proxy_header = ProxyHeader::new(backend, inbound.client, inbound.local);
+    let (tls, dialer) = (backend.tls.as_deref(), caller.dialer);
+    let proxy_header = ProxyHeader::new(backend, caller.inbound.client, caller.inbound.local);
     let key = PoolKey { address: endpoint.address, protocol, tls: tls.map(|tls| tls.id), proxy_header };
     if proxy_header.is_some() {
-        inbound.own_connections.insert(key);
+        caller.own_connections.insert(key);
     }
     let connected = match protocol {
         AppProtocol::Http1 => {
             if let Some((conn, requests_left)) = (!is_new).then(|| pool::check_out(&key)).flatten() {
                 return Ok(Connection::Http1 { conn, key, connect_time: None, requests_left });
             }
-            check_load(endpoint, shared)?;
+            check_load(endpoint, dialer)?;
             let began = Instant::now();
             // Boxed: dialing is rare, and its future would enlarge that of every connection.
-            let dialed = Box::pin(dial(key.address, Some(protocol), tls, proxy_header, shared)).await;
+            let dialed = Box::pin(dial(key.address, Some(protocol), tls, proxy_header, dialer)).await;
             dialed.map(|conn| {
                 let connect_time = Some(began.elapsed());
                 Connection::Http1 { conn, key, connect_time, requests_left: u32::MAX }
             })
         }
-        AppProtocol::H2c => open_stream(key, tls, shared).await.map(|stream| {
+        AppProtocol::H2c => open_stream(key, tls, dialer).await.map(|stream| {
             let scheme = if tls.is_some() { Scheme::Https } else { Scheme::Http };
             Connection::Http2 { stream: Box::new(stream), scheme }
         }),
     };
-    connected.inspect_err(|error| record_failure(backend, endpoint, error, shared))
+    connected.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
 }
 
 /// Fails if an endpoint has so many exchanges, each with a connection of its own, that a slow endpoint could use up what others
 /// need.
-fn check_load(endpoint: &Endpoint, shared: &Shared) -> Result<(), DialError> {
-    let is_overloaded = endpoint.is_overloaded(shared.settings.limits.upstream_connections_per_endpoint);
+fn check_load(endpoint: &Endpoint, dialer: &Dialer) -> Result<(), DialError> {
+    let is_overloaded = endpoint.is_overloaded(dialer.limits.upstream_connections_per_endpoint);
     if is_overloaded { Err(DialError::Budget) } else { Ok(()) }
 }
 
@@ -135,12 +159,12 @@ pub(crate) async fn connect_layer4(
     endpoint: &Endpoint,
     is_tls: bool,
     proxy_header: Option<ProxyHeader>,
-    shared: &Shared,
+    dialer: &Dialer,
 ) -> Result<Conn, DialError> {
-    check_load(endpoint, shared)?;
+    check_load(endpoint, dialer)?;
     let tls = backend.tls.as_deref().filter(|_| !is_tls);
-    let dialed = dial(endpoint.address, None, tls, proxy_header, shared).await;
-    dialed.inspect_err(|error| record_failure(backend, endpoint, error, shared))
+    let dialed = dial(endpoint.address, None, tls, proxy_header, dialer).await;
+    dialed.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
 }
 
 /// Connects to an endpoint of a backend for a client that speaks HTTP by itself.
@@ -150,14 +174,14 @@ pub(crate) async fn connect_unpooled(
     backend: &Backend,
     endpoint: &Endpoint,
     protocol: AppProtocol,
-    shared: &Shared,
+    dialer: &Dialer,
 ) -> Result<Conn, DialError> {
-    let dialed = dial(endpoint.address, Some(protocol), backend.tls.as_deref(), None, shared).await;
-    dialed.inspect_err(|error| record_failure(backend, endpoint, error, shared))
+    let dialed = dial(endpoint.address, Some(protocol), backend.tls.as_deref(), None, dialer).await;
+    dialed.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
 }
 
 /// Counts a failure to connect, and avoids the endpoint for a moment.
-pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &DialError, shared: &Shared) {
+pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &DialError, dialer: &Dialer) {
     if matches!(error, DialError::Budget) {
         // The endpoint was not asked.
         return;
@@ -165,10 +189,10 @@ pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &Dia
     endpoint.record_failure();
     match (error, &backend.tls) {
         (DialError::Tls(error), Some(tls)) => {
-            shared.metrics.endpoint_handshake_failed();
+            dialer.metrics.endpoint_handshake_failed();
             tls.log_failure(&backend.name, error);
         }
-        _ => shared.metrics.connect_failed(),
+        _ => dialer.metrics.connect_failed(),
     }
 }
 
@@ -178,9 +202,9 @@ async fn dial(
     protocol: Option<AppProtocol>,
     tls: Option<&EndpointTls>,
     proxy_header: Option<ProxyHeader>,
-    shared: &Shared,
+    dialer: &Dialer,
 ) -> Result<Conn, DialError> {
-    let (limits, permit) = (&shared.settings.limits, shared.endpoint_connections.admit().await?);
+    let (limits, permit) = (&dialer.limits, dialer.connections.admit().await?);
     let opened = timeout(limits.connect, open(address, protocol.is_none() && tls.is_none())).await;
     let mut tcp = opened.map_err(|_| DialError::Timeout)??;
     if let Some(header) = proxy_header {
@@ -217,13 +241,11 @@ async fn open(address: SocketAddr, defers_ack: bool) -> io::Result<TcpStream> {
 async fn open_stream(
     key: PoolKey,
     tls: Option<&EndpointTls>,
-    shared: &Shared,
+    dialer: &Dialer,
 ) -> Result<Http2Session, DialError> {
-    let settings = &shared.settings;
-    let max = settings.limits.upstream_connections_per_endpoint.div_ceil(settings.workers.max(1));
     let mut closing = 0;
     loop {
-        let conn = match pool::shared(key, max) {
+        let conn = match pool::shared(key, dialer.max_shared) {
             SharedConnection::Ready(conn) => conn,
             SharedConnection::Full => return Err(DialError::Budget),
             SharedConnection::Dialing(mut outcome) => {
@@ -235,7 +257,7 @@ async fn open_stream(
                 // Either the connection is there now, or whoever was connecting is gone.
                 continue;
             }
-            SharedConnection::Dial(outcome) => match Box::pin(dial_http2(key, tls, shared)).await {
+            SharedConnection::Dial(outcome) => match Box::pin(dial_http2(key, tls, dialer)).await {
                 Ok(conn) => conn,
                 Err(error) => {
                     outcome.send_replace(Some(error.clone()));
@@ -255,42 +277,16 @@ async fn open_stream(
     }
 }
 
-/// Returns the flow-control window for an HTTP/2 connection on which each of `streams` may fill its own.
-pub(crate) fn connection_window(stream_window: u32, streams: usize) -> u32 {
-    /// RFC 9113 section 6.9.1.
-    const MAX_WINDOW: u32 = (1 << 31) - 1;
-    u32::try_from(streams).unwrap_or(u32::MAX).saturating_mul(stream_window).min(MAX_WINDOW)
-}
-
 async fn dial_http2(
     key: PoolKey,
     tls: Option<&EndpointTls>,
-    shared: &Shared,
+    dialer: &Dialer,
 ) -> Result<ConnectionRef, DialError> {
-    let limits = &shared.settings.limits;
-    let conn = dial(key.address, Some(key.protocol), tls, key.proxy_header, shared).await?;
+    let limits = &dialer.limits;
+    let conn = dial(key.address, Some(key.protocol), tls, key.proxy_header, dialer).await?;
     let shaken = timeout(limits.connect, handshake(conn, limits.upstream_streams)).await;
     let shaken = shaken.map_err(|_| DialError::Timeout)?;
     let conn = shaken.map_err(|error| DialError::Http2(error.to_string()))?;
     pool::add_shared(key, conn.clone());
     Ok(conn)
-}
-
-/// Starts HTTP/2 on a new connection. pingora's own handshake leaves the limit on response heads at 16 MiB.
-async fn handshake(conn: Conn, streams: usize) -> Result<ConnectionRef, h2::Error> {
-    let conn = Http2Conn::to_endpoint(conn);
-    let id = conn.id();
-    let mut settings = h2::client::Builder::new();
-    settings
-        .enable_push(false)
-        .initial_max_send_streams(streams)
-        .initial_window_size(STREAM_WINDOW)
-        .initial_connection_window_size(connection_window(STREAM_WINDOW, streams))
-        .max_frame_size(MAX_FRAME)
-        .max_header_list_size(MAX_HEAD);
-    let (sender, connection) = settings.handshake(conn).await?;
-    let (closed_to, closed) = watch::channel(false);
-    let has_timed_out = Arc::new(AtomicBool::new(false));
-    tokio::spawn(drive_connection(connection, id, closed_to, None, Arc::clone(&has_timed_out)));
-    Ok(ConnectionRef::new(sender, closed, has_timed_out, id, streams, Digest::default()))
 }

@@ -1,4 +1,4 @@
-//! The upstream side: backends, load balancing, and pooled connections.
+//! Backends and their endpoints: load balancing, session persistence, pooled connections, and the exchanges on them.
 
 mod balance;
 mod connection_limit;
@@ -13,11 +13,11 @@ pub(crate) mod resolver;
 mod retry_budget;
 pub(crate) mod upstream;
 
-pub(crate) use self::balance::{Backend, Endpoint, InFlight, Weighted, milliseconds};
+pub(crate) use self::balance::{Backend, BackendIndex, Endpoint, InFlight, Weighted, milliseconds};
 pub(crate) use self::connection_limit::ConnectionBudget;
 pub(crate) use self::connects::Connects;
 pub(crate) use self::dial::{
-    Connection, DialError, connect, connect_layer4, connect_unpooled, connection_window, record_failure,
+    Caller, Connection, DialError, Dialer, connect, connect_layer4, connect_unpooled, record_failure,
 };
 pub(crate) use self::pool::{OwnConnections, clear, close_unused, sweep};
 pub(crate) use self::proxy_protocol::ProxyHeader;

@@ -10,13 +10,13 @@ use std::net::SocketAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
-use pingora::connectors::http::v2::ConnectionRef;
 use postern_config::AppProtocol;
 use tokio::sync::watch;
 
 use super::dial::DialError;
 use super::keep_alive::KeepAlive;
 use super::proxy_protocol::ProxyHeader;
+use crate::codec::http2::client::ConnectionRef;
 use crate::net::Conn;
 use crate::settings::Limits;
 use crate::tls::TlsId;

@@ -1,11 +1,10 @@
 //! What can go wrong with a request: the response to the client, and the reason in the access log.
 
-use std::fmt;
+use std::{fmt, io};
 
 use h2::Reason;
 use http::StatusCode;
-
-use crate::backend::DialError;
+use rustls::AlertDescription;
 
 /// Why a request was not served as its rule says.
 #[derive(Clone, Debug)]
@@ -189,16 +188,6 @@ impl Fault {
     }
 }
 
-impl From<DialError> for Fault {
-    fn from(error: DialError) -> Self {
-        match error {
-            DialError::Tls(cause) => Self::Tls(cause),
-            DialError::Budget => Self::ConnectionLimit,
-            other => Self::Connect(other.to_string()),
-        }
-    }
-}
-
 /// The message in the body of the response.
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -229,4 +218,32 @@ impl fmt::Display for Fault {
             Self::ClientGone => "the client has disconnected",
         })
     }
+}
+
+/// Alerts with which a server refuses a client in the handshake (RFC 8446 section 6.2).
+const REFUSALS: [AlertDescription; 10] = [
+    AlertDescription::AccessDenied,
+    AlertDescription::BadCertificate,
+    AlertDescription::CertificateExpired,
+    AlertDescription::CertificateRequired,
+    AlertDescription::CertificateRevoked,
+    AlertDescription::CertificateUnknown,
+    AlertDescription::DecryptError,
+    AlertDescription::HandshakeFailure,
+    AlertDescription::UnknownCA,
+    AlertDescription::UnsupportedCertificate,
+];
+
+/// Returns whether an endpoint has refused the handshake after our part of it, so that it has read nothing of the request.
+/// In TLS 1.3, that is how a client learns that its certificate, or the lack of one, is not accepted.
+pub(crate) fn is_handshake_refused(cause: &io::Error) -> bool {
+    // Compared as text, because that is all that h2 keeps of an error.
+    let cause = cause.to_string();
+    REFUSALS.iter().any(|alert| rustls::Error::AlertReceived(*alert).to_string() == cause)
+}
+
+/// Returns `fault`, and logs why translation has rejected a rule or a backendRef. The status of the route says that, too.
+pub(crate) fn invalid(fault: Fault, cause: &postern_config::Fault) -> Fault {
+    tracing::debug!(reason = cause.reason, message = cause.message, "rule or backendRef is invalid");
+    fault
 }

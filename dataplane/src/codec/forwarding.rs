@@ -3,13 +3,12 @@
 use std::net::IpAddr;
 
 use http::{HeaderName, HeaderValue, header};
-use pingora::http::RequestHeader;
 use postern_config::Scheme;
 
 use super::headers::write_header;
 use super::target::authority;
-use super::via;
-use crate::listen::Inbound;
+use super::{RequestHeader, via};
+use crate::net::Inbound;
 
 const FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 const HOST: HeaderName = HeaderName::from_static("x-forwarded-host");

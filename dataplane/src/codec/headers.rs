@@ -3,13 +3,12 @@
 use std::io::Write;
 
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header, uri};
-use pingora::http::RequestHeader;
 use postern_config::Scheme;
 
 use super::body::Framing;
 use super::fault::Fault;
 use super::forwarding::{Forwarding, is_forwarding_header};
-use super::via;
+use super::{RequestHeader, via};
 use crate::telemetry::traces::TraceHeaders;
 
 /// The head of a request to a backend.

@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use super::downstream::Downstream;
 use super::fault::Fault;
 use super::headers::ResponseHead;
-use crate::filters::PassedFilters;
+use crate::telemetry::grpc::is_grpc;
 
 /// A response that the gateway makes itself: that of a filter, or that to a fault.
 #[derive(Debug)]
@@ -20,7 +20,8 @@ pub(crate) struct LocalReply {
     pub(crate) body: Bytes,
     /// Why it is not what the client asked for, for the access log and metrics; `None` if it is.
     pub(crate) reason: Option<&'static str>,
-    is_fault: bool,
+    /// Whether it reports a fault or a denial, which some filters leave unchanged.
+    pub(crate) is_fault: bool,
 }
 
 /// How long a client may take to receive a local reply.
@@ -73,14 +74,8 @@ impl LocalReply {
         Self { status: StatusCode::OK, body: Bytes::new(), ..self }
     }
 
-    /// Sends the response through the filters that the request has passed. Returns its status.
-    pub(crate) async fn send(
-        mut self,
-        downstream: &mut Downstream,
-        filters: &PassedFilters<'_>,
-        route: Option<&str>,
-    ) -> u16 {
-        filters.response(&mut self.headers, self.is_fault);
+    /// Sends the response. Returns its status.
+    pub(crate) async fn send(self, downstream: &mut Downstream, route: Option<&str>) -> u16 {
         let Self { status, mut headers, body, .. } = self;
         headers.insert(header::CONTENT_LENGTH, body.len().into());
         let response = ResponseHead { status, reason: None, headers: &headers, route };
@@ -103,9 +98,4 @@ pub(crate) fn body(fault: &Fault) -> (HeaderMap, Vec<u8>) {
     headers.insert(header::CONTENT_TYPE, TEXT);
     headers.insert(header::CONTENT_LENGTH, body.len().into());
     (headers, body)
-}
-
-/// Returns whether a request is a gRPC call.
-pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
-    headers.get(header::CONTENT_TYPE).is_some_and(|value| value.as_bytes().starts_with(b"application/grpc"))
 }

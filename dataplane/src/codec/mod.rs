@@ -15,3 +15,5 @@ pub(crate) mod local_reply;
 pub(crate) mod sanitize;
 pub(crate) mod target;
 mod via;
+
+pub(crate) use pingora::http::RequestHeader;

@@ -1,11 +1,10 @@
 //! Removes request headers that only a proxy may send, before rules, filters and backends can take them for the truth.
 
 use http::{HeaderName, HeaderValue, header};
-use pingora::http::RequestHeader;
 
 use super::fault::Fault;
 use super::headers::{connection_options, is_hop_by_hop};
-use super::via;
+use super::{RequestHeader, via};
 
 /// Removes what `Connection` names, and what a client that is no trusted proxy says about itself in place of one. Headers that
 /// differ from such a name, or from one that the gateway sets itself, by `_` or another sign in place of `-` are nobody's to send:

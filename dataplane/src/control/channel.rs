@@ -19,6 +19,8 @@ use tokio_rustls::TlsConnector;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Endpoint;
 
+use crate::net::root_cause;
+
 /// How to reach the operator.
 #[derive(Clone, Debug)]
 pub struct Channel {
@@ -174,15 +176,6 @@ where
             resolved = later => known = resolved.unwrap_or(known),
         }
     }
-}
-
-/// Returns the root cause behind tonic's "transport error".
-pub(crate) fn root_cause(error: &dyn std::error::Error) -> String {
-    let mut error = error;
-    while let Some(source) = error.source() {
-        error = source;
-    }
-    error.to_string()
 }
 
 #[cfg(test)]

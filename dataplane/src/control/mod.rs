@@ -2,12 +2,12 @@
 
 mod channel;
 mod compile;
+mod exporters;
 pub mod last_good;
-pub(crate) mod plane;
+mod plane;
 mod retire;
 mod subscribe;
 
-pub(crate) use self::channel::root_cause;
 pub use self::channel::{Channel, ChannelError};
-pub use self::plane::{Applied, Plane, install_crypto};
+pub use self::plane::{Applied, Plane};
 pub use self::subscribe::Subscriber;

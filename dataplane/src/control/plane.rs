@@ -3,31 +3,25 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use arc_swap::ArcSwap;
 use postern_config::{CertificateKey, Config, Port};
 
 use super::compile::Compiler;
+use super::exporters::Exporters;
 use super::retire::Reclaimer;
-use crate::backend::ConnectionBudget;
 use crate::backend::resolver::{self, HostAddresses, HostResolver};
-use crate::listen::worker::Workers;
-use crate::listen::{Binds, Ports};
-use crate::net::{Connections, Overload};
-use crate::settings::{self, Settings};
-use crate::state::State;
-use crate::telemetry::access_log::AccessLog;
-use crate::telemetry::metrics::{Format, Metrics};
-use crate::telemetry::otlp::Exporter;
-use crate::telemetry::traces::SpanQueue;
+use crate::listen::{ConnectionTask, Ports, Workers};
+use crate::settings::{self, Binds, Settings};
+use crate::state::Shared;
+use crate::telemetry::metrics::Format;
 
 /// A running data plane. Dropping it aborts all connections; [`Plane::drain`] shuts it down gracefully.
 pub struct Plane {
     pub(crate) shared: Arc<Shared>,
-    pub(crate) control: Arc<tokio::sync::Mutex<Control>>,
+    control: Arc<tokio::sync::Mutex<Control>>,
 }
 
 /// The result of applying a configuration. Everything that is not listed as failed or refused is served.
@@ -42,48 +36,17 @@ pub struct Applied {
     pub refused: BTreeMap<CertificateKey, String>,
 }
 
-/// State shared by the tasks of all workers.
-pub(crate) struct Shared {
-    pub(crate) settings: Settings,
-    pub(crate) state: ArcSwap<State>,
-    pub(crate) metrics: Metrics,
-    pub(crate) access_log: AccessLog,
-    pub(crate) spans: Arc<SpanQueue>,
-    pub(crate) connections: Arc<Connections>,
-    pub(crate) udp_sessions: Arc<Connections>,
-    pub(crate) endpoint_connections: ConnectionBudget,
-    pub(crate) overload: Arc<Overload>,
-    /// Set by [`Plane::leave`].
-    pub(crate) is_leaving: AtomicBool,
-}
-
 /// State that only configuration changes touch.
-pub(crate) struct Control {
+struct Control {
     binds: Binds,
     ports: Ports,
-    pub(crate) compiler: Compiler,
+    compiler: Compiler,
     reclaimer: Reclaimer,
-    pub(crate) workers: Workers,
+    workers: Workers,
     /// Started with the first external hostname.
     resolver: Option<HostResolver>,
     /// After the workers, whose last records they send.
     exporters: Exporters,
-}
-
-/// The exporters, each started when it is first wanted.
-#[derive(Default)]
-struct Exporters {
-    spans: Option<Exporter>,
-    logs: Option<Exporter>,
-}
-
-/// Installs ring as the process-wide crypto provider. Call it once, first thing in `main`.
-///
-/// ring was chosen over aws-lc-rs because it needs nothing but a C compiler, and the published benchmarks use
-/// it.
-pub fn install_crypto() {
-    // Fails only if a provider is installed already, which is fine: the embedding program chose it.
-    let _ = rustls::crypto::ring::default_provider().install_default();
 }
 
 impl Plane {
@@ -93,33 +56,11 @@ impl Plane {
     /// Fails if the operating system provides no threads or no random numbers.
     pub fn start(mut settings: Settings) -> io::Result<Self> {
         settings::raise_file_limit();
-        let limits = &settings.limits;
-        let connections = Connections::new(limits.connections, limits.connections_per_client);
-        let udp_sessions = Connections::new(limits.udp_sessions, limits.connections_per_client);
-        let endpoint_connections = ConnectionBudget::new(limits.upstream_connections);
-        let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections)?;
-        let open = [&connections, &udp_sessions, endpoint_connections.open()].map(Arc::clone);
-        let metrics = Metrics::new(Arc::clone(&overload), open);
-        let access_log = AccessLog::start(std::mem::take(&mut settings.access_log), metrics.clone())?;
         let binds = std::mem::take(&mut settings.binds);
+        let shared = Shared::start(settings)?;
         let compiler = Compiler::new()?;
         let reclaimer = Reclaimer::start()?;
-        let counts = metrics.clone();
-        let spans = SpanQueue::new(move |count| counts.spans_lost(count));
-        let state = ArcSwap::from_pointee(State::empty());
-        let is_leaving = AtomicBool::new(false);
-        let shared = Arc::new(Shared {
-            settings,
-            state,
-            metrics,
-            access_log,
-            spans,
-            connections,
-            udp_sessions,
-            endpoint_connections,
-            overload,
-            is_leaving,
-        });
+
         let workers = Workers::start(shared.settings.workers, &shared)?;
         let control = Control {
             binds,
@@ -193,6 +134,16 @@ impl Plane {
         self.shared.connections.open()
     }
 
+    /// Returns the configuration that was applied last.
+    pub(crate) async fn config(&self) -> Arc<Config> {
+        Arc::clone(&self.control.lock().await.compiler.config)
+    }
+
+    /// Returns the tasks of the open client connections.
+    pub(crate) async fn connection_tasks(&self) -> Vec<ConnectionTask> {
+        self.control.lock().await.workers.connections()
+    }
+
     /// Keeps serving, but adds `Connection: close` to every HTTP/1 response from now on (RFC 9112 section
     /// 9.6), so that clients reconnect, to other replicas if there are any. New connections are still
     /// accepted. HTTP/2 has no such signal for a single response; its connections get GOAWAY when
@@ -224,19 +175,6 @@ impl Plane {
             drop(exporters);
         })
         .await;
-    }
-}
-
-impl Exporters {
-    /// Starts those that a state needs.
-    fn start(&mut self, state: &State, shared: &Arc<Shared>) {
-        let failed = |error: &io::Error| tracing::error!(%error, "cannot send anything to the collector");
-        if self.spans.is_none() && state.tracer.is_some() {
-            self.spans = Exporter::of_gateway(shared, &shared.spans).inspect_err(failed).ok();
-        }
-        if self.logs.is_none() && state.log_destination.is_some() {
-            self.logs = Exporter::of_gateway(shared, shared.access_log.records()).inspect_err(failed).ok();
-        }
     }
 }
 

@@ -4,19 +4,19 @@ use std::pin::pin;
 
 use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, StatusCode};
-use pingora::http::RequestHeader;
 use postern_config::AppProtocol;
 use tokio::time::{Instant, timeout};
 
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Connection, Resends};
+use crate::backend::{self, Backend, Caller, Connection, Resends};
+use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::fault::Fault;
 use crate::codec::headers::RequestHead;
-use crate::http::proxy::ConnectionContext;
+use crate::telemetry::grpc::grpc_status;
 use crate::telemetry::traces::TraceHeaders;
-use crate::telemetry::traces::request::{RequestTrace, grpc_status};
+use crate::telemetry::traces::request::RequestTrace;
 
 /// A whole request.
 pub(super) struct Callout {
@@ -39,19 +39,19 @@ pub(super) struct CalloutResponse {
 const MAX_RESPONSE: usize = 256 * 1024;
 
 impl Callout {
-    /// Sends the request and returns the response. Fails if there is none within [`crate::Limits::callout`].
+    /// Sends the request and returns the response. Fails if there is none within `Limits::callout`.
     pub(super) async fn send(
         self,
         backend: &Backend,
         protocol: AppProtocol,
-        context: &ConnectionContext,
+        caller: Caller<'_>,
         trace: &RequestTrace,
     ) -> Result<CalloutResponse, Fault> {
         let began = Instant::now();
-        let trying = self.try_endpoints(backend, protocol, context, trace);
-        let responded = timeout(context.limits().callout, trying).await;
+        let trying = self.try_endpoints(backend, protocol, caller, trace);
+        let responded = timeout(caller.dialer.limits.callout, trying).await;
         let response = responded.map_err(|_| Fault::Timeout)??;
-        context.inbound.shared.metrics.callout(&backend.name, began.elapsed());
+        caller.dialer.metrics.callout(&backend.name, began.elapsed());
         Ok(response)
     }
 
@@ -61,25 +61,24 @@ impl Callout {
         &self,
         backend: &Backend,
         protocol: AppProtocol,
-        context: &ConnectionContext,
+        caller: Caller<'_>,
         trace: &RequestTrace,
     ) -> Result<CalloutResponse, Fault> {
         let mut resends = Resends::new(backend);
         loop {
             let endpoint = resends.connects.choose(backend).ok_or(Fault::NoEndpoint)?;
             let path = Some(&*self.path_and_query);
-            let (mut span, headers) = trace.client_span(&self.head, path, backend, endpoint.address);
-            let connecting =
-                backend::connect(backend, &endpoint, protocol, resends.is_resent, &context.inbound);
+            let (mut span, headers) = trace.client_span(&self.head, path, backend.callee(&endpoint));
+            let connecting = backend::connect(backend, &endpoint, protocol, resends.is_resent, caller);
             let outcome = match connecting.await {
-                Ok(connection) => self.exchange(connection, headers.as_ref(), context).await,
+                Ok(connection) => self.exchange(connection, headers.as_ref(), caller).await,
                 Err(error) => Err(error.into()),
             };
-            span.answered(outcome.as_ref().map(|response| response.status));
+            span.answered(outcome.as_ref().map(|response| response.status).map_err(Fault::reason));
             if let Ok(CalloutResponse { headers, trailers, .. }) = &outcome {
                 span.grpc_answered(trailers.as_ref().and_then(grpc_status).or_else(|| grpc_status(headers)));
             }
-            span.end(outcome.as_ref());
+            span.end(outcome.as_ref().map_err(Fault::reason));
             match outcome {
                 Err(fault) if resends.take(&fault, endpoint.address, true) => {}
                 outcome => return outcome,
@@ -91,7 +90,7 @@ impl Callout {
         &self,
         connection: Connection,
         trace: Option<&TraceHeaders>,
-        context: &ConnectionContext,
+        caller: Caller<'_>,
     ) -> Result<CalloutResponse, Fault> {
         let framing = Framing::Length(self.body.len() as u64);
         let head = RequestHead::new(&self.head, &self.host, &self.path_and_query, framing, trace);
@@ -115,7 +114,7 @@ impl Callout {
         }
         let response = read_response(&mut upstream).await?;
         if is_sent {
-            upstream.return_to_pool(context.limits());
+            upstream.return_to_pool(&caller.dialer.limits);
         }
         Ok(response)
     }

@@ -3,7 +3,7 @@
 use http::StatusCode;
 
 use super::{FilteredRequest, HttpFilter};
-use crate::codec::fault::Fault;
+use crate::codec::fault::{Fault, invalid};
 use crate::codec::local_reply::LocalReply;
 
 #[derive(Debug)]
@@ -17,7 +17,7 @@ impl Fail {
 
 impl HttpFilter for Fail {
     fn request(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
-        let fault = crate::http::proxy::invalid(Fault::InvalidListener, &self.0);
+        let fault = invalid(Fault::InvalidListener, &self.0);
         Some(LocalReply::fault(&fault, StatusCode::INTERNAL_SERVER_ERROR, &request.head.headers))
     }
 }

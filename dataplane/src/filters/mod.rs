@@ -14,23 +14,22 @@ mod request_redirect;
 mod url_rewrite;
 
 use std::fmt::Debug;
-use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::{Extensions, HeaderMap};
-use pingora::http::RequestHeader;
 use postern_config::{BackendKey, Filter, Scheme};
 
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, preview};
+pub(crate) use self::request_mirror::MirrorTarget;
+use crate::backend::{Backend, BackendIndex, Caller};
+use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
+use crate::codec::forwarding::Forwarding;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::Rewrites;
-use crate::http::proxy::ConnectionContext;
-use crate::http::proxy::mirror::MirrorTarget;
-use crate::listen::Inbound;
-use crate::state::{BackendIndex, BackendRef, Forward, State};
+use crate::net::Inbound;
 use crate::telemetry::traces::request::RequestTrace;
 
 /// A compiled filter. What it does not implement, it leaves unchanged.
@@ -110,13 +109,21 @@ impl<'a> FilteredRequest<'a> {
 
 /// What filters need to ask other services about a request.
 pub(crate) struct FilterContext<'a> {
-    /// The configuration that the request belongs to.
-    pub(crate) state: &'a State,
-    pub(crate) connection: &'a ConnectionContext,
+    /// The backends of the configuration that the request belongs to, by index.
+    pub(crate) backends: &'a [Arc<Backend>],
+    pub(crate) caller: Caller<'a>,
+    /// The forwarding headers of the client's connection.
+    pub(crate) forwarding: &'a Forwarding,
     /// The whole body, if [`HttpFilter::max_body`] of a filter asks for it.
     pub(crate) body: Bytes,
     /// The trace that the request belongs to.
     pub(crate) trace: &'a RequestTrace,
+}
+
+impl FilterContext<'_> {
+    fn backend(&self, index: BackendIndex) -> &Backend {
+        &self.backends[index.0]
+    }
 }
 
 /// A response as filters see and change it.
@@ -166,31 +173,6 @@ fn compile(filter: &Filter, backend: &mut dyn FnMut(&BackendKey) -> BackendIndex
     }
 }
 
-/// What a request has become after all filters: the backendRef that takes it, what replaces parts of it, and where copies go.
-type Filtered<'a> = (&'a BackendRef, Rewrites, Vec<MirrorTarget>);
-
-/// Runs the filters of a rule, and then those of the backendRef that was chosen, which it adds to `passed`. Breaks off with
-/// the response of a filter, if one responds.
-pub(crate) async fn run<'a>(
-    rule: &Forward,
-    backend_ref: Option<&'a BackendRef>,
-    mut request: FilteredRequest<'_>,
-    context: &FilterContext<'_>,
-    passed: &mut Option<&'a Filters>,
-) -> Result<ControlFlow<LocalReply, Filtered<'a>>, Fault> {
-    if let Some(reply) = rule.filters.request(&mut request, context).await? {
-        return Ok(ControlFlow::Break(reply));
-    }
-    // HTTPBackendRef: "When a HTTPBackendRef is invalid, 500 status codes MUST be returned for requests that would have
-    // otherwise been routed to an invalid backend." The same holds when no backendRef has a weight.
-    let backend_ref = backend_ref.ok_or(Fault::InvalidBackend)?;
-    *passed = Some(&backend_ref.filters);
-    if let Some(reply) = backend_ref.filters.request(&mut request, context).await? {
-        return Ok(ControlFlow::Break(reply));
-    }
-    Ok(ControlFlow::Continue((backend_ref, request.rewrites, request.mirrors)))
-}
-
 impl Filters {
     /// Compiles filters that translation has validated. `backend` finds the backends that filters have themselves.
     pub(crate) fn compile(filters: &[Filter], backend: &mut dyn FnMut(&BackendKey) -> BackendIndex) -> Self {
@@ -224,7 +206,7 @@ impl Filters {
         context: &FilterContext<'_>,
     ) -> Result<Option<LocalReply>, Fault> {
         if self.change_forwarding
-            && let Some(forwarding) = request.rewrites.forwarding(&context.connection.forwarding)
+            && let Some(forwarding) = request.rewrites.forwarding(context.forwarding)
         {
             forwarding.insert_into(request.head);
             request.rewrites.has_forwarding = true;

@@ -2,12 +2,12 @@
 
 use http::request::Parts;
 use http::{Extensions, header};
-use pingora::http::RequestHeader;
 use postern_config::{Filter, Scheme};
 
 use super::{FilteredRequest, Filters};
+use crate::backend::BackendIndex;
+use crate::codec::RequestHeader;
 use crate::codec::target::Rewrites;
-use crate::state::BackendIndex;
 
 /// A request as a client would send it to a listener.
 #[derive(Debug)]

@@ -1,11 +1,17 @@
 //! RequestMirror: sends a copy of a share of the requests to another backend.
 
-use postern_config::RequestMirror;
+use postern_config::{AppProtocol, RequestMirror};
 
 use super::{FilteredRequest, HttpFilter};
+use crate::backend::BackendIndex;
 use crate::codec::local_reply::LocalReply;
-use crate::http::proxy::mirror::MirrorTarget;
-use crate::state::BackendIndex;
+
+/// Where a filter sends a copy of the request.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MirrorTarget {
+    pub(crate) backend: BackendIndex,
+    pub(crate) protocol: AppProtocol,
+}
 
 #[derive(Debug)]
 pub(super) struct Mirror {

@@ -1,17 +1,17 @@
 //! The laws of the parsers of HTTP/1, paths and hosts, for any bytes.
 
 use bytes::{Bytes, BytesMut};
-use pingora::http::RequestHeader;
 use postern_config::Hostname;
 use postern_config::routing::{self, path::normalize};
 
+use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::headers::RequestHead;
 use crate::codec::http1::chunked::ChunkedDecoder;
-use crate::codec::http1::head_scanner::{self, HeadScanner};
+use crate::codec::http1::head_scanner::HeadScanner;
 use crate::codec::http1::response_head::{self, ReceivedHead};
 use crate::codec::sanitize::sanitize;
-use crate::codec::target::Rewrites;
+use crate::codec::target::{self, Rewrites};
 
 /// The size of a piece that is everything.
 const WHOLE: usize = usize::MAX;
@@ -27,7 +27,7 @@ pub(super) fn head(bytes: &[u8]) {
         |(head, framing): &(RequestHeader, Framing)| (head.uri.clone(), head.headers.clone(), *framing);
     assert_eq!(whole.as_ref().map(parts), request(bytes, 3).as_ref().map(parts));
     let Some((mut head, framing)) = whole else { return };
-    if head_scanner::check(&head).and_then(|()| sanitize(&mut head, false)).is_err() {
+    if target::check(&head).and_then(|()| sanitize(&mut head, false)).is_err() {
         return;
     }
     let (rewrites, mut sent) = (Rewrites::normalized(&head), Vec::new());
@@ -69,7 +69,7 @@ pub(super) fn chunk(bytes: &[u8]) {
 /// A normalized path of a request has no dot segments, and stays as it is.
 pub(super) fn path(bytes: &[u8]) {
     let text = [b"GET /", bytes, b" HTTP/1.1\r\nHost: a\r\n\r\n"].concat();
-    let Some((head, _)) = request(&text, WHOLE).filter(|(head, _)| head_scanner::check(head).is_ok()) else {
+    let Some((head, _)) = request(&text, WHOLE).filter(|(head, _)| target::check(head).is_ok()) else {
         return;
     };
     let once = normalize(head.uri.path());
@@ -81,9 +81,7 @@ pub(super) fn path(bytes: &[u8]) {
 pub(super) fn host(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let host = routing::host(&text);
-    assert!(
-        !head_scanner::is_authority(bytes) || !host.contains(['/', '\\', '@', '?', '#', ' ', '\r', '\n'])
-    );
+    assert!(!target::is_authority(bytes) || !host.contains(['/', '\\', '@', '?', '#', ' ', '\r', '\n']));
     if let Ok(hostname) = host.parse::<Hostname>() {
         assert_eq!(hostname.to_string(), host);
         assert!(hostname.matches(&host.replace('*', "a")));

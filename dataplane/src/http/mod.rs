@@ -2,6 +2,8 @@
 //! from there to its line in the access log.
 
 mod conn;
-pub(crate) mod proxy;
+mod context;
+mod proxy;
 
 pub(crate) use self::conn::{serve_http1, serve_http2};
+pub(crate) use self::context::ConnectionContext;

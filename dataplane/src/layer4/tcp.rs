@@ -1,14 +1,13 @@
-//! The life of a connection that is forwarded as it is: route, endpoint, bytes both ways, report.
+//! The life of a TCP connection that is forwarded as it is: route, endpoint, bytes both ways, report.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::route::{Fault, Record, choose};
 use crate::backend::{self, Backend, Connects, DialError, InFlight, ProxyHeader};
-use crate::control::plane::Shared;
-use crate::listen;
-use crate::net::{Conn, copy, idle};
-use crate::state::{RuleName, State, Target};
+use crate::net::{Conn, TlsSession, copy, idle};
+use crate::state::Shared;
 use crate::telemetry::report::ConnectionReport;
 
 /// A connection from a client, and what is known about it.
@@ -30,41 +29,9 @@ pub(crate) enum Tls {
     /// Nobody: it may carry TLS, and the gateway does not look.
     None,
     /// The gateway.
-    Terminated(listen::Tls),
+    Terminated(TlsSession),
     /// The endpoint. The client has asked for this server name.
     Passthrough(Option<Box<str>>),
-}
-
-/// Why a connection ends before both sides have closed it.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Fault {
-    /// The listener has no route for the server name.
-    NoRoute,
-    /// The reference to the chosen backend is invalid, or no backend has a weight.
-    InvalidBackend,
-    NoEndpoint,
-    /// There are too many connections to this endpoint, or to all of them.
-    ConnectionLimit,
-    /// No endpoint accepts the connection.
-    Connect,
-    /// An endpoint does not complete the TLS handshake that its backend asks for.
-    EndpointTls,
-    /// Neither side has sent anything for too long.
-    Idle,
-    /// One side has reset the connection, or vanished.
-    Reset,
-}
-
-/// What becomes of a connection.
-#[derive(Default)]
-pub(crate) struct Record {
-    pub(crate) rule: Option<Arc<RuleName>>,
-    pub(crate) backend: Option<Arc<Backend>>,
-    pub(crate) endpoint: Option<SocketAddr>,
-    tries: u32,
-    connect: Option<Duration>,
-    /// Bytes that the endpoint has sent.
-    sent: u64,
 }
 
 /// Forwards a connection until both sides have closed it.
@@ -125,34 +92,6 @@ async fn watch(client: &Conn, endpoint: &Conn, limit: Duration) {
     tokio::join!(later, idle(client, endpoint, limit));
 }
 
-/// Chooses the route, and one of its backends by weight.
-pub(crate) fn choose(
-    state: &State,
-    listener: &str,
-    server_name: &str,
-    record: &mut Record,
-) -> Result<Arc<Backend>, Fault> {
-    let route = state.layer4.select(listener, server_name).ok_or(Fault::NoRoute)?;
-    record.rule = Some(Arc::clone(&route.action.rule));
-    let Some(Target::Backend(index)) = route.action.backends.choose() else {
-        return Err(Fault::InvalidBackend);
-    };
-    let backend = Arc::clone(state.backend(*index));
-    record.backend = Some(Arc::clone(&backend));
-    Ok(backend)
-}
-
-/// Returns the backends that [`choose`] can return.
-pub(crate) fn backends<'s>(state: &'s State, listener: &str, server_name: &str) -> Vec<&'s Arc<Backend>> {
-    let route = state.layer4.select(listener, server_name);
-    let targets = route.into_iter().flat_map(|route| route.action.backends.iter());
-    let backend = |target: &Target| match target {
-        Target::Backend(index) => Some(state.backend(*index)),
-        Target::Invalid(_) => None,
-    };
-    targets.filter_map(backend).collect()
-}
-
 /// Connects to an endpoint. Tries others if it refuses.
 async fn connect(
     shared: &Shared,
@@ -168,7 +107,8 @@ async fn connect(
         let endpoint = connects.choose(backend).ok_or(Fault::NoEndpoint)?;
         record.endpoint = Some(endpoint.address);
         let began = Instant::now();
-        match backend::connect_layer4(backend, &endpoint, is_passthrough, proxy_header, shared).await {
+        match backend::connect_layer4(backend, &endpoint, is_passthrough, proxy_header, &shared.dialer).await
+        {
             Ok(conn) => {
                 record.connect = Some(began.elapsed());
                 return Ok((endpoint, conn));
@@ -195,22 +135,6 @@ impl Connection {
         match &self.tls {
             Tls::Terminated(tls) => Some(tls.version),
             Tls::None | Tls::Passthrough(_) => None,
-        }
-    }
-}
-
-impl Fault {
-    /// Returns the reason for logs and metrics, in the words of those for requests.
-    pub(crate) fn reason(self) -> &'static str {
-        match self {
-            Self::NoRoute => "no_route",
-            Self::InvalidBackend => "rule_not_served",
-            Self::NoEndpoint => "no_endpoint",
-            Self::ConnectionLimit => "connection_limit",
-            Self::Connect => "connect",
-            Self::EndpointTls => "backend_tls",
-            Self::Idle => "idle",
-            Self::Reset => "reset",
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The life of a connection, from the accept queue to its end. What is no HTTP is forwarded by [`crate::layer4`].
+//! The life of a TCP connection, from the accept queue to the code that serves it: [`crate::http`] or [`crate::layer4`].
 
 use std::io;
 use std::net::SocketAddr;
@@ -8,15 +8,13 @@ use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::Inbound;
+use super::handshake::{self, Handshake};
 use super::proxy_protocol::{self, HeaderError, Origin};
 use super::worker::WorkerContext;
-use crate::backend::OwnConnections;
-use crate::control::plane::Shared;
+use crate::http::{ConnectionContext, serve_http1, serve_http2};
 use crate::layer4::tcp;
-use crate::net::{ClientPermit, Conn, Drain, Permit, Step};
-use crate::telemetry::access_log::CommonFields;
-use crate::tls::{self, Handshake};
+use crate::net::{ClientPermit, Conn, Drain, Inbound, Permit, Step};
+use crate::state::Shared;
 
 /// Accepts connections of a port for one worker.
 pub(crate) struct Acceptor {
@@ -115,7 +113,7 @@ fn is_connection_error(error: &io::Error) -> bool {
 
 /// A connection of which as much was read as it takes to know who serves it.
 enum Opened {
-    Http(Conn, Arc<Inbound>),
+    Http(Conn, Arc<ConnectionContext>),
     Layer4(Box<tcp::Connection>),
 }
 
@@ -124,7 +122,7 @@ pub(crate) async fn serve(shared: Arc<Shared>, tcp: TcpStream, peer: SocketAddr,
     // Boxed: needed only once, and every idle connection would have its size.
     let Some((opened, _permit)) = Box::pin(open(&shared, tcp, peer, port, drain)).await else { return };
     match opened {
-        Opened::Http(conn, inbound) => serve_protocol(conn, inbound).await,
+        Opened::Http(conn, context) => serve_protocol(conn, context).await,
         // Boxed: most connections carry HTTP, and all would have its size.
         Opened::Layer4(connection) => Box::pin(tcp::serve(shared, *connection)).await,
     }
@@ -158,18 +156,8 @@ async fn handshake(
         (state.is_tls(port), state.tcp.get(&port).cloned())
     };
     let http = |conn, tls| {
-        let inbound = Inbound {
-            shared: Arc::clone(shared),
-            port,
-            client,
-            local,
-            is_trusted_proxy,
-            tls,
-            drain,
-            own_connections: OwnConnections::default(),
-            log_fields: CommonFields::default(),
-        };
-        Some(Opened::Http(conn, Arc::new(inbound)))
+        let inbound = Inbound { port, client, local, is_trusted_proxy, tls };
+        Some(Opened::Http(conn, Arc::new(ConnectionContext::new(Arc::clone(shared), inbound, drain))))
     };
     let layer4 = |conn, listener, tls| {
         Some(Opened::Layer4(Box::new(tcp::Connection { conn, client, local, port, listener, tls })))
@@ -180,7 +168,7 @@ async fn handshake(
     if !is_tls {
         return http(Conn::tcp(tcp), None);
     }
-    let handshake = tls::handshake(tcp, port, &shared.state);
+    let handshake = handshake::accept(tcp, port, &shared.state);
     match timeout_at(deadline, handshake).await {
         Ok(Ok(Handshake::Http(stream, tls))) => {
             return http(Conn::tls_server(stream), Some(tls));
@@ -201,29 +189,29 @@ async fn handshake(
 
 /// Serves HTTP/2 if it was negotiated in the TLS handshake or the client starts with its preface, else
 /// HTTP/1.
-async fn serve_protocol(conn: Conn, inbound: Arc<Inbound>) {
-    let (is_http2, waited) = match &inbound.tls {
+async fn serve_protocol(conn: Conn, context: Arc<ConnectionContext>) {
+    let (is_http2, waited) = match &context.inbound.tls {
         Some(tls) => (tls.http2, Duration::ZERO),
-        None => match has_preface(&conn, &inbound).await {
+        None => match has_preface(&conn, &context).await {
             Some(detected) => detected,
             None => return,
         },
     };
     match is_http2 {
         // Boxed: most connections are HTTP/1, and all would have its size.
-        true => Box::pin(crate::http::serve_http2(conn, inbound)).await,
-        false => crate::http::serve_http1(conn, inbound, waited).await,
+        true => Box::pin(serve_http2(conn, context)).await,
+        false => serve_http1(conn, context, waited).await,
     }
 }
 
 /// Returns whether a client starts with the preface of HTTP/2, and how long it took to tell; `None` if it sends nothing in time.
-async fn has_preface(conn: &Conn, inbound: &Inbound) -> Option<(bool, Duration)> {
-    let limits = &inbound.shared.settings.limits;
+async fn has_preface(conn: &Conn, context: &ConnectionContext) -> Option<(bool, Duration)> {
+    let limits = context.limits();
     tokio::select! {
         biased;
         readable = conn.readable() => readable.ok()?,
         () = tokio::time::sleep(limits.idle) => return None,
-        () = inbound.drain.grace_elapsed() => return None,
+        () = context.drain.grace_elapsed() => return None,
     }
     let began = Instant::now();
     // A client that stops in the middle is served like any other whose request head is incomplete.
@@ -234,18 +222,19 @@ async fn has_preface(conn: &Conn, inbound: &Inbound) -> Option<(bool, Duration)>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::net::Drainer;
+    use crate::settings::Settings;
 
     /// The size of this future is most of what an idle connection costs besides its socket. It may have to
     /// grow, but not unnoticed.
     #[tokio::test]
     async fn connection_future_stays_small() {
-        let plane = crate::Plane::start(crate::Settings { workers: 1, ..crate::Settings::default() })
-            .expect("threads");
+        let shared = Shared::start(Settings::default()).expect("threads");
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("it is bound");
         let tcp = TcpStream::connect(address).await.expect("open");
-        let drainer = crate::net::Drainer::new();
-        let life = serve(Arc::clone(&plane.shared), tcp, address, 80, drainer.drain());
+        let drainer = Drainer::new();
+        let life = serve(shared, tcp, address, 80, drainer.drain());
         let size = size_of_val(&life);
         assert!(size <= MAX_SIZE, "{size} bytes");
         assert!(size > MAX_SIZE / 2, "{size} bytes: the limit can come down");

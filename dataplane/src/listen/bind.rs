@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -11,17 +11,7 @@ use socket2::{Domain, Protocol, SockRef, Socket, Type};
 
 use super::worker::Workers;
 use crate::net::{Drainer, notice_vanished};
-
-/// The addresses that listener ports are bound to.
-#[derive(Clone, Debug)]
-pub struct Binds {
-    /// The address for ports without an override.
-    pub ip: IpAddr,
-    /// Added to the ports without an override, because unprivileged users cannot bind ports like 80.
-    pub offset: u16,
-    /// Addresses for individual listener ports. Port 0 picks a free one.
-    pub overrides: BTreeMap<Port, SocketAddr>,
-}
+use crate::settings::Binds;
 
 /// The open ports.
 #[derive(Debug, Default)]
@@ -40,22 +30,6 @@ const ACCEPT_BACKLOG: i32 = 4096;
 const RECEIVE_BUFFER: usize = 4 * 1024 * 1024;
 /// How long a UDP port stays open for the last answers when it leaves the configuration. Changes wait for it.
 const LAST_ANSWERS: Duration = Duration::from_millis(100);
-
-impl Default for Binds {
-    fn default() -> Self {
-        Self { ip: Ipv4Addr::LOCALHOST.into(), offset: 8000, overrides: BTreeMap::new() }
-    }
-}
-
-impl Binds {
-    /// Returns the address for a listener port; `None` if the offset leads beyond 65535.
-    pub fn address(&self, port: Port) -> Option<SocketAddr> {
-        match self.overrides.get(&port) {
-            Some(address) => Some(*address),
-            None => Some(SocketAddr::new(self.ip, port.number.checked_add(self.offset)?)),
-        }
-    }
-}
 
 impl Ports {
     /// Returns whether no port is open.
@@ -196,6 +170,8 @@ fn explain(port: Port, address: SocketAddr, error: &io::Error) -> String {
 
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
+    use std::net::Ipv4Addr;
+
     use super::*;
 
     #[test]

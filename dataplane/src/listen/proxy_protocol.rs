@@ -9,8 +9,8 @@ use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout_at};
 
-use crate::control::plane::Shared;
 use crate::net::{ClientPermit, LogLimit};
+use crate::state::Shared;
 
 /// Who has opened a connection.
 pub(super) struct Origin {

@@ -18,9 +18,9 @@ use tokio::time::MissedTickBehavior;
 
 use super::accept::{Accepted, Acceptor, serve};
 use crate::backend;
-use crate::control::plane::Shared;
 use crate::layer4::udp;
 use crate::net::{Drain, Drainer, Permit};
+use crate::state::Shared;
 use crate::telemetry::access_log;
 
 /// All workers, as seen by the control side. The default has none.
@@ -39,7 +39,7 @@ pub(crate) struct WorkerHandle {
     tasks: Mutex<HashMap<u64, ConnectionTask, foldhash::fast::RandomState>>,
     next_id: AtomicU64,
     /// Tells the tasks of UDP ports that another configuration is in force.
-    new_config: Notify,
+    new_config: Arc<Notify>,
 }
 
 /// The task that serves a connection.
@@ -152,7 +152,7 @@ impl WorkerHandle {
             load: AtomicUsize::new(0),
             tasks: Mutex::default(),
             next_id: AtomicU64::new(0),
-            new_config: Notify::new(),
+            new_config: Arc::default(),
         }
     }
 
@@ -183,23 +183,18 @@ impl WorkerContext {
         &self.handles[self.index]
     }
 
-    /// Waits until another configuration is in force.
-    pub(crate) async fn new_config(&self) {
-        self.handle().new_config.notified().await;
-    }
-
     /// Serves what arrives at the socket of a port, until the drain has started.
     ///
     /// Fails if the socket cannot be watched.
     fn listen(&self, port: Port, socket: Socket, drain: Drain) -> io::Result<task::JoinHandle<()>> {
-        let (worker, port_number) = (self.clone(), port.number);
         Ok(match port.transport {
             Transport::Tcp => {
                 let listener = TcpListener::from_std(socket.into())?;
-                task::spawn(Acceptor { port: port_number, listener, drain, worker }.run())
+                task::spawn(Acceptor { port: port.number, listener, drain, worker: self.clone() }.run())
             }
             Transport::Udp => {
-                task::spawn(udp::Receiver::new(port_number, socket.into(), drain, worker)?.run())
+                let (shared, new_config) = (Arc::clone(&self.shared), Arc::clone(&self.handle().new_config));
+                task::spawn(udp::Receiver::new(port.number, socket.into(), drain, shared, new_config)?.run())
             }
         })
     }
@@ -269,7 +264,7 @@ async fn run(context: WorkerContext, mut commands: mpsc::UnboundedReceiver<Comma
     let mut ports: HashMap<Port, (Drain, task::JoinHandle<()>)> = HashMap::new();
     let mut sweeps = tokio::time::interval(POOL_SWEEP_INTERVAL);
     sweeps.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let mut calls = context.shared.endpoint_connections.calls();
+    let mut calls = context.shared.dialer.connections.calls();
     let mut log = tokio::time::interval(access_log::FLUSH_INTERVAL);
     log.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {

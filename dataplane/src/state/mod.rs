@@ -1,19 +1,23 @@
-//! The compiled configuration that requests read.
+//! The compiled configuration that requests read, and the rest of what all workers share.
+
+mod destination;
+mod shared;
 
 use std::collections::{BTreeSet, HashMap};
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use http::HeaderValue;
+use http::HeaderMap;
 use postern_config::routing::{Layer4Table, ListenerTable, RouteTable};
-use postern_config::{AppProtocol, Config, Fault, Port, Retry, SharedMap, Timeouts};
+use postern_config::{AppProtocol, Config, Fault, Port, Retry, Scheme, SharedMap, Timeouts};
 
-use crate::backend::persistence::{Persistence, SessionKeys};
-use crate::backend::{Backend, Weighted};
+pub(crate) use self::destination::Destination;
+pub(crate) use self::shared::Shared;
+use crate::backend::persistence::{Persistence, Session, SessionKeys};
+use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
-use crate::listen::Inbound;
-use crate::telemetry::access_log::CommonFields;
-use crate::telemetry::otlp::Destination;
+use crate::net::Inbound;
+use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
 use crate::tls::{ListenerTls, TlsId, TlsPort};
 
@@ -34,7 +38,9 @@ pub(crate) struct State {
     pub(crate) session_keys: Arc<SessionKeys>,
     /// Traces requests, if the configuration wants that.
     pub(crate) tracer: Option<Arc<Tracer>>,
-    /// Who gets the access log by OTLP, if anybody.
+    /// The collector of spans. There is one whenever there is a tracer.
+    pub(crate) span_destination: Option<Destination>,
+    /// The collector of the access log, if it is exported.
     pub(crate) log_destination: Option<Destination>,
 }
 
@@ -50,21 +56,6 @@ pub(crate) struct Action {
     /// The rule's identity.
     pub(crate) rule: Arc<RuleName>,
     pub(crate) behavior: Behavior,
-}
-
-/// The identity of a rule, in the forms that every request needs.
-#[derive(Debug)]
-pub(crate) struct RuleName {
-    /// The route as text, for logs and metrics: `HTTPRoute/shop/web`.
-    pub(crate) route_text: Box<str>,
-    /// The index of the rule in its object.
-    pub(crate) index: usize,
-    /// The value of `x-postern-route`: `shop/web rule 0`.
-    pub(crate) label: HeaderValue,
-    /// Identifies the rule within this process. Stable across configuration changes.
-    pub(crate) id: u32,
-    /// Route and index, as the access log writes them.
-    pub(crate) log_fields: CommonFields,
 }
 
 /// What a rule does with a request.
@@ -112,10 +103,6 @@ pub(crate) enum Target {
     Invalid(Fault),
 }
 
-/// The index of a backend in the [`State`] that it was compiled for.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct BackendIndex(pub(crate) usize);
-
 /// The reason why no listener takes a request.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum NoListener {
@@ -141,6 +128,7 @@ impl State {
             addresses: Addresses::default(),
             session_keys: Arc::default(),
             tracer: None,
+            span_destination: None,
             log_destination: None,
         }
     }
@@ -178,6 +166,20 @@ impl State {
     /// Returns the backend at an index.
     pub(crate) fn backend(&self, index: BackendIndex) -> &Arc<Backend> {
         &self.backends[index.0]
+    }
+
+    /// Returns the session that a request with these headers belongs to, or a new one; `None` without session persistence. Boxed,
+    /// because few requests have one.
+    pub(crate) fn session(
+        &self,
+        backend_ref: &BackendRef,
+        headers: &HeaderMap,
+        scheme: Scheme,
+    ) -> Option<Box<Session>> {
+        let Target::Backend(index) = backend_ref.target else { return None };
+        let backend = self.backend(index);
+        let persistence = backend_ref.persistence.as_ref().or(backend.persistence.as_ref())?;
+        Some(Box::new(persistence.session(&self.session_keys, backend, headers, scheme)))
     }
 
     /// Returns whether connections to the port begin with a TLS handshake.

@@ -1,20 +1,21 @@
-//! The summary of a finished request or connection, for metrics and the access log.
+//! The summary of a finished request or connection, for metrics, the access log and traces.
 
 use std::net::SocketAddr;
+use std::sync::OnceLock;
 use std::time::Duration;
 
-use http::{Method, Version};
+use http::{HeaderValue, Method, Version};
 use opentelemetry::trace::TraceId;
 use postern_config::Port;
 
-use crate::control::plane::Shared;
-use crate::listen::Inbound;
-use crate::state::RuleName;
+use crate::net::Inbound;
 
-/// A finished request. Passed to [`Shared::report`].
+/// A finished request.
 pub(crate) struct Report<'a> {
     /// The connection that it arrived on.
     pub(crate) inbound: &'a Inbound,
+    /// The client and its TLS session, as the access log writes them.
+    pub(crate) client_fields: &'a CommonFields,
     pub(crate) method: &'a Method,
     pub(crate) version: Version,
     /// The host, as used for routing.
@@ -51,7 +52,7 @@ pub(crate) struct Report<'a> {
     pub(crate) is_sampled: bool,
 }
 
-/// A finished connection or UDP session that was forwarded as it is. Passed to [`Shared::report_connection`].
+/// A finished connection or UDP session that was forwarded as it is.
 pub(crate) struct ConnectionReport<'a> {
     /// The listener port, as configured.
     pub(crate) port: Port,
@@ -91,6 +92,25 @@ pub(crate) struct Times {
     pub(crate) first_byte: Option<Duration>,
 }
 
+/// The identity of a rule, in the forms that every request needs.
+#[derive(Debug)]
+pub(crate) struct RuleName {
+    /// The route as text, for logs and metrics: `HTTPRoute/shop/web`.
+    pub(crate) route_text: Box<str>,
+    /// The index of the rule in its object.
+    pub(crate) index: usize,
+    /// The value of `x-postern-route`: `shop/web rule 0`.
+    pub(crate) label: HeaderValue,
+    /// Identifies the rule within this process. Stable across configuration changes.
+    pub(crate) id: u32,
+    /// Route and index, as the access log writes them.
+    pub(crate) log_fields: CommonFields,
+}
+
+/// Fields that many lines of the access log have in common. Written when the first line needs them, and copied from then on.
+#[derive(Debug, Default)]
+pub(crate) struct CommonFields(OnceLock<Vec<u8>>);
+
 impl Report<'_> {
     /// Returns the trace of the request, if a collector gets it.
     pub(crate) fn sampled_trace(&self) -> Option<TraceId> {
@@ -98,17 +118,14 @@ impl Report<'_> {
     }
 }
 
-impl Shared {
-    /// Records a finished request in the metrics and the access log. Never blocks and takes no lock shared by
-    /// workers.
-    pub(crate) fn report(&self, report: &Report<'_>) {
-        self.metrics.record(report);
-        self.access_log.write(report);
-    }
-
-    /// Records a finished connection, as [`Self::report`] does with requests.
-    pub(crate) fn report_connection(&self, report: &ConnectionReport<'_>) {
-        self.metrics.record_connection(report);
-        self.access_log.write_connection(report);
+impl CommonFields {
+    /// Appends the fields to a line. `write` formats them the first time.
+    pub(super) fn copy(&self, out: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
+        let fields = self.0.get_or_init(|| {
+            let mut fields = Vec::with_capacity(128);
+            write(&mut fields);
+            fields
+        });
+        out.extend_from_slice(fields);
     }
 }

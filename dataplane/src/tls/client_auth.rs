@@ -14,6 +14,7 @@ use rustls::{
 };
 
 use super::credentials::{Credentials, Loaded, join_authorities};
+use crate::net::ClientCertificate;
 
 /// How listeners validate their clients.
 #[derive(Debug)]
@@ -31,14 +32,6 @@ pub(crate) struct Validation {
 pub(crate) struct Validations {
     entries: HashMap<ClientValidation, (Vec<Loaded<RootCertStore>>, Arc<Validation>)>,
     last_id: u64,
-}
-
-/// The certificate of a client on an open connection.
-#[derive(Debug)]
-pub(crate) struct ClientCertificate {
-    chain: Vec<CertificateDer<'static>>,
-    /// The validation that it has passed last.
-    passed: AtomicU64,
 }
 
 impl Validations {
@@ -94,22 +87,20 @@ impl Validation {
             [] => Ok(()),
         }
     }
-}
 
-impl ClientCertificate {
-    /// Keeps the certificate of a client that has passed a validation. One that was not verified is worth nothing for
+    /// Keeps the certificate of a client that has passed this validation. One that was not verified is worth nothing for
     /// another validation: the client may not even have its key.
-    pub(crate) fn new(chain: &[CertificateDer<'_>], validation: &Validation) -> Self {
-        let chain = if validation.verifies { chain } else { &[] };
+    pub(crate) fn keep(&self, chain: &[CertificateDer<'_>]) -> ClientCertificate {
+        let chain = if self.verifies { chain } else { &[] };
         let chain = chain.iter().map(|certificate| certificate.clone().into_owned()).collect();
-        Self { chain, passed: AtomicU64::new(validation.id) }
+        ClientCertificate { chain, passed: AtomicU64::new(self.id) }
     }
 
-    /// Returns whether the client passes a validation. Checks it only if it is another one than last time.
-    pub(crate) fn passes(&self, validation: &Validation) -> bool {
-        let passes = self.passed.load(Relaxed) == validation.id || validation.check(&self.chain).is_ok();
+    /// Returns whether a connected client passes this validation. Checks its certificate only if the validation has changed.
+    pub(crate) fn admits(&self, client: &ClientCertificate) -> bool {
+        let passes = client.passed.load(Relaxed) == self.id || self.check(&client.chain).is_ok();
         if passes {
-            self.passed.store(validation.id, Relaxed);
+            client.passed.store(self.id, Relaxed);
         }
         passes
     }

@@ -171,3 +171,12 @@ fn system_roots() -> RootCertStore {
     }
     roots
 }
+
+/// Installs ring as the process-wide crypto provider. Call it once, first thing in `main`.
+///
+/// ring was chosen over aws-lc-rs because it needs nothing but a C compiler, and the published benchmarks use
+/// it.
+pub fn install_crypto() {
+    // Fails only if a provider is installed already, which is fine: the embedding program chose it.
+    let _ = rustls::crypto::ring::default_provider().install_default();
+}

@@ -7,8 +7,8 @@ mod endpoint_verifier;
 mod server;
 pub(crate) mod sni;
 
-pub(crate) use self::client_auth::ClientCertificate;
+pub(crate) use self::client_auth::Validation;
 pub(crate) use self::credentials::Credentials;
-pub use self::credentials::check_certificate;
+pub use self::credentials::{check_certificate, install_crypto};
 pub(crate) use self::endpoint::{EndpointTls, EndpointTlsSettings, TlsId};
-pub(crate) use self::server::{Carries, Handshake, ListenerTls, ServerConfigs, TlsPort, handshake};
+pub(crate) use self::server::{Carries, ListenerTls, ServerConfigs, TlsPort};

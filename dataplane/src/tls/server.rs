@@ -1,33 +1,22 @@
-//! TLS termination: the server name selects the listener, whose certificates are then presented.
+//! The TLS configurations of listeners: their certificates, client validation and session tickets.
 
 use std::collections::HashMap;
 use std::fmt;
 use std::io;
 use std::sync::Arc;
-use std::time::Duration;
 
-use arc_swap::ArcSwap;
 use postern_config::{CertificateKey, ClientValidation, ListenerName};
-use rustls::HandshakeKind;
 use rustls::client::verify_server_name;
 use rustls::pki_types::ServerName;
 use rustls::server::{
-    Acceptor, ClientHello, NoServerSessionStorage, ParsedCertificate, ProducesTickets, ResolvesServerCert,
+    ClientHello, NoServerSessionStorage, ParsedCertificate, ProducesTickets, ResolvesServerCert,
     ServerConfig, WebPkiClientVerifier,
 };
 use rustls::sign::CertifiedKey;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
-use tokio::time::timeout;
-use tokio_rustls::LazyConfigAcceptor;
-use tokio_rustls::server::TlsStream;
 
-use super::client_auth::{ClientCertificate, Validation, Validations};
+use super::client_auth::{Validation, Validations};
 use super::credentials::Credentials;
-use super::sni;
-use crate::listen::Tls;
-use crate::net::Socket;
-use crate::state::State;
+use crate::net::TlsSession;
 
 /// The TLS configurations of a port's listeners. A listener without one rejects all handshakes.
 #[derive(Default)]
@@ -51,9 +40,9 @@ pub(crate) enum ListenerTls {
 /// How a listener terminates TLS.
 #[derive(Clone)]
 pub(crate) struct Termination {
-    config: Arc<ServerConfig>,
-    validation: Option<Arc<Validation>>,
-    carries: Carries,
+    pub(crate) config: Arc<ServerConfig>,
+    pub(crate) validation: Option<Arc<Validation>>,
+    pub(crate) carries: Carries,
 }
 
 /// What is in a TLS connection.
@@ -65,16 +54,6 @@ pub(crate) enum Carries {
     Any,
 }
 
-/// A TLS connection, ready for whatever serves it.
-pub(crate) enum Handshake {
-    /// TLS is terminated, and HTTP follows.
-    Http(TlsStream<Socket>, Tls),
-    /// TLS is terminated. The connection is forwarded for the listener of this name.
-    Terminated(TlsStream<Socket>, Tls, Arc<str>),
-    /// The connection is forwarded for the listener of this name, from the ClientHello on, which was read already.
-    Passthrough { tcp: TcpStream, hello: Vec<u8>, server_name: Option<Box<str>>, listener: Arc<str> },
-}
-
 /// The TLS configurations of listeners, reused across configurations.
 pub(crate) struct ServerConfigs {
     /// Shared by all listeners without validation and by all configurations, so that returning clients resume
@@ -84,29 +63,6 @@ pub(crate) struct ServerConfigs {
     /// By certificates, each with its validation. Looking one up copies neither: there may be tens of thousands of listeners.
     made: HashMap<Vec<CertificateKey>, Vec<(Option<ClientValidation>, Termination)>>,
 }
-
-/// Why a TLS handshake failed.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum HandshakeError {
-    /// No listener matches the server name, or the one that does has no certificate.
-    #[error("no listener with a certificate for the server name")]
-    UnrecognizedName,
-    /// The client disconnected, or has no TLS version or cipher in common with us.
-    #[error("{0}")]
-    Failed(#[from] io::Error),
-    /// The client has resumed a session, but its certificate is not valid anymore.
-    #[error("the certificate of a resumed session: {0}")]
-    Certificate(rustls::Error),
-}
-
-/// The alert fatal(2) unrecognized_name(112) in a record of its own (RFC 8446 section 6, RFC 6066 section 3).
-const UNRECOGNIZED_NAME: [u8; 7] = [0x15, 0x03, 0x03, 0x00, 0x02, 0x02, 112];
-/// The alert unexpected_message(10). RFC 8446 section 5: "If a TLS implementation receives an unexpected record type, it MUST
-/// terminate the connection with an 'unexpected_message' alert."
-const UNEXPECTED_MESSAGE: [u8; 7] = [0x15, 0x03, 0x03, 0x00, 0x02, 0x02, 10];
-/// How long a client that was refused may take to close, and how much it may still send.
-const LINGER: Duration = Duration::from_secs(1);
-const MAX_UNREAD: u64 = 64 * 1024;
 
 impl TlsPort {
     /// Adds a listener that terminates TLS. `termination` is `None` if none of its certificates loads.
@@ -140,14 +96,14 @@ impl TlsPort {
 
     /// Returns whether a client on an open connection may use a listener, whose validation may have changed since the
     /// handshake.
-    pub(crate) fn admits(&self, client: &Tls, listener: &str) -> bool {
+    pub(crate) fn admits(&self, client: &TlsSession, listener: &str) -> bool {
         if !self.has_validation {
             return true;
         }
         // Whom a listener without a certificate would let in is not known.
         let Some(ListenerTls::Terminate(termination)) = self.listener(listener) else { return false };
         termination.validation.as_ref().is_none_or(|validation| match &client.certificate {
-            Some(certificate) => certificate.passes(validation),
+            Some(certificate) => validation.admits(certificate),
             None => validation.check(&[]).is_ok(),
         })
     }
@@ -245,105 +201,4 @@ impl ResolvesServerCert for CertificateSelector {
 fn covers(key: &CertifiedKey, name: &ServerName<'_>) -> bool {
     let parsed = key.cert.first().and_then(|leaf| ParsedCertificate::try_from(leaf).ok());
     parsed.is_some_and(|leaf| verify_server_name(&leaf, name).is_ok())
-}
-
-/// Reads the ClientHello and selects the listener by server name. Completes the handshake with that listener's certificate,
-/// unless its backends do so.
-///
-/// Rejects unknown names without presenting a certificate: with an alert, or in silence on a port where a backend could have
-/// been the one to answer.
-pub(crate) async fn handshake(
-    tcp: TcpStream,
-    port: u16,
-    state: &ArcSwap<State>,
-) -> Result<Handshake, HandshakeError> {
-    let has_passthrough = state.load().tls.get(&port).is_some_and(TlsPort::has_passthrough);
-    let socket = Socket::before_hello(tcp, has_passthrough);
-    let mut acceptor = LazyConfigAcceptor::new(Acceptor::default(), socket);
-    let mut start = match (&mut acceptor).await {
-        Ok(start) => start,
-        Err(error) => {
-            let is_invalid = error.kind() == io::ErrorKind::InvalidData;
-            let socket = acceptor.take_io().filter(|_| is_invalid && !has_passthrough);
-            drop(acceptor);
-            if let Some(mut socket) = socket {
-                // The limit on its size is for the ClientHello alone.
-                socket.take_hello();
-                // rustls has no alert for everything that it refuses.
-                let alert = if socket.sent() == 0 { &UNEXPECTED_MESSAGE[..] } else { &[] };
-                refuse(socket, alert).await;
-            }
-            return Err(error.into());
-        }
-    };
-    let host = sni::host(start.client_hello().server_name()).into_owned();
-    let server_name = Some(host.as_str()).filter(|host| !host.is_empty()).map(Box::from);
-    let hello = start.io.take_hello();
-    let listener = state.load().listener_tls(port, &host).map(|(name, tls)| (Arc::clone(name), tls.clone()));
-    let (name, termination) = match listener {
-        Some((name, ListenerTls::Terminate(termination))) => (name, termination),
-        // The port had no such listener when the connection came.
-        Some((_, ListenerTls::Passthrough)) if !has_passthrough => {
-            return Err(HandshakeError::UnrecognizedName);
-        }
-        Some((listener, ListenerTls::Passthrough)) => {
-            return Ok(Handshake::Passthrough { tcp: start.io.into_tcp(), hello, server_name, listener });
-        }
-        None => {
-            if !has_passthrough {
-                refuse(start.io, &UNRECOGNIZED_NAME).await;
-            }
-            return Err(HandshakeError::UnrecognizedName);
-        }
-    };
-    let stream = match start.into_stream(termination.config).into_fallible().await {
-        Ok(stream) => stream,
-        Err((error, socket)) => {
-            refuse(socket, &[]).await;
-            return Err(error.into());
-        }
-    };
-    let tls = session(&stream, server_name, termination.validation.as_ref())?;
-    Ok(match termination.carries {
-        Carries::Http => Handshake::Http(stream, tls),
-        Carries::Any => Handshake::Terminated(stream, tls, name),
-    })
-}
-
-/// Sends an alert, or only the end of the stream, and waits for the client to close. The kernel would reset a connection that is
-/// closed while the client sends, and the client would hardly ever learn why it was refused.
-async fn refuse(mut socket: Socket, alert: &[u8]) {
-    let closed = async {
-        socket.write_all(alert).await?;
-        socket.shutdown().await?;
-        tokio::io::copy(&mut socket.take(MAX_UNREAD), &mut tokio::io::sink()).await
-    };
-    // The client may be gone already.
-    let _ = timeout(LINGER, closed).await;
-}
-
-/// Describes the session after a handshake. Fails if the certificate of the client is not valid anymore.
-fn session(
-    stream: &TlsStream<Socket>,
-    server_name: Option<Box<str>>,
-    validation: Option<&Arc<Validation>>,
-) -> Result<Tls, HandshakeError> {
-    let session = stream.get_ref().1;
-    let certificate = match validation {
-        Some(validation) => {
-            let chain = session.peer_certificates().unwrap_or_default();
-            if session.handshake_kind() == Some(HandshakeKind::Resumed) {
-                // The certificate may have expired since the ticket was issued.
-                validation.check(chain).map_err(HandshakeError::Certificate)?;
-            }
-            Some(Box::new(ClientCertificate::new(chain, validation)))
-        }
-        None => None,
-    };
-    let version = match session.protocol_version() {
-        Some(rustls::ProtocolVersion::TLSv1_3) => "1.3",
-        _ => "1.2",
-    };
-    let http2 = session.alpn_protocol() == Some(b"h2");
-    Ok(Tls { server_name, version, http2, certificate })
 }

@@ -17,7 +17,6 @@ use postern_config::{BackendKey, Digest, Scheme, SessionPersistence, SessionToke
 pub(crate) use self::token::SessionKeys;
 use self::token::{MAX_PINS, OpenedToken, Pin};
 use super::balance::Backend;
-use crate::state::{BackendRef, State, Target};
 
 /// The session persistence of a backend or of a reference to it.
 #[derive(Debug)]
@@ -45,20 +44,6 @@ pub(crate) struct Session {
 /// How many tokens of a request are read. A client has several cookies of one name if their paths differ.
 const MAX_TOKENS: usize = 4;
 
-/// Returns the session that a request with these headers belongs to, or a new one; `None` without session persistence. Boxed,
-/// because few requests have one.
-pub(crate) fn find(
-    backend_ref: &BackendRef,
-    state: &State,
-    headers: &HeaderMap,
-    scheme: Scheme,
-) -> Option<Box<Session>> {
-    let Target::Backend(index) = backend_ref.target else { return None };
-    let backend = state.backend(index);
-    let persistence = backend_ref.persistence.as_ref().or(backend.persistence.as_ref())?;
-    Some(Box::new(persistence.session(&state.session_keys, backend, headers, scheme)))
-}
-
 impl Persistence {
     /// Compiles settings that translation has validated, for a reference to `backend`.
     pub(crate) fn new(settings: &SessionPersistence, backend: &BackendKey) -> Option<Self> {
@@ -81,7 +66,8 @@ impl Persistence {
         &self.settings
     }
 
-    fn session(
+    /// Returns the session that a request with these headers belongs to, or a new one.
+    pub(crate) fn session(
         self: &Arc<Self>,
         keys: &Arc<SessionKeys>,
         backend: &Backend,

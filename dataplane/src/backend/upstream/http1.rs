@@ -5,11 +5,10 @@ use std::io;
 use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, Method};
 
-use super::is_handshake_refused;
 use crate::backend::keep_alive::KeepAlive;
 use crate::backend::pool::{self, PoolKey};
 use crate::codec::body::{BodyWriter, Framing};
-use crate::codec::fault::Fault;
+use crate::codec::fault::{Fault, is_handshake_refused};
 use crate::codec::headers::{RequestHead, ResponseHead};
 use crate::codec::http1::body_reader::BodyReader;
 use crate::codec::http1::response_head::{self, ReceivedHead};

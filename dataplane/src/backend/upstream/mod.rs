@@ -2,24 +2,21 @@
 
 mod http1;
 
-use std::io;
-
 use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, StatusCode, header};
-use pingora::protocols::http::v2::client::Http2Session;
 use postern_config::Scheme;
-use rustls::AlertDescription;
 
 use self::http1::Http1Upstream;
 use super::dial::Connection;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::Fault;
 use crate::codec::headers::{RequestHead, ResponseHead};
+use crate::codec::http2::client::{Http2Session, h2_fault};
 use crate::net::Conn;
 use crate::settings::Limits;
 
 /// A request that was sent to an endpoint, and the response to it. Boxed like
-/// [`super::downstream::Downstream`].
+/// `Downstream`.
 pub(crate) enum Upstream {
     H1(Box<Http1Upstream>),
     H2(Box<Http2Session>),
@@ -161,47 +158,4 @@ impl Upstream {
 /// Returns whether a status is that of an interim response, after which another one follows.
 pub(crate) fn is_interim(status: StatusCode) -> bool {
     status.is_informational() && status != StatusCode::SWITCHING_PROTOCOLS
-}
-
-/// Alerts with which a server refuses a client in the handshake (RFC 8446 section 6.2).
-const REFUSALS: [AlertDescription; 10] = [
-    AlertDescription::AccessDenied,
-    AlertDescription::BadCertificate,
-    AlertDescription::CertificateExpired,
-    AlertDescription::CertificateRequired,
-    AlertDescription::CertificateRevoked,
-    AlertDescription::CertificateUnknown,
-    AlertDescription::DecryptError,
-    AlertDescription::HandshakeFailure,
-    AlertDescription::UnknownCA,
-    AlertDescription::UnsupportedCertificate,
-];
-
-/// Returns whether an endpoint has refused the handshake after our part of it, so that it has read nothing of the request.
-/// In TLS 1.3, that is how a client learns that its certificate, or the lack of one, is not accepted.
-pub(crate) fn is_handshake_refused(cause: &io::Error) -> bool {
-    // Compared as text, because that is all that h2 keeps of an error.
-    let cause = cause.to_string();
-    REFUSALS.iter().any(|alert| rustls::Error::AlertReceived(*alert).to_string() == cause)
-}
-
-fn h2_fault(error: &pingora::Error) -> Fault {
-    let Some(cause) = error.root_cause().downcast_ref::<h2::Error>() else {
-        return Fault::Upstream(error.to_string());
-    };
-    // RFC 9113 section 8.7: REFUSED_STREAM, and GOAWAY for streams above its last one, mean that nothing was
-    // processed.
-    let graceful = cause.is_go_away() && cause.is_remote() && cause.reason() == Some(h2::Reason::NO_ERROR);
-    if cause.reason() == Some(h2::Reason::REFUSED_STREAM) || graceful {
-        return Fault::Unprocessed(cause.to_string());
-    }
-    // Without an error, it would look like the end of a whole response.
-    let reason = cause.reason().filter(|reason| *reason != h2::Reason::NO_ERROR);
-    if let Some(reason) = reason.filter(|_| cause.is_reset() && cause.is_remote()) {
-        return Fault::Reset(reason);
-    }
-    if cause.get_io().is_some_and(is_handshake_refused) {
-        return Fault::Tls(cause.to_string());
-    }
-    Fault::Upstream(cause.to_string())
 }

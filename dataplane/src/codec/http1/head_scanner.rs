@@ -4,11 +4,10 @@
 //! another may read differently, which is how requests are smuggled.
 
 use bytes::{Buf, BytesMut};
-use http::{Method, Version, header};
 use memchr::{memchr, memchr2};
-use pingora::http::RequestHeader;
 
 use super::request_head;
+use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::fault::Fault;
 use crate::codec::target::{is_absolute_form, to_origin_form};
@@ -206,60 +205,6 @@ fn trim(value: &[u8]) -> &[u8] {
     &value[start..end]
 }
 
-/// Checks method, target and authority of a parsed head, of either protocol.
-pub(crate) fn check(request: &RequestHeader) -> Result<(), Fault> {
-    if request.method == Method::CONNECT {
-        return Err(Fault::Method);
-    }
-    let authority = match request.uri.authority() {
-        Some(authority) => authority.as_str().as_bytes(),
-        None => request.headers.get(header::HOST).map_or(&b""[..], |host| host.as_bytes()),
-    };
-    let required = request.version != Version::HTTP_10 || !authority.is_empty();
-    if required && !is_authority(authority) {
-        return Err(Fault::Malformed("invalid host"));
-    }
-    let target = request.raw_path();
-    let is_served = match target {
-        // A request over HTTP/2 that lacks `:path` is malformed (RFC 9113 section 8.3.1), and has a `/` here too.
-        [b'/', ..] => !request.uri.path().is_empty(),
-        b"*" => request.method == Method::OPTIONS,
-        _ => false,
-    };
-    // RFC 3986 allows neither in a path. Some servers take bytes beyond ASCII for their percent-encoded form, and a
-    // backslash for a slash: as other spellings of a path, both would lead past its rule.
-    let has_backslash = memchr2(b'?', b'\\', target).is_some_and(|at| target[at] == b'\\');
-    if !is_served || !target.is_ascii() || has_backslash || memchr(b'#', target).is_some() {
-        return Err(Fault::Malformed("invalid request target"));
-    }
-    Ok(())
-}
-
-/// Returns whether `text` is `host` or `host:port`. The host is a name, an IPv4 address or an IPv6 address in
-/// brackets; userinfo is not allowed.
-pub(crate) fn is_authority(text: &[u8]) -> bool {
-    let (host, port) = match text {
-        [b'[', rest @ ..] => match memchr(b']', rest) {
-            Some(end) => {
-                let inside = rest[..end].iter().all(|b| b.is_ascii_hexdigit() || matches!(b, b':' | b'.'));
-                if !inside || end == 0 {
-                    return false;
-                }
-                (&rest[..end], &rest[end + 1..])
-            }
-            None => return false,
-        },
-        _ => text.split_at(memchr(b':', text).unwrap_or(text.len())),
-    };
-    let name = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~' | b':');
-    let digits = match port {
-        [] => true,
-        [b':', digits @ ..] => digits.len() <= 5 && digits.iter().all(u8::is_ascii_digit),
-        _ => false,
-    };
-    !host.is_empty() && host.iter().all(name) && digits
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -278,17 +223,5 @@ mod tests {
             assert_eq!(done, at + 1 == head.len());
         }
         assert!(scan(head).expect("a good head"));
-    }
-
-    #[test]
-    fn authority_is_host_and_port_without_userinfo() {
-        for text in ["a", "a.b:80", "[::1]:80", "[::1]", "10.0.0.1", "a:", "a_b", "A"] {
-            assert!(is_authority(text.as_bytes()), "{text}");
-        }
-        for text in
-            ["", ":80", "a:b", "a b", "a@b", "a/b", "[::1", "[]", "a:123456", "[::1]x", "a,b", "a:80:80"]
-        {
-            assert!(!is_authority(text.as_bytes()), "{text}");
-        }
     }
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod body_reader;
 pub(crate) mod chunked;
+pub(crate) mod downstream;
 pub(crate) mod head_scanner;
 mod request_head;
 pub(crate) mod response_head;

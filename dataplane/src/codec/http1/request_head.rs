@@ -2,9 +2,9 @@
 
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, Version};
-use pingora::http::RequestHeader;
 
 use super::head_scanner::{line_end, split_header};
+use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 
 /// Maximum number of headers.
@@ -12,7 +12,7 @@ const MAX_HEADERS: usize = 256;
 /// The room that most requests need.
 const USUAL_HEADERS: usize = 12;
 
-/// Parses a whole head, whose lines [`super::validate`] has accepted. Names, values and the target share its memory.
+/// Parses a whole head, whose lines [`super::head_scanner`] has accepted. Names, values and the target share its memory.
 pub(crate) fn parse(bytes: &Bytes) -> Result<RequestHeader, Fault> {
     const INVALID: Fault = Fault::Malformed("invalid request head");
     let mut rest = &bytes[..];

@@ -6,9 +6,9 @@ use bytes::Bytes;
 use h2::server::SendResponse;
 use h2::{Reason, RecvStream};
 use http::{HeaderValue, Request, Response, StatusCode, header};
-use pingora::http::RequestHeader;
 use pingora::protocols::http::date::get_cached_date;
 
+use crate::codec::RequestHeader;
 use crate::codec::body::BodyWriter;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;

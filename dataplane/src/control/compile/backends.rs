@@ -7,8 +7,8 @@ use postern_config::{self as config, BackendKey, Config, SharedMap};
 
 use super::persistence;
 use crate::backend::resolver::HostAddresses;
-use crate::backend::{Backend, Endpoint, RetryBudget};
-use crate::state::{Addresses, BackendIndex};
+use crate::backend::{Backend, BackendIndex, Endpoint, RetryBudget};
+use crate::state::Addresses;
 use crate::tls::{Credentials, EndpointTlsSettings};
 
 /// Backends by index. An index stays valid as long as a compiled action may refer to it.

@@ -18,15 +18,14 @@ use postern_config::{
 
 use self::backends::Backends;
 use self::rule_names::RuleNames;
-use crate::backend::Weighted;
 use crate::backend::persistence::{Persistence, SessionKeys};
 use crate::backend::resolver::HostAddresses;
+use crate::backend::{BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::state::{
-    Action, BackendIndex, BackendRef, Behavior, Forward, Forwarding, ListenerFilters, State, Target,
+    Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
 };
 use crate::telemetry::metrics::Served;
-use crate::telemetry::otlp::Destination;
 use crate::telemetry::traces::Tracer;
 use crate::tls::{Carries, Credentials, ServerConfigs, TlsPort};
 
@@ -97,7 +96,10 @@ impl Compiler {
                 false => Arc::new(SessionKeys::new(&config.session_keys)),
             };
         }
-        let tracer = Tracer::compile(config, |key| self.backends.index(key));
+        let tracing = config.tracing.values().next();
+        let tracer = tracing.map(|settings| Arc::new(Tracer::new(settings)));
+        let span_destination =
+            tracing.map(|it| Destination::of_spans(config, it, self.backends.index(&it.collector)));
         let log_destination = config.access_log.values().find_map(|it| it.export.as_ref()).map(|it| {
             Destination::new(
                 config,
@@ -116,6 +118,7 @@ impl Compiler {
             addresses: self.backends.addresses.clone(),
             session_keys: Arc::clone(&self.session_keys),
             tracer,
+            span_destination,
             log_destination,
         };
         (state, self.credentials.refused())

@@ -6,8 +6,7 @@ use std::sync::Arc;
 use http::HeaderValue;
 use postern_config::{RouteName, SharedMap};
 
-use crate::state::RuleName;
-use crate::telemetry::access_log::CommonFields;
+use crate::telemetry::report::{CommonFields, RuleName};
 
 /// The names assigned to rules so far.
 #[derive(Default)]

@@ -6,7 +6,6 @@ use std::time::SystemTime;
 
 use bytes::{BufMut as _, Bytes, BytesMut};
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header};
-use pingora::http::RequestHeader;
 use postern_config::{BackendKey, GrpcAuthService};
 use prost::Message as _;
 
@@ -16,12 +15,13 @@ use self::messages::{
     HttpRequest, OkHttpResponse, Peer, Request, SocketAddress, Timestamp, TlsSession,
 };
 use super::{FilteredRequest, names, query};
+use crate::codec::RequestHeader;
 use crate::codec::headers::is_hop_by_hop;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::{remove_header, set_header};
 use crate::filters::callout::{Callout, CalloutResponse};
 use crate::filters::header_modifier::is_changeable;
-use crate::listen::Inbound;
+use crate::net::Inbound;
 
 #[expect(clippy::enum_variant_names, reason = "the names are those of Envoy's files")]
 mod messages {

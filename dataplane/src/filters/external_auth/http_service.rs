@@ -2,10 +2,10 @@
 
 use bytes::Bytes;
 use http::{HeaderName, header};
-use pingora::http::RequestHeader;
 use postern_config::HttpAuthService;
 
 use super::{FilteredRequest, names};
+use crate::codec::RequestHeader;
 use crate::codec::headers::is_hop_by_hop;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::remove_header;

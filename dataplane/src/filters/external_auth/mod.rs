@@ -13,10 +13,10 @@ use postern_config::{AppProtocol, AuthService};
 use self::grpc_service::{AddedResponseHeaders, GrpcService};
 use self::http_service::HttpService;
 use super::{FilterContext, FilteredRequest, FilteredResponse, HttpFilter};
+use crate::backend::BackendIndex;
 use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
 use crate::net::LogLimit;
-use crate::state::BackendIndex;
 
 #[derive(Debug)]
 pub(super) struct ExternalAuth {
@@ -52,10 +52,10 @@ impl ExternalAuth {
         let body = if self.max_body > 0 { context.body.clone() } else { Bytes::new() };
         let callout = match &self.service {
             Service::Http(service) => service.request(request, body),
-            Service::Grpc(service) => service.request(request, body, &context.connection.inbound),
+            Service::Grpc(service) => service.request(request, body, context.caller.inbound),
         };
-        let backend = context.state.backend(self.backend);
-        let response = callout.send(backend, self.protocol, context.connection, context.trace).await;
+        let backend = context.backend(self.backend);
+        let response = callout.send(backend, self.protocol, context.caller, context.trace).await;
         let response = response.map_err(|fault| match fault.cause() {
             Some(cause) => format!("{fault}: {cause}"),
             None => fault.to_string(),
@@ -90,7 +90,7 @@ impl HttpFilter for ExternalAuth {
                 return Err(Fault::BodyTooLarge);
             }
             self.ask(request, context).await.map_err(|error| {
-                self.log_failure(&context.state.backend(self.backend).name, &error);
+                self.log_failure(&context.backend(self.backend).name, &error);
                 Fault::Authorization(error)
             })
         }))

@@ -7,14 +7,16 @@ use std::time::Duration;
 use bytes::{Buf as _, BytesMut};
 use tokio::time::{Instant, Sleep, sleep, timeout};
 
+use super::request_limit;
 use crate::codec::deadlines::Deadlines;
-use crate::codec::downstream::{AfterResponse, Downstream, Http1Downstream};
+use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
+use crate::codec::http1::downstream::{AfterResponse, Http1Downstream};
 use crate::codec::http1::head_scanner;
 use crate::codec::local_reply;
-use crate::http::proxy::{ConnectionContext, serve};
-use crate::listen::Inbound;
+use crate::http::context::ConnectionContext;
+use crate::http::proxy::serve;
 use crate::net::Conn;
 
 /// How soon the next request of a busy client follows. Until then, its connection does not look for a drain, whose signal all
@@ -27,11 +29,10 @@ const LINGER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_sec
 const FIRST_FLIGHT: u64 = 14_600;
 
 /// Serves HTTP/1 until the connection ends. The head of the first request has been arriving for `waited`.
-pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, waited: Duration) {
-    let context = ConnectionContext::new(inbound);
+pub(crate) async fn serve_http1(conn: Conn, context: Arc<ConnectionContext>, waited: Duration) {
     let deadlines = Deadlines::new();
     let mut timer = pin!(sleep(context.limits().idle));
-    let mut drain = pin!(context.inbound.drain.grace_elapsed());
+    let mut drain = pin!(context.drain.grace_elapsed());
     let mut next = BytesMut::new();
     let mut remaining = request_limit(&context);
     let mut now = Instant::now();
@@ -64,7 +65,7 @@ pub(crate) async fn serve_http1(conn: Conn, inbound: Arc<Inbound>, waited: Durat
 async fn serve_requests(
     conn: &Conn,
     mut next: BytesMut,
-    context: &ConnectionContext,
+    context: &Arc<ConnectionContext>,
     deadlines: &Deadlines,
     mut timer: Pin<&mut Sleep>,
     remaining: &mut u32,
@@ -109,7 +110,7 @@ async fn await_request(conn: &Conn, next: &mut BytesMut) -> bool {
 async fn exchange(
     conn: &Conn,
     next: BytesMut,
-    context: &ConnectionContext,
+    context: &Arc<ConnectionContext>,
     deadlines: &Deadlines,
     mut timer: Pin<&mut Sleep>,
     remaining: &mut u32,
@@ -123,7 +124,7 @@ async fn exchange(
         }
     };
     *remaining -= 1;
-    if *remaining == 0 || context.inbound.should_close() {
+    if *remaining == 0 || context.should_close() {
         downstream.disable_keep_alive();
     }
     let now = serve(&mut downstream, context, deadlines, timer).await.at;
@@ -143,13 +144,6 @@ async fn exchange(
         AfterResponse::Reset => return None,
     }
     Some((downstream.into_next(), now))
-}
-
-/// Returns how many requests a connection may carry: the limit minus up to 10 %, so that clients do not all
-/// reconnect at once.
-pub(super) fn request_limit(context: &ConnectionContext) -> u32 {
-    let limit = context.limits().requests.max(1);
-    limit.saturating_sub(fastrand::u32(0..=limit / 10)).max(1)
 }
 
 /// Reads the next request head within its time limit, of which `waited` is over. Returns `None` if the client closed instead.
@@ -181,7 +175,7 @@ async fn read_request(
 /// Responds to bytes that are not a valid request, then closes.
 async fn reject(conn: &Conn, fault: &Fault, context: &ConnectionContext) {
     let Some(status) = fault.status() else { return };
-    context.inbound.shared.metrics.malformed(fault.reason());
+    context.shared.metrics.malformed(fault.reason());
     let (headers, body) = local_reply::body(fault);
     let response = ResponseHead::new(status, &headers);
     let framing = response.framing(false, false, false);

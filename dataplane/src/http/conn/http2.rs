@@ -5,24 +5,18 @@ use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
-use pingora::protocols::Stream;
-use pingora::protocols::http::v2::server::{default_h2_options, handshake};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, Sleep, sleep, timeout};
 
-use super::http1::request_limit;
-use crate::backend::connection_window;
+use super::request_limit;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
-use crate::codec::http2::conn::Http2Conn;
 use crate::codec::http2::downstream::Http2Downstream;
 use crate::codec::http2::frame_limit::ClientFrames;
-use crate::http::proxy::{ConnectionContext, serve};
-use crate::listen::Inbound;
+use crate::codec::http2::server::{Connection, handshake};
+use crate::http::context::ConnectionContext;
+use crate::http::proxy::serve;
 use crate::net::{Budget, Conn, Step};
-
-type Connection = h2::server::Connection<Stream, Bytes>;
 
 /// Malformed requests that a connection survives. Valid requests in between do not reset the count.
 const MAX_MALFORMED: u32 = 32;
@@ -31,11 +25,6 @@ const MAX_MALFORMED: u32 = 32;
 /// and then some more, is fine.
 const MAX_RESETS: u32 = 500;
 const RESETS_PER_SECOND: u64 = 10;
-/// The flow-control window for the body of a request. The connection's window has room for all streams, so that
-/// stalled uploads do not hold up the others.
-const STREAM_WINDOW: u32 = 256 * 1024;
-/// Response bytes buffered per stream, beside the chunk that waits for room: two frames of the usual size.
-const SEND_BUFFER: usize = 32 * 1024;
 /// How long a client may take to react to GOAWAY.
 const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a client that is sent away may take to read why. Closing with unread frames resets the connection, and the kernel
@@ -43,19 +32,11 @@ const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
 const LINGER: Duration = Duration::from_millis(500);
 
 /// Serves HTTP/2 until the connection ends, which also ends its streams.
-pub(crate) async fn serve_http2(conn: Conn, inbound: Arc<Inbound>) {
-    let context = Arc::new(ConnectionContext::new(inbound));
+pub(crate) async fn serve_http2(conn: Conn, context: Arc<ConnectionContext>) {
     let limits = context.limits();
-    let mut options = default_h2_options();
-    options
-        .max_concurrent_streams(limits.streams)
-        .max_header_list_size(limits.head_bytes)
-        .initial_window_size(STREAM_WINDOW)
-        .initial_connection_window_size(connection_window(STREAM_WINDOW, limits.streams as usize))
-        .max_send_buffer_size(SEND_BUFFER);
-    let (conn, frames) = Http2Conn::from_client(conn);
-    let shaken = timeout(limits.head_time, handshake(Box::new(conn), Some(options))).await;
-    let Ok(Ok(mut connection)) = shaken else { return };
+
+    let shaken = timeout(limits.head_time, handshake(conn, limits)).await;
+    let Ok(Some((mut connection, frames))) = shaken else { return };
     // Each returns whether the client has reset it.
     let mut streams = JoinSet::new();
     accept_streams(&mut connection, &mut streams, &frames, &context).await;
@@ -79,7 +60,7 @@ async fn accept_streams(
     let mut resets = Budget::new(MAX_RESETS, RESETS_PER_SECOND);
     let mut goaway_sent: Option<Instant> = None;
     let mut idle_since = Instant::now();
-    let mut drain = pin!(context.inbound.drain.started());
+    let mut drain = pin!(context.drain.started());
     let mut timer = pin!(sleep(limits.idle));
     loop {
         let accepted = tokio::select! {
@@ -117,7 +98,7 @@ async fn accept_streams(
         let (request, response) = match accepted {
             Some(Ok(stream)) => stream,
             Some(Err(error)) if is_rapid_reset(&error) => {
-                return context.inbound.shared.metrics.refused("resets");
+                return context.shared.metrics.refused("resets");
             }
             Some(Err(_)) | None => return,
         };
@@ -138,7 +119,7 @@ async fn accept_streams(
         frames.record_request();
         streams.spawn(serve_stream(Box::new(stream), Arc::clone(context)));
         remaining = remaining.saturating_sub(1);
-        let is_last = remaining == 0 || context.inbound.shared.overload.stops(Step::KeepAlive);
+        let is_last = remaining == 0 || context.shared.overload.stops(Step::KeepAlive);
         if is_last && goaway_sent.is_none() {
             goaway_sent = Some(go_away(connection, timer.as_mut()));
         }
@@ -147,7 +128,7 @@ async fn accept_streams(
 
 /// Closes the connection of a client that is a burden to others. The reason is for metrics.
 async fn calm(connection: &mut Connection, context: &ConnectionContext, reason: &'static str) {
-    context.inbound.shared.metrics.refused(reason);
+    context.shared.metrics.refused(reason);
     connection.abrupt_shutdown(h2::Reason::ENHANCE_YOUR_CALM);
     // The client may have left no room for it.
     let _ = timeout(GOAWAY_TIMEOUT, poll_fn(|cx| connection.poll_closed(cx))).await;

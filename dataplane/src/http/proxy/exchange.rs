@@ -16,11 +16,10 @@ use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
-use crate::codec::local_reply::is_grpc;
 use crate::filters::PassedFilters;
-use crate::listen::Inbound;
+use crate::http::context::ConnectionContext;
 use crate::settings::Limits;
-use crate::telemetry::traces::request::grpc_status;
+use crate::telemetry::grpc::{grpc_status, is_grpc};
 
 /// How the response to the client differs from the endpoint's.
 #[derive(Clone, Copy)]
@@ -33,7 +32,7 @@ pub(super) struct ResponseOptions<'a> {
     pub(super) route: Option<&'a str>,
     /// The client's connection. It decides when the response head is written whether it closes after this
     /// response.
-    pub(super) inbound: &'a Inbound,
+    pub(super) connection: &'a ConnectionContext,
     pub(super) limits: &'a Limits,
 }
 
@@ -179,7 +178,7 @@ fn write_head(
     ended: bool,
     options: &ResponseOptions<'_>,
 ) -> Result<BodyWriter, Fault> {
-    let closing = options.inbound.should_close();
+    let closing = options.connection.should_close();
     let changed = options.changed(head.headers);
     let headers = changed.as_ref().unwrap_or(head.headers);
     downstream.respond(&ResponseHead { route: options.route, headers, ..*head }, ended, closing)

@@ -4,18 +4,18 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use pingora::http::RequestHeader;
 use postern_config::routing;
 use tokio::time::Instant;
 
-use super::ConnectionContext;
 use super::record::RequestRecord;
+use crate::codec::RequestHeader;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
-use crate::filters::{FilterContext, FilteredRequest, Filters, PassedFilters};
+use crate::filters::{FilteredRequest, Filters, PassedFilters};
+use crate::http::context::ConnectionContext;
 use crate::state::State;
 
 /// Returns the filters of the listener that a request is for, if it has any, with its name.
@@ -50,7 +50,7 @@ pub(super) async fn run(
         0 => Bytes::new(),
         limit => record.upload.read_ahead(downstream, limit, deadlines).await?,
     };
-    let filter_context = FilterContext { state, connection: context, body, trace: &record.trace };
+    let filter_context = context.for_filters(state, body, &record.trace);
     // Filters get a copy of the head, because watching the client takes all of its session.
     let mut head = Box::new(downstream.request().clone());
     let mut request = FilteredRequest::new(&mut head, rewrites, None, &context.inbound, extensions);

@@ -6,31 +6,24 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use http::StatusCode;
-use pingora::http::RequestHeader;
 use postern_config::AppProtocol;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
-use super::ConnectionContext;
 use crate::backend::upstream::Upstream;
 use crate::backend::{self, Backend, InFlight};
+use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::RequestHead;
 use crate::codec::target::Rewrites;
-use crate::listen::Inbound;
-use crate::state::{BackendIndex, State};
+use crate::filters::MirrorTarget;
+use crate::http::context::ConnectionContext;
+use crate::state::State;
 use crate::telemetry::traces::TraceHeaders;
 use crate::telemetry::traces::request::{ClientSpan, RequestTrace};
-
-/// Where a filter sends a copy of the request.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct MirrorTarget {
-    pub(crate) backend: BackendIndex,
-    pub(crate) protocol: AppProtocol,
-}
 
 /// A copy of a request, ready to be sent.
 struct MirroredRequest {
@@ -43,7 +36,7 @@ struct MirroredRequest {
     slot: Slot,
     protocol: AppProtocol,
     /// The client whose request is copied.
-    inbound: Arc<Inbound>,
+    context: Arc<ConnectionContext>,
     span: ClientSpan,
     trace: Option<TraceHeaders>,
 }
@@ -67,12 +60,12 @@ pub(super) fn start(
     rewrites: &Rewrites,
     downstream: &mut Downstream,
     state: &State,
-    context: &ConnectionContext,
+    context: &Arc<ConnectionContext>,
     trace: &RequestTrace,
 ) -> Vec<MirrorBody> {
     let slot = |target: &MirrorTarget| Some((*target, Slot::take(state.backend(target.backend))?));
     let taken: Vec<_> = targets.iter().filter_map(slot).collect();
-    context.inbound.shared.metrics.mirrors_skipped(targets.len() - taken.len());
+    context.shared.metrics.mirrors_skipped(targets.len() - taken.len());
     if taken.is_empty() {
         return Vec::new();
     }
@@ -84,7 +77,7 @@ pub(super) fn start(
     let copy = |(target, slot): (MirrorTarget, Slot)| {
         let backend = state.backend(target.backend);
         let path = rewrites.path_and_query.as_deref();
-        let (span, trace) = trace.client_span(&head, path, backend, slot.0.address);
+        let (span, trace) = trace.client_span(&head, path, backend.callee(&slot.0));
         MirroredRequest {
             host: rewrites.host(&head).to_owned(),
             path_and_query: rewrites.path_and_query(&head).to_owned(),
@@ -95,7 +88,7 @@ pub(super) fn start(
             backend: Arc::clone(backend),
             slot,
             protocol: target.protocol,
-            inbound: Arc::clone(&context.inbound),
+            context: Arc::clone(context),
         }
     };
     taken.into_iter().map(|taken| copy(taken).start()).collect()
@@ -148,15 +141,15 @@ impl MirroredRequest {
         let (sender, mut parts) = mpsc::channel(MAX_CHUNKS);
         tokio::spawn(async move {
             let deadlines = Deadlines::new();
-            let idle = self.inbound.shared.settings.limits.idle;
+            let idle = self.context.limits().idle;
             deadlines.start(Instant::now(), None, idle);
             let timer = pin!(sleep(idle));
             let outcome = tokio::select! {
                 outcome = self.send(&mut parts, &deadlines) => outcome,
                 _ = deadlines.expired(timer) => Err(Fault::Idle),
             };
-            self.span.answered(outcome.as_ref().copied());
-            self.span.end(outcome.as_ref());
+            self.span.answered(outcome.as_ref().copied().map_err(Fault::reason));
+            self.span.end(outcome.as_ref().map_err(Fault::reason));
             if let Err(fault) = outcome {
                 let (backend, reason) = (&*self.backend.name, fault.reason());
                 tracing::debug!(backend, reason, cause = fault.cause(), "mirrored request failed");
@@ -172,7 +165,8 @@ impl MirroredRequest {
         deadlines: &Deadlines,
     ) -> Result<StatusCode, Fault> {
         let connection =
-            backend::connect(&self.backend, &self.slot.0, self.protocol, false, &self.inbound).await?;
+            backend::connect(&self.backend, &self.slot.0, self.protocol, false, self.context.caller())
+                .await?;
         let head =
             RequestHead::new(&self.head, &self.host, &self.path_and_query, self.framing, self.trace.as_ref());
         let (mut upstream, mut writer) = Upstream::start(connection, &head)?;
@@ -195,7 +189,7 @@ impl MirroredRequest {
         }
         upstream.read_final_head().await?;
         let status = upstream.head().status;
-        let discarded = upstream.discard(&self.inbound.shared.settings.limits).await;
+        let discarded = upstream.discard(self.context.limits()).await;
         if discarded.is_err() {
             self.slot.0.record_cutoff();
         }

@@ -1,13 +1,14 @@
 //! The life of an HTTP request, from its head to its line in the access log.
 //!
-//! [`serve`] is all of it. The loops of a connection ([`http1`], [`http2`]) read request heads and call it.
-//! The protocols stay behind [`Downstream`] and [`upstream::Upstream`].
+//! [`serve`] is all of it. The loops of connections read request heads and call it. The protocols stay behind [`Downstream`] and
+//! [`crate::backend::upstream::Upstream`].
 
 mod exchange;
 mod listener_filters;
-pub(crate) mod mirror;
+mod mirror;
 mod record;
 mod retry;
+mod rule_filters;
 mod tunnel;
 mod upload;
 mod upstream_call;
@@ -18,7 +19,6 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use http::Extensions;
-use pingora::http::RequestHeader;
 use postern_config::routing;
 use postern_config::{AppProtocol, Timeouts};
 use tokio::time::{Instant, Sleep};
@@ -27,29 +27,20 @@ use self::exchange::ResponseOptions;
 use self::record::RequestRecord;
 use self::upload::Upload;
 use self::upstream_call::UpstreamCall;
-use crate::backend::persistence;
+use super::context::ConnectionContext;
 use crate::codec::deadlines::{Deadlines, Expired};
 use crate::codec::downstream::Downstream;
-use crate::codec::fault::Fault;
-use crate::codec::forwarding::Forwarding;
-use crate::codec::http1::head_scanner;
-use crate::codec::local_reply::{self, LocalReply};
-use crate::codec::sanitize;
+use crate::codec::fault::{Fault, invalid};
+use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
-use crate::filters::{self, FilterContext, FilteredRequest, PassedFilters};
-use crate::listen::Inbound;
+use crate::codec::{RequestHeader, sanitize};
+use crate::filters::{FilteredRequest, PassedFilters};
 use crate::net::Step;
-use crate::settings::Limits;
 use crate::state::{self, Action, Behavior, NoListener, State};
+use crate::telemetry::grpc::is_grpc;
 use crate::telemetry::traces::request::RequestTrace;
 
 type StateGuard = arc_swap::Guard<Arc<State>>;
-
-/// What the requests of a connection have in common.
-pub(crate) struct ConnectionContext {
-    pub(crate) inbound: Arc<Inbound>,
-    pub(crate) forwarding: Forwarding,
-}
 
 /// How a request has ended.
 pub(super) struct Ended {
@@ -68,35 +59,19 @@ struct MatchedRoute {
     after_prefix: Option<usize>,
 }
 
-impl ConnectionContext {
-    pub(super) fn new(inbound: Arc<Inbound>) -> Self {
-        Self { forwarding: Forwarding::new(&inbound), inbound }
-    }
-
-    pub(crate) fn limits(&self) -> &Limits {
-        &self.inbound.shared.settings.limits
-    }
-
-    /// Returns the value of `x-postern-route` for a rule, if responses carry that header.
-    fn label<'a>(&self, matched: &'a MatchedRoute) -> Option<&'a str> {
-        let wanted = self.inbound.shared.settings.route_header;
-        if wanted { matched.action.rule.label.to_str().ok() } else { None }
-    }
-}
-
 /// Serves a request whose head was read, from routing to the access log.
 pub(super) async fn serve(
     downstream: &mut Downstream,
-    context: &ConnectionContext,
+    context: &Arc<ConnectionContext>,
     deadlines: &Deadlines,
     mut timer: Pin<&mut Sleep>,
 ) -> Ended {
     let began = Instant::now();
-    let _active = context.inbound.shared.metrics.active();
+    let _active = context.shared.metrics.active();
     deadlines.start(began, None, context.limits().idle);
     deadlines.require_bytes(context.limits().idle_bytes);
     let mut record = RequestRecord { upload: Upload::new(downstream.has_body()), ..RequestRecord::default() };
-    record.progress.is_grpc = local_reply::is_grpc(&downstream.request().headers);
+    record.progress.is_grpc = is_grpc(&downstream.request().headers);
     let mut filters = PassedFilters::default();
     let routed = route(downstream, context, deadlines, timer.as_mut(), &mut filters, &mut record).await;
     let (matched, state) = match routed {
@@ -113,7 +88,7 @@ pub(super) async fn serve(
         outcome = forward(downstream, context, &matched, state, deadlines, &mut filters, &mut record) => outcome,
         expired = deadlines.expired(timer) => Err(overdue(expired, downstream, &record)),
     };
-    conclude(downstream, outcome, &filters, context.label(&matched), &mut record).await;
+    conclude(downstream, outcome, &filters, matched.label(context), &mut record).await;
     record.report(downstream, context, Some(&matched), began)
 }
 
@@ -136,15 +111,15 @@ async fn route(
     filters: &mut PassedFilters<'_>,
     record: &mut RequestRecord,
 ) -> Result<ControlFlow<LocalReply, (MatchedRoute, StateGuard)>, Fault> {
-    if context.inbound.shared.overload.stops(Step::Requests) {
+    if context.shared.overload.stops(Step::Requests) {
         return Err(Fault::Overload);
     }
-    head_scanner::check(downstream.request())?;
+    target::check(downstream.request())?;
     sanitize::sanitize(downstream.request_mut(), context.inbound.is_trusted_proxy)?;
     let mut rewrites = Rewrites::normalized(downstream.request());
-    let mut state = context.inbound.shared.state.load();
+    let mut state = context.shared.state.load();
     if let Some(tracer) = &state.tracer {
-        record.trace = RequestTrace::begin(tracer, downstream.request(), &context.inbound);
+        record.trace = RequestTrace::begin(tracer, downstream.request(), &context.shared.spans);
     }
     if let Some((listener, found)) = listener_filters::find(downstream.request(), context, &state) {
         record.listener = Some(listener);
@@ -191,7 +166,7 @@ fn select(
     }
     // The filters of a listener may have told a service about the trace already.
     if record.listener.is_none() {
-        record.trace.resample(selected.candidate.route(), head, &context.inbound);
+        record.trace.resample(selected.candidate.route(), head, &context.shared.spans);
     }
     record.trace.matched(request.method, selected.candidate);
     Ok(MatchedRoute {
@@ -212,7 +187,7 @@ fn without_slot(state: StateGuard) -> StateGuard {
 /// if one responds.
 async fn forward<'a>(
     downstream: &mut Downstream,
-    context: &ConnectionContext,
+    context: &Arc<ConnectionContext>,
     matched: &'a MatchedRoute,
     state: StateGuard,
     deadlines: &Deadlines,
@@ -226,7 +201,7 @@ async fn forward<'a>(
     let backend_ref = rule.backends.choose();
     // Read before filters change the headers.
     let (headers, scheme) = (&downstream.request().headers, context.inbound.scheme());
-    let session = backend_ref.and_then(|chosen| persistence::find(chosen, &state, headers, scheme));
+    let session = backend_ref.and_then(|chosen| state.session(chosen, headers, scheme));
     filters.rule = Some(&rule.filters);
     let state = if rule.filters.wait() { without_slot(state) } else { state };
     let body = match rule.filters.max_body() {
@@ -234,7 +209,7 @@ async fn forward<'a>(
         // Boxed: few rules need it, and its future would enlarge that of every connection.
         limit => Box::pin(record.upload.read_ahead(downstream, limit, deadlines)).await?,
     };
-    let filter_context = FilterContext { state: &state, connection: context, body, trace: &record.trace };
+    let filter_context = context.for_filters(&state, body, &record.trace);
     let PassedFilters { backend_ref: passed, extensions, .. } = &mut *filters;
     let filtered = if rule.filters.wait() {
         // Filters get a copy of the head, because watching the client takes all of its session.
@@ -242,7 +217,7 @@ async fn forward<'a>(
         let request = matched.filtered_request(&mut head, context, extensions);
         let filtered = tokio::select! {
             biased;
-            filtered = Box::pin(filters::run(rule, backend_ref, request, &filter_context, passed)) => filtered?,
+            filtered = Box::pin(rule_filters::run(rule, backend_ref, request, &filter_context, passed)) => filtered?,
             () = downstream.closed() => return Err(Fault::ClientGone),
         };
         *downstream.request_mut() = *head;
@@ -251,7 +226,7 @@ async fn forward<'a>(
         filtered
     } else {
         let request = matched.filtered_request(downstream.request_mut(), context, extensions);
-        filters::run(rule, backend_ref, request, &filter_context, passed).await?
+        rule_filters::run(rule, backend_ref, request, &filter_context, passed).await?
     };
     let (backend_ref, rewrites, mirrors) = match filtered {
         ControlFlow::Continue(filtered) => filtered,
@@ -284,18 +259,12 @@ async fn forward<'a>(
         options: ResponseOptions {
             filters,
             session: None,
-            route: context.label(matched),
-            inbound: &context.inbound,
+            route: matched.label(context),
+            connection: context,
             limits: context.limits(),
         },
     };
     call.run(downstream, record).await.map(|()| None)
-}
-
-/// Logs why translation has rejected a rule or a backendRef, which the status of the route says, too.
-pub(crate) fn invalid(fault: Fault, cause: &postern_config::Fault) -> Fault {
-    tracing::debug!(reason = cause.reason, message = cause.message, "rule or backendRef is invalid");
-    fault
 }
 
 /// Sends the local reply that a filter or a fault asks for. A response that has begun is aborted instead.
@@ -309,7 +278,7 @@ async fn conclude(
     if let Some(status) = record.progress.status {
         record.status = status.as_u16();
     }
-    let reply = match outcome {
+    let mut reply = match outcome {
         Ok(None) => return,
         Ok(Some(reply)) => {
             record.reason = reply.reason;
@@ -335,7 +304,8 @@ async fn conclude(
         }
     };
     record.progress.read_grpc_status(&reply.headers);
-    record.status = reply.send(downstream, filters, label).await;
+    filters.response(&mut reply.headers, reply.is_fault);
+    record.status = reply.send(downstream, label).await;
 }
 
 impl MatchedRoute {
@@ -344,6 +314,11 @@ impl MatchedRoute {
             Behavior::Forward(rule) => rule.timeouts,
             Behavior::Fail(_) => Timeouts::default(),
         }
+    }
+
+    /// Returns the value of `x-postern-route`, if responses carry that header.
+    fn label(&self, context: &ConnectionContext) -> Option<&str> {
+        if context.shared.settings.route_header { self.action.rule.label.to_str().ok() } else { None }
     }
 
     /// Prepares the request for filters.

@@ -1,4 +1,4 @@
-//! What is known of a request when it ends, for metrics and the access log.
+//! Collects what happens to a request while it is served, and turns that into the report for telemetry.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -9,11 +9,13 @@ use tokio::time::Instant;
 
 use super::exchange::ResponseProgress;
 use super::upload::Upload;
-use super::{ConnectionContext, Ended, MatchedRoute};
+use super::{Ended, MatchedRoute};
 use crate::codec::downstream::Downstream;
 use crate::codec::target;
+use crate::http::context::ConnectionContext;
+use crate::telemetry::grpc::status_name;
 use crate::telemetry::report::{Report, Times};
-use crate::telemetry::traces::request::{RequestTrace, status_name};
+use crate::telemetry::traces::request::RequestTrace;
 
 /// What the report on a request needs, collected while it is served.
 #[derive(Default)]
@@ -55,6 +57,7 @@ impl RequestRecord {
         }
         let report = Report {
             inbound: &context.inbound,
+            client_fields: &context.log_fields,
             method: &request.method,
             version: request.version,
             host: &routing::host(authority),
@@ -78,7 +81,7 @@ impl RequestRecord {
             trace_id: self.trace.id(),
             is_sampled: self.trace.is_sampled(),
         };
-        context.inbound.shared.report(&report);
+        context.shared.report(&report);
         self.trace.end(&report, self.is_aborted, self.progress.grpc_status);
         Ended { at: ended, is_abandoned: self.is_abandoned }
     }

@@ -8,21 +8,20 @@ use std::time::Duration;
 use postern_config::{AppProtocol, Retry};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::ConnectionContext;
 use super::exchange::{ResponseOptions, receive_head, respond};
 use super::record::RequestRecord;
 use super::retry::Retries;
 use super::upload::Upload;
 use crate::backend::persistence::Session;
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Connection, DialError, InFlight, Resends};
+use crate::backend::{self, Backend, BackendIndex, Connection, DialError, InFlight, Resends};
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::{self, RequestHead};
 use crate::codec::target::{self, Rewrites};
-use crate::state::BackendIndex;
+use crate::http::context::ConnectionContext;
 use crate::telemetry::traces::TraceHeaders;
 
 /// One request to a backend: where it goes, and how the response is changed.
@@ -65,11 +64,11 @@ impl UpstreamCall<'_> {
             record.endpoint = Some(endpoint.address);
             let path = self.rewrites.path_and_query.as_deref();
             let (mut span, trace) =
-                record.trace.client_span(downstream.request(), path, &self.backend, endpoint.address);
+                record.trace.client_span(downstream.request(), path, self.backend.callee(&endpoint));
             span.resent(record.tries - 1);
             let outcome =
                 self.attempt(&endpoint, resends.is_resent, trace.as_ref(), downstream, record).await;
-            span.answered(outcome.as_ref().map(|upstream| upstream.head().status));
+            span.answered(outcome.as_ref().map(|upstream| upstream.head().status).map_err(Fault::reason));
             if let Err(fault) = &outcome {
                 // Whatever else happens, a session is retried on its own endpoint.
                 held = held.filter(|_| !fault.is_refused());
@@ -88,10 +87,10 @@ impl UpstreamCall<'_> {
                     () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
                 };
                 span.grpc_answered(progress.grpc_status);
-                span.end(ended.as_ref());
+                span.end(ended.as_ref().map_err(Fault::reason));
                 return ended;
             }
-            span.end(outcome.as_ref());
+            span.end(outcome.as_ref().map_err(Fault::reason));
             resends.connects.failed.push(endpoint.address);
             drop(endpoint);
             record.upload.stop();
@@ -105,7 +104,7 @@ impl UpstreamCall<'_> {
     /// Takes over the endpoints that the backend has by now: a retry may be for one that is being replaced. As long as there
     /// are none, the old ones are tried.
     fn refresh_backend(&mut self) {
-        let state = self.context.inbound.shared.state.load();
+        let state = self.context.shared.state.load();
         let now = state.backends.get(self.backend_index.0);
         if let Some(now) = now.filter(|now| now.name == self.backend.name && !now.endpoints().is_empty()) {
             self.backend = Arc::clone(now);
@@ -167,9 +166,9 @@ impl UpstreamCall<'_> {
         downstream: &mut Downstream,
         record: &mut RequestRecord,
     ) -> Result<Upstream, Fault> {
-        let inbound = &self.context.inbound;
         let can_cancel = downstream.can_cancel();
-        let connecting = backend::connect(&self.backend, endpoint, self.protocol, is_resent, inbound);
+        let connecting =
+            backend::connect(&self.backend, endpoint, self.protocol, is_resent, self.context.caller());
         let connection = tokio::select! {
             biased;
             connected = connecting => connected?,
@@ -194,7 +193,7 @@ impl UpstreamCall<'_> {
         match &received {
             Err(Fault::Tls(cause)) => {
                 let error = DialError::Tls(cause.clone());
-                backend::record_failure(&self.backend, endpoint, &error, &inbound.shared);
+                backend::record_failure(&self.backend, endpoint, &error, &self.context.shared.dialer);
             }
             Err(Fault::ClientGone) if can_cancel => upstream.cancel(),
             Err(_) | Ok(()) => {}

@@ -11,14 +11,14 @@ use std::time::Duration;
 
 use foldhash::fast::RandomState;
 use postern_config::Port;
+use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 
 use self::session::Session;
 use self::socket::{Client, ListenSocket};
-use super::tcp::{self, Fault};
-use crate::listen::worker::WorkerContext;
+use super::route::{self, Fault};
 use crate::net::{Drain, Permit, Refused, Step};
-use crate::state::State;
+use crate::state::{Shared, State};
 use crate::telemetry::report::ConnectionReport;
 
 /// Forwards the datagrams of a port for one worker.
@@ -28,7 +28,9 @@ pub(crate) struct Receiver {
     port: Port,
     socket: Arc<ListenSocket>,
     drain: Drain,
-    worker: WorkerContext,
+    shared: Arc<Shared>,
+    /// Notified when another configuration is in force.
+    new_config: Arc<Notify>,
     /// The configuration that all sessions agree with.
     state: Arc<State>,
     /// When the latest datagram has come.
@@ -57,15 +59,17 @@ impl Receiver {
         port: u16,
         socket: std::net::UdpSocket,
         drain: Drain,
-        worker: WorkerContext,
+        shared: Arc<Shared>,
+        new_config: Arc<Notify>,
     ) -> io::Result<Self> {
         let socket = Arc::new(ListenSocket::new(socket)?);
-        let state = worker.shared().state.load_full();
+        let state = shared.state.load_full();
         Ok(Self {
             port: Port::udp(port),
             socket,
             drain,
-            worker,
+            shared,
+            new_config,
             state,
             latest: Instant::now(),
             sessions: HashMap::default(),
@@ -90,7 +94,7 @@ impl Receiver {
                     }
                 }
                 _ = upkeep.tick() => self.end_silent(),
-                () = self.worker.new_config() => self.follow_config(),
+                () = self.new_config.notified() => self.follow_config(),
                 () = &mut started, if draining_since.is_none() => {
                     draining_since = Some(Instant::now());
                     upkeep = interval(DRAIN_UPKEEP_INTERVAL);
@@ -99,7 +103,7 @@ impl Receiver {
             }
         }
         self.end(|_, _| true);
-        self.displaced.drain(..).for_each(|ended| report(&self.worker, self.port, &ended));
+        self.displaced.drain(..).for_each(|ended| report(&self.shared, self.port, &ended));
     }
 
     /// Returns whether every client has its answer and no other one comes. Until a Service has forgotten this data plane, it sends
@@ -135,19 +139,19 @@ impl Receiver {
                 self.sessions.insert(client, session);
                 self.newcomers.push_back(client);
             }
-            Err(reason) => self.worker.shared().metrics.datagram_dropped(reason),
+            Err(reason) => self.shared.metrics.datagram_dropped(reason),
         }
     }
 
     /// Opens a session with an endpoint. Fails with the reason for metrics.
     fn open(&mut self, client: Client) -> Result<Session, &'static str> {
-        if self.worker.shared().overload.stops(Step::Connections) {
+        if self.shared.overload.stops(Step::Connections) {
             return Err("overload");
         }
         let state = Arc::clone(&self.state);
         let listener = state.udp_listener(self.port).ok_or(Fault::NoRoute.reason())?;
-        let mut record = tcp::Record::default();
-        let backend = tcp::choose(&state, listener, "", &mut record).map_err(Fault::reason)?;
+        let mut record = route::Record::default();
+        let backend = route::choose(&state, listener, "", &mut record).map_err(Fault::reason)?;
         let endpoint = backend.choose(&[]).ok_or(Fault::NoEndpoint.reason())?;
         let permit = self.admit(client)?;
         Session::open(&self.socket, client, Arc::clone(listener), record, endpoint, permit).map_err(|error| {
@@ -159,7 +163,7 @@ impl Receiver {
     /// Reserves a slot for a session. Source addresses can be forged, so clients that have not come back after an answer make room for
     /// others.
     fn admit(&mut self, client: Client) -> Result<Permit, &'static str> {
-        let sessions = Arc::clone(&self.worker.shared().udp_sessions);
+        let sessions = Arc::clone(&self.shared.udp_sessions);
         match sessions.admit(client.address.ip()) {
             Ok(permit) => return Ok(permit),
             Err(Refused::Connections) => {}
@@ -180,43 +184,43 @@ impl Receiver {
 
     /// Ends sessions without a datagram for too long, and displaced ones as soon as their clients have their answers.
     fn end_silent(&mut self) {
-        let limit = self.worker.shared().settings.limits.udp_idle;
+        let limit = self.shared.settings.limits.udp_idle;
         self.end(|_, session| session.is_silent(limit));
         let settled = self.displaced.extract_if(.., |(_, session)| session.is_settled());
-        settled.for_each(|ended| report(&self.worker, self.port, &ended));
+        settled.for_each(|ended| report(&self.shared, self.port, &ended));
         let newcomers = std::mem::take(&mut self.newcomers);
         self.newcomers = newcomers.into_iter().filter(|client| self.is_new(client)).collect();
     }
 
     /// Displaces sessions that a new configuration would not lead to their endpoint anymore.
     fn follow_config(&mut self) {
-        let state = self.worker.shared().state.load_full();
+        let state = self.shared.state.load_full();
         if Arc::ptr_eq(&state, &self.state) {
             return;
         }
         self.state = Arc::clone(&state);
         let listener = state.udp_listener(self.port);
-        let backends = listener.map(|listener| tcp::backends(&state, listener, "")).unwrap_or_default();
+        let backends = listener.map(|listener| route::backends(&state, listener, "")).unwrap_or_default();
         let is_displaced = |session: &Session| !backends.iter().any(|backend| session.is_with(backend));
         self.displaced.extend(self.sessions.extract_if(|_, session| is_displaced(session)));
     }
 
     fn end_one(&mut self, client: &Client) {
         if let Some(ended) = self.sessions.remove_entry(client) {
-            report(&self.worker, self.port, &ended);
+            report(&self.shared, self.port, &ended);
         }
     }
 
     /// Ends the sessions that `which` selects.
     fn end(&mut self, mut which: impl FnMut(&Client, &Session) -> bool) {
         let ended = self.sessions.extract_if(|client, session| which(client, session));
-        ended.for_each(|ended| report(&self.worker, self.port, &ended));
+        ended.for_each(|ended| report(&self.shared, self.port, &ended));
     }
 }
 
-fn report(worker: &WorkerContext, port: Port, (client, session): &(Client, Session)) {
+fn report(shared: &Shared, port: Port, (client, session): &(Client, Session)) {
     let record = session.record();
-    worker.shared().report_connection(&ConnectionReport {
+    shared.report_connection(&ConnectionReport {
         port,
         client: client.address,
         server_name: None,

@@ -11,7 +11,7 @@ use tokio::task::AbortHandle;
 
 use super::socket::{Client, ListenSocket, readable, watch};
 use crate::backend::{Backend, InFlight, milliseconds};
-use crate::layer4::tcp::Record;
+use crate::layer4::route::Record;
 use crate::net::Permit;
 
 /// A session. Ends when it is dropped.

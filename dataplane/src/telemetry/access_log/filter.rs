@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use postern_config::AccessLogSettings;
 
-use crate::state::RuleName;
-use crate::telemetry::report::{ConnectionReport, Report};
+use crate::telemetry::report::{ConnectionReport, Report, RuleName};
 use crate::telemetry::traces::samples;
 
 /// What a filter looks at.

@@ -1,16 +1,14 @@
 //! The lines of a worker: one of JSON per request, or per connection that is forwarded as it is.
 
 use std::net::SocketAddr;
-use std::sync::OnceLock;
 use std::time::SystemTime;
 
 use http::HeaderMap;
 use postern_config::{AccessLogSettings, CREDENTIAL_HEADERS};
 
 use super::json::{address, digits, key, number, seconds, text};
-use crate::state::RuleName;
 use crate::telemetry::metrics::version;
-use crate::telemetry::report::{ConnectionReport, Report};
+use crate::telemetry::report::{ConnectionReport, Report, RuleName};
 use crate::telemetry::traces::hexadecimal;
 
 /// Lines that wait for the writer.
@@ -20,21 +18,6 @@ pub(super) struct Lines {
     pub(super) count: u64,
     second: u64,
     second_text: String,
-}
-
-/// Fields that many lines have in common. Written when the first line needs them, and copied from then on.
-#[derive(Debug, Default)]
-pub(crate) struct CommonFields(OnceLock<Vec<u8>>);
-
-impl CommonFields {
-    fn copy(&self, out: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
-        let fields = self.0.get_or_init(|| {
-            let mut fields = Vec::with_capacity(128);
-            write(&mut fields);
-            fields
-        });
-        out.extend_from_slice(fields);
-    }
 }
 
 impl Lines {
@@ -55,7 +38,7 @@ impl Lines {
         if let Some(reason) = report.reason {
             text(out, key!("reason"), reason);
         }
-        inbound.log_fields.copy(out, |out| {
+        report.client_fields.copy(out, |out| {
             let tls = inbound.tls.as_ref();
             let server_name = tls.and_then(|tls| tls.server_name.as_deref());
             client(out, inbound.client, tls.map(|tls| tls.version), server_name);

@@ -10,7 +10,6 @@ mod lines;
 mod reshape;
 
 use std::cell::RefCell;
-use std::fmt;
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -22,23 +21,11 @@ use opentelemetry_proto::tonic::logs::v1::LogRecord;
 use postern_config::AccessLogSettings;
 
 use self::filter::Outcome;
-pub(crate) use self::lines::CommonFields;
 use self::lines::Lines;
 use super::metrics::Metrics;
 use super::otlp;
 use super::report::{ConnectionReport, Report};
-
-/// The destination of the access log.
-#[derive(Default)]
-pub enum AccessLogOutput {
-    /// Nowhere but to the collector that a configuration may name.
-    #[default]
-    Off,
-    /// Standard output.
-    Stdout,
-    /// Any other writer. It may block, because it has a thread of its own.
-    Writer(Box<dyn Write + Send + Sync>),
-}
+use crate::settings::AccessLogOutput;
 
 /// The access log of a plane.
 pub(crate) struct AccessLog {
@@ -74,16 +61,6 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 thread_local! {
     static LINES: RefCell<Lines> = RefCell::default();
-}
-
-impl fmt::Debug for AccessLogOutput {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Off => "Off",
-            Self::Stdout => "Stdout",
-            Self::Writer(_) => "Writer",
-        })
-    }
 }
 
 impl AccessLog {

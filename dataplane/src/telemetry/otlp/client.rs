@@ -15,13 +15,13 @@ use tonic_prost::ProstCodec;
 use super::signal::{ExportRequest, Signal};
 
 /// A connection to a collector.
-pub(super) enum Client {
+pub(crate) enum Client {
     Grpc(Channel),
     Http { sender: SendRequest<Full<Bytes>>, host: String },
 }
 
 /// Why records were not taken.
-pub(super) enum ExportError {
+pub(crate) enum ExportError {
     /// It may be different the next time.
     Temporary(String),
     /// The collector does not want these.
@@ -35,7 +35,7 @@ type Response = ExportTraceServiceResponse;
 const MAX_RESPONSE: usize = 64 * 1024;
 
 impl ExportError {
-    pub(super) fn temporary(error: impl ToString) -> Self {
+    pub(crate) fn temporary(error: impl ToString) -> Self {
         Self::Temporary(error.to_string())
     }
 }

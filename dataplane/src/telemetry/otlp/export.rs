@@ -13,9 +13,8 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::Queue;
 use super::client::{Client, ExportError};
-use super::collector::{Collector, Connected, NamedCollector, UrlCollector};
+use super::collector::{Collector, Connected, UrlCollector};
 use super::signal::{EncodedSpan, ExportRequest, Signal};
-use crate::control::plane::Shared;
 use crate::net::LogLimit;
 
 /// The thread that sends records. Dropping this sends the last ones.
@@ -42,18 +41,13 @@ const BATCH_SIZE: usize = 512;
 /// How long the collector may take to answer.
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a batch is tried, so that a collector that is replaced loses nothing. After that, newer ones are more useful.
-const PATIENCE: Duration = Duration::from_secs(20);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(20);
 /// The pause after a failure.
 const PAUSE: Duration = Duration::from_secs(1);
 /// How long shutdown waits for the last records to be sent.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Exporter {
-    /// Sends the records of requests to the collector that the configuration names.
-    pub(crate) fn of_gateway<R: Signal>(shared: &Arc<Shared>, records: &Arc<Queue<R>>) -> io::Result<Self> {
-        Self::start(NamedCollector::new(Arc::clone(shared)), records)
-    }
-
     /// Sends the spans of a service to the collector at `http://HOST:PORT`.
     ///
     /// Fails if the operating system provides no thread.
@@ -61,7 +55,10 @@ impl Exporter {
         Self::start(UrlCollector { url, service }, records)
     }
 
-    fn start<R: Signal>(collector: impl Collector, records: &Arc<Queue<R>>) -> io::Result<Self> {
+    /// Starts the thread that sends these records to a collector.
+    ///
+    /// Fails if the operating system provides no thread.
+    pub(crate) fn start<R: Signal>(collector: impl Collector, records: &Arc<Queue<R>>) -> io::Result<Self> {
         let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
         let (stop, mut stopped) = oneshot::channel();
         let (to, queue) = mpsc::unbounded_channel();
@@ -128,7 +125,7 @@ impl<C: Collector, R: Signal> Export<C, R> {
 
     /// Sends the batch, or gives it up.
     async fn send(&mut self) {
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + RETRY_TIMEOUT;
         while !self.batch.is_empty() {
             let was_connected = self.client.is_some();
             let sent = timeout(TIMEOUT, self.try_send()).await;
@@ -159,7 +156,7 @@ impl<C: Collector, R: Signal> Export<C, R> {
 
     /// Sends the batch once. Returns how many of its records the collector has refused.
     async fn try_send(&mut self) -> Result<usize, ExportError> {
-        let Connected { client, service, headers } = self.collector.connect::<R>(self.client.take()).await?;
+        let Connected { client, service, headers } = self.collector.connect(self.client.take()).await?;
         self.client.insert(client).export::<R>(ExportRequest::new(&service, &self.batch), headers).await
     }
 }

@@ -11,7 +11,8 @@ use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
 use tokio::sync::{Semaphore, mpsc};
 
-pub(crate) use self::collector::Destination;
+pub(crate) use self::client::{Client, ExportError};
+pub(crate) use self::collector::{Collector, Connected};
 pub use self::export::Exporter;
 pub use self::signal::EncodedSpan;
 

@@ -8,8 +8,6 @@ use postern_config::wire::RELEASE;
 use prost::Message;
 
 use super::attribute;
-use super::collector::Destination;
-use crate::state::State;
 
 /// The version of the semantic conventions that records follow.
 const SCHEMA: &str = "https://opentelemetry.io/schemas/1.42.0";
@@ -23,9 +21,6 @@ pub(crate) trait Signal: Send + Sync + 'static {
 
     /// Returns the record in protobuf.
     fn encoded(&self) -> Vec<u8>;
-
-    /// Returns who gets those of a Gateway.
-    fn destination(state: &State) -> Option<&Destination>;
 }
 
 /// A span that has ended, in protobuf.
@@ -68,10 +63,6 @@ impl Signal for EncodedSpan {
     fn encoded(&self) -> Vec<u8> {
         self.0.clone()
     }
-
-    fn destination(state: &State) -> Option<&Destination> {
-        Some(&state.tracer.as_ref()?.destination)
-    }
 }
 
 impl Signal for LogRecord {
@@ -80,10 +71,6 @@ impl Signal for LogRecord {
 
     fn encoded(&self) -> Vec<u8> {
         self.encode_to_vec()
-    }
-
-    fn destination(state: &State) -> Option<&Destination> {
-        state.log_destination.as_ref()
     }
 }
 

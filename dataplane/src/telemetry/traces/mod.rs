@@ -1,7 +1,7 @@
-//! Traces: which requests belong to which trace, and their spans. The operator makes its own of the same.
+//! Traces: decides which trace a request belongs to and whether it is sampled, and makes its spans.
 //!
-//! What spans say of requests is in `http/spans.rs`. They are no spans of the crate `tracing`: one check decides whether there are
-//! any, and each has to end on whatever way a request ends.
+//! [`request`] has the names and attributes of the spans. They are not spans of the crate `tracing`, because a request that is not
+//! traced must cost a single check, and a span has to end however its request ends.
 
 mod attributes;
 mod propagation;
@@ -13,22 +13,19 @@ use std::sync::Arc;
 
 use http::HeaderMap;
 use opentelemetry::trace::{SpanId, TraceId};
-use postern_config::{AttributeSource, BackendKey, Config, ObjectKey, RouteName, SamplingRate, Tracing};
+use postern_config::{AttributeSource, ObjectKey, RouteName, SamplingRate, Tracing};
 
 use self::propagation::Formats;
 pub(crate) use self::propagation::{TraceHeaders, hexadecimal};
 pub use self::queue::SpanQueue;
 pub use self::span::Span;
 use self::span::SpanKind;
-use super::otlp::Destination;
-use crate::state::BackendIndex;
 
 /// Begins traces as a configuration wants them.
 #[derive(Debug)]
 pub(crate) struct Tracer {
     settings: Arc<Tracing>,
     formats: Formats,
-    pub(crate) destination: Destination,
 }
 
 /// The trace that a request belongs to.
@@ -51,18 +48,8 @@ struct SpanContext {
 }
 
 impl Tracer {
-    /// Returns the tracer for a configuration, if it wants traces. `index` finds the backend that gets them.
-    pub(crate) fn compile(
-        config: &Config,
-        index: impl FnOnce(&BackendKey) -> BackendIndex,
-    ) -> Option<Arc<Self>> {
-        let settings = config.tracing.values().next()?;
-        let key = &settings.collector;
-        let mut service = settings.gateway.clone();
-        service.name = settings.service_name.clone().unwrap_or(service.name);
-        let destination = Destination::new(config, service, (key, index(key)), &settings.otlp);
-        let formats = Formats::new(&settings.propagation);
-        Some(Arc::new(Self { settings: Arc::clone(settings), formats, destination }))
+    pub(crate) fn new(settings: &Arc<Tracing>) -> Self {
+        Self { settings: Arc::clone(settings), formats: Formats::new(&settings.propagation) }
     }
 
     /// Returns the trace of a request with these headers, which begins here unless they tell one.

@@ -5,20 +5,17 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use http::{HeaderMap, Method, StatusCode};
+use http::request::Parts;
+use http::{Method, StatusCode};
 use opentelemetry::trace::TraceId;
-use pingora::http::RequestHeader;
 use postern_config::routing::Candidate;
 use postern_config::{PathMatch, RouteName};
 
 use super::propagation::TraceHeaders;
+use super::queue::SpanQueue;
 use super::span::Span;
 use super::{Trace, Tracer};
-use crate::backend::Backend;
-use crate::codec::fault::Fault;
-use crate::codec::local_reply::is_grpc;
-use crate::codec::target;
-use crate::listen::Inbound;
+use crate::telemetry::grpc::{is_grpc, status_name};
 use crate::telemetry::metrics::{method, version};
 use crate::telemetry::report::Report;
 
@@ -41,27 +38,16 @@ struct Attempt {
     is_grpc: bool,
 }
 
-/// The statuses of gRPC, by number.
-const GRPC_STATUSES: [&str; 17] = [
-    "OK",
-    "CANCELLED",
-    "UNKNOWN",
-    "INVALID_ARGUMENT",
-    "DEADLINE_EXCEEDED",
-    "NOT_FOUND",
-    "ALREADY_EXISTS",
-    "PERMISSION_DENIED",
-    "RESOURCE_EXHAUSTED",
-    "FAILED_PRECONDITION",
-    "ABORTED",
-    "OUT_OF_RANGE",
-    "UNIMPLEMENTED",
-    "INTERNAL",
-    "UNAVAILABLE",
-    "DATA_LOSS",
-    "UNAUTHENTICATED",
-];
-/// Those that are errors of a server. To its clients, all but `OK` are.
+/// Where a request to a backend goes.
+#[derive(Clone, Copy)]
+pub(crate) struct Callee<'a> {
+    /// The name of the backend.
+    pub(crate) backend: &'a str,
+    pub(crate) endpoint: SocketAddr,
+    pub(crate) is_tls: bool,
+}
+
+/// The gRPC statuses that are errors of a server. To its clients, all but `OK` are.
 const SERVER_ERRORS: [&str; 6] =
     ["UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS"];
 /// The error of a request or an attempt that was given up: its time was over, or its connection was closed.
@@ -71,19 +57,19 @@ const MAX_NAME: usize = 128;
 
 impl RequestTrace {
     /// Finds out which trace a request belongs to.
-    pub(crate) fn begin(tracer: &Arc<Tracer>, request: &RequestHeader, inbound: &Inbound) -> Self {
-        Self::of(tracer.begin(&request.headers, &inbound.shared.spans), request)
+    pub(crate) fn begin(tracer: &Arc<Tracer>, request: &Parts, queue: &Arc<SpanQueue>) -> Self {
+        Self::of(tracer.begin(&request.headers, queue), request)
     }
 
     /// Decides anew if the route has a sampling rate of its own. No backend may have been told of the trace.
-    pub(crate) fn resample(&mut self, route: &RouteName, request: &RequestHeader, inbound: &Inbound) {
+    pub(crate) fn resample(&mut self, route: &RouteName, request: &Parts, queue: &Arc<SpanQueue>) {
         let Some(traced) = &mut self.0 else { return };
-        if let Some(trace) = traced.trace.for_route(route, &request.headers, &inbound.shared.spans) {
+        if let Some(trace) = traced.trace.for_route(route, &request.headers, queue) {
             *self = Self::of(trace, request);
         }
     }
 
-    fn of(mut trace: Trace, request: &RequestHeader) -> Self {
+    fn of(mut trace: Trace, request: &Parts) -> Self {
         if let Some(span) = &mut trace.span {
             span.rename(name(&request.method).into());
         }
@@ -116,16 +102,15 @@ impl RequestTrace {
     /// is what the endpoint gets, if that is not what is in the head.
     pub(crate) fn client_span(
         &self,
-        request: &RequestHeader,
+        request: &Parts,
         path_and_query: Option<&str>,
-        backend: &Backend,
-        endpoint: SocketAddr,
+        callee: Callee<'_>,
     ) -> (ClientSpan, Option<TraceHeaders>) {
         let Some(Traced { trace, .. }) = &self.0 else { return (ClientSpan::default(), None) };
         let (span, headers) = trace.client_span();
         let attempt = span.map(|mut span| {
-            let path_and_query = path_and_query.unwrap_or(target::path_and_query(request));
-            describe_target(&mut span, request, path_and_query, backend, endpoint);
+            let path_and_query = path_and_query.unwrap_or(request.uri.path());
+            describe_target(&mut span, request, path_and_query, callee);
             Attempt { span, is_grpc: is_grpc(&request.headers) }
         });
         (ClientSpan(attempt), Some(headers))
@@ -178,7 +163,7 @@ impl ClientSpan {
     }
 
     /// Records the status of the response, or why there is none.
-    pub(crate) fn answered(&mut self, outcome: Result<StatusCode, &Fault>) {
+    pub(crate) fn answered(&mut self, outcome: Result<StatusCode, &'static str>) {
         let Some(Attempt { span, .. }) = &mut self.0 else { return };
         match outcome {
             Ok(status) => {
@@ -187,7 +172,7 @@ impl ClientSpan {
                     span.fail(status.as_str());
                 }
             }
-            Err(fault) => span.fail(fault.reason()),
+            Err(reason) => span.fail(reason),
         }
     }
 
@@ -196,17 +181,17 @@ impl ClientSpan {
         let Some(Attempt { span, is_grpc: true }) = &mut self.0 else { return };
         let status = status_name(status);
         span.text("rpc.response.status_code", status);
-        if status != GRPC_STATUSES[0] {
+        if status != "OK" {
             span.fail(status);
         }
     }
 
-    /// Ends the span, after all of the response or with the fault that broke it off.
-    pub(crate) fn end<T>(&mut self, outcome: Result<T, &Fault>) {
+    /// Ends the span, after all of the response or with the reason why it broke off.
+    pub(crate) fn end<T>(&mut self, outcome: Result<T, &'static str>) {
         if let Some(mut attempt) = self.0.take()
-            && let Err(fault) = outcome
+            && let Err(reason) = outcome
         {
-            attempt.span.fail(fault.reason());
+            attempt.span.fail(reason);
         }
     }
 }
@@ -217,16 +202,6 @@ impl Drop for ClientSpan {
             attempt.span.fail(ABORTED);
         }
     }
-}
-
-/// Returns the status that headers or trailers have for a gRPC call.
-pub(crate) fn grpc_status(headers: &HeaderMap) -> Option<u8> {
-    headers.get("grpc-status")?.to_str().ok()?.parse().ok()
-}
-
-/// Returns the name of the status of a gRPC call; a response without one is an error.
-pub(crate) fn status_name(status: Option<u8>) -> &'static str {
-    status.and_then(|status| GRPC_STATUSES.get(usize::from(status))).copied().unwrap_or("UNKNOWN")
 }
 
 /// Returns the method in the name of a span. Clients may send any word.
@@ -254,25 +229,20 @@ fn describe_call(span: &mut Span, path: &str) {
 }
 
 /// Says where a request to a backend goes.
-fn describe_target(
-    span: &mut Span,
-    request: &RequestHeader,
-    path_and_query: &str,
-    backend: &Backend,
-    endpoint: SocketAddr,
-) {
+fn describe_target(span: &mut Span, request: &Parts, path_and_query: &str, callee: Callee<'_>) {
+    let Callee { backend, endpoint, is_tls } = callee;
     let path = path_and_query.split('?').next().unwrap_or_default();
     if is_grpc(&request.headers) {
         describe_call(span, path);
     } else {
-        let scheme = if backend.tls.is_some() { "https" } else { "http" };
+        let scheme = if is_tls { "https" } else { "http" };
         span.rename(name(&request.method).into());
         describe_method(span, &request.method);
         span.text("url.full", &format!("{scheme}://{endpoint}{path}"));
     }
     span.text("server.address", &endpoint.ip().to_string());
     span.number("server.port", endpoint.port());
-    span.text("postern.backend", &backend.name);
+    span.text("postern.backend", backend);
 }
 
 /// Says where a request came from, and which way it took.

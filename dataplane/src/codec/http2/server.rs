@@ -1,0 +1,36 @@
+//! The server side of HTTP/2, for connections from clients.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use pingora::protocols::Stream;
+use pingora::protocols::http::v2::server::{self, default_h2_options};
+
+use super::conn::Http2Conn;
+use super::connection_window;
+use super::frame_limit::ClientFrames;
+use crate::net::Conn;
+use crate::settings::Limits;
+
+/// A connection from a client, which yields its streams.
+pub(crate) type Connection = h2::server::Connection<Stream, Bytes>;
+
+/// The flow-control window for the body of a request. The connection's window has room for all streams, so that
+/// stalled uploads do not hold up the others.
+const STREAM_WINDOW: u32 = 256 * 1024;
+
+/// Response bytes buffered per stream, beside the chunk that waits for room: two frames of the usual size.
+const SEND_BUFFER: usize = 32 * 1024;
+
+/// Starts HTTP/2 on a new connection. Returns it with the count of its frames, or `None` if the handshake fails. Has no timeout.
+pub(crate) async fn handshake(conn: Conn, limits: &Limits) -> Option<(Connection, Arc<ClientFrames>)> {
+    let mut options = default_h2_options();
+    options
+        .max_concurrent_streams(limits.streams)
+        .max_header_list_size(limits.head_bytes)
+        .initial_window_size(STREAM_WINDOW)
+        .initial_connection_window_size(connection_window(STREAM_WINDOW, limits.streams as usize))
+        .max_send_buffer_size(SEND_BUFFER);
+    let (conn, frames) = Http2Conn::from_client(conn);
+    Some((server::handshake(Box::new(conn), Some(options)).await.ok()?, frames))
+}

@@ -1,0 +1,75 @@
+//! What the requests of a client's connection have in common.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+
+use crate::backend::{Caller, OwnConnections};
+use crate::codec::forwarding::Forwarding;
+use crate::filters::FilterContext;
+use crate::net::{Drain, Inbound, Step};
+use crate::settings::Limits;
+use crate::state::{Shared, State};
+use crate::telemetry::report::CommonFields;
+use crate::telemetry::traces::request::RequestTrace;
+
+/// A client's connection, and the plane that serves it. Streams and mirrored requests may outlive the connection's loop.
+pub(crate) struct ConnectionContext {
+    pub(crate) shared: Arc<Shared>,
+    pub(crate) inbound: Inbound,
+    /// The drain of the port.
+    pub(crate) drain: Drain,
+    pub(super) forwarding: Forwarding,
+    /// The client and its TLS session, as the access log writes them.
+    pub(super) log_fields: CommonFields,
+    own_connections: OwnConnections,
+}
+
+impl ConnectionContext {
+    pub(crate) fn new(shared: Arc<Shared>, inbound: Inbound, drain: Drain) -> Self {
+        Self {
+            forwarding: Forwarding::new(&inbound),
+            shared,
+            inbound,
+            drain,
+            log_fields: CommonFields::default(),
+            own_connections: OwnConnections::default(),
+        }
+    }
+
+    #[inline]
+    pub(crate) fn limits(&self) -> &Limits {
+        &self.shared.settings.limits
+    }
+
+    /// Returns whether the current request should be the last one on this connection.
+    pub(super) fn should_close(&self) -> bool {
+        self.shared.is_leaving.load(Ordering::Relaxed)
+            || self.shared.overload.stops(Step::KeepAlive)
+            || self.drain.has_started()
+    }
+
+    /// Returns what it takes to connect to endpoints for this client.
+    #[inline]
+    pub(super) fn caller(&self) -> Caller<'_> {
+        Caller { dialer: &self.shared.dialer, inbound: &self.inbound, own_connections: &self.own_connections }
+    }
+
+    /// Returns what filters need for one of the requests.
+    #[inline]
+    pub(super) fn for_filters<'a>(
+        &'a self,
+        state: &'a State,
+        body: Bytes,
+        trace: &'a RequestTrace,
+    ) -> FilterContext<'a> {
+        FilterContext {
+            backends: &state.backends,
+            caller: self.caller(),
+            forwarding: &self.forwarding,
+            body,
+            trace,
+        }
+    }
+}

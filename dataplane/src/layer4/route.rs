@@ -1,0 +1,85 @@
+//! Chooses the backend for a TCP connection or a UDP session, and records what becomes of it.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use crate::backend::Backend;
+use crate::state::{State, Target};
+use crate::telemetry::report::RuleName;
+
+/// Why a connection ends before both sides have closed it.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Fault {
+    /// The listener has no route for the server name.
+    NoRoute,
+    /// The reference to the chosen backend is invalid, or no backend has a weight.
+    InvalidBackend,
+    NoEndpoint,
+    /// There are too many connections to this endpoint, or to all of them.
+    ConnectionLimit,
+    /// No endpoint accepts the connection.
+    Connect,
+    /// An endpoint does not complete the TLS handshake that its backend asks for.
+    EndpointTls,
+    /// Neither side has sent anything for too long.
+    Idle,
+    /// One side has reset the connection, or vanished.
+    Reset,
+}
+
+/// What becomes of a connection.
+#[derive(Default)]
+pub(super) struct Record {
+    pub(super) rule: Option<Arc<RuleName>>,
+    pub(super) backend: Option<Arc<Backend>>,
+    pub(super) endpoint: Option<SocketAddr>,
+    pub(super) tries: u32,
+    pub(super) connect: Option<Duration>,
+    /// Bytes that the endpoint has sent.
+    pub(super) sent: u64,
+}
+
+/// Chooses the route, and one of its backends by weight.
+pub(super) fn choose(
+    state: &State,
+    listener: &str,
+    server_name: &str,
+    record: &mut Record,
+) -> Result<Arc<Backend>, Fault> {
+    let route = state.layer4.select(listener, server_name).ok_or(Fault::NoRoute)?;
+    record.rule = Some(Arc::clone(&route.action.rule));
+    let Some(Target::Backend(index)) = route.action.backends.choose() else {
+        return Err(Fault::InvalidBackend);
+    };
+    let backend = Arc::clone(state.backend(*index));
+    record.backend = Some(Arc::clone(&backend));
+    Ok(backend)
+}
+
+/// Returns the backends that [`choose`] can return.
+pub(super) fn backends<'s>(state: &'s State, listener: &str, server_name: &str) -> Vec<&'s Arc<Backend>> {
+    let route = state.layer4.select(listener, server_name);
+    let targets = route.into_iter().flat_map(|route| route.action.backends.iter());
+    let backend = |target: &Target| match target {
+        Target::Backend(index) => Some(state.backend(*index)),
+        Target::Invalid(_) => None,
+    };
+    targets.filter_map(backend).collect()
+}
+
+impl Fault {
+    /// Returns the reason for logs and metrics, in the words of those for requests.
+    pub(super) fn reason(self) -> &'static str {
+        match self {
+            Self::NoRoute => "no_route",
+            Self::InvalidBackend => "rule_not_served",
+            Self::NoEndpoint => "no_endpoint",
+            Self::ConnectionLimit => "connection_limit",
+            Self::Connect => "connect",
+            Self::EndpointTls => "backend_tls",
+            Self::Idle => "idle",
+            Self::Reset => "reset",
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! What the tasks of all workers share: the settings, the current state, the limits and the telemetry.
+
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use arc_swap::ArcSwap;
+
+use super::State;
+use crate::backend::{ConnectionBudget, Dialer};
+use crate::net::{Connections, Overload};
+use crate::settings::Settings;
+use crate::telemetry::access_log::AccessLog;
+use crate::telemetry::metrics::Metrics;
+use crate::telemetry::report::{ConnectionReport, Report};
+use crate::telemetry::traces::SpanQueue;
+
+/// State shared by the tasks of all workers.
+pub(crate) struct Shared {
+    pub(crate) settings: Settings,
+    pub(crate) state: ArcSwap<State>,
+    pub(crate) metrics: Metrics,
+    pub(crate) access_log: AccessLog,
+    pub(crate) spans: Arc<SpanQueue>,
+    pub(crate) connections: Arc<Connections>,
+    pub(crate) udp_sessions: Arc<Connections>,
+    pub(crate) dialer: Dialer,
+    pub(crate) overload: Arc<Overload>,
+    /// Whether clients are told to reconnect, because the plane is about to shut down.
+    pub(crate) is_leaving: AtomicBool,
+}
+
+impl Shared {
+    /// Starts with a state that serves nothing. Fails if the operating system provides no threads.
+    pub(crate) fn start(mut settings: Settings) -> io::Result<Arc<Self>> {
+        let limits = &settings.limits;
+        let connections = Connections::new(limits.connections, limits.connections_per_client);
+        let udp_sessions = Connections::new(limits.udp_sessions, limits.connections_per_client);
+        let endpoint_connections = ConnectionBudget::new(limits.upstream_connections);
+        let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections)?;
+        let open = [&connections, &udp_sessions, endpoint_connections.open()].map(Arc::clone);
+        let metrics = Metrics::new(Arc::clone(&overload), open);
+        let access_log = AccessLog::start(std::mem::take(&mut settings.access_log), metrics.clone())?;
+        let counts = metrics.clone();
+        let spans = SpanQueue::new(move |count| counts.spans_lost(count));
+        let state = ArcSwap::from_pointee(State::empty());
+        let is_leaving = AtomicBool::new(false);
+        let dialer = Dialer::new(&settings, endpoint_connections, metrics.clone());
+        Ok(Arc::new(Self {
+            settings,
+            state,
+            metrics,
+            access_log,
+            spans,
+            connections,
+            udp_sessions,
+            dialer,
+            overload,
+            is_leaving,
+        }))
+    }
+
+    /// Records a finished request in the metrics and the access log. Never blocks and takes no lock shared by
+    /// workers.
+    pub(crate) fn report(&self, report: &Report<'_>) {
+        self.metrics.record(report);
+        self.access_log.write(report);
+    }
+
+    /// Records a finished connection, as [`Self::report`] does with requests.
+    pub(crate) fn report_connection(&self, report: &ConnectionReport<'_>) {
+        self.metrics.record_connection(report);
+        self.access_log.write_connection(report);
+    }
+}
