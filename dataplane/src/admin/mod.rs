@@ -1,4 +1,4 @@
-//! The admin endpoints: health probes and metrics, and for those inside of the pod pages for debugging.
+//! The admin endpoints: health probes, metrics, and debugging pages that only clients inside the pod can read.
 
 mod debug;
 mod scrapes;

@@ -1,4 +1,4 @@
-//! The metrics as text, which can be long: one text for all who ask, made beside the health probes.
+//! Encodes the metrics once for all concurrent scrapes, on a thread of its own so that health probes do not wait.
 
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};

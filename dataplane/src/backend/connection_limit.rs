@@ -1,4 +1,4 @@
-//! The budget of connections to endpoints: each takes a file descriptor, a port and memory, and with HTTP/2 a few clients can ask for
+//! The limit on connections to endpoints. Each takes a file descriptor, a port and memory, and with HTTP/2 a few clients can ask for
 //! many.
 
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use super::dial::DialError;
 use crate::net::{Connections, Permit};
 
 /// Counts the connections to endpoints, and limits them.
-pub(crate) struct ConnectionBudget {
+pub(crate) struct ConnectionLimit {
     open: Arc<Connections>,
     /// Tells the workers to close the connections that nobody uses.
     calls: watch::Sender<()>,
@@ -26,7 +26,7 @@ const CALL_INTERVAL: u64 = 100;
 /// How long the workers have to close them.
 const CALL_TIME: Duration = Duration::from_millis(20);
 
-impl ConnectionBudget {
+impl ConnectionLimit {
     /// `max` is the limit on all connections.
     pub(crate) fn new(max: usize) -> Self {
         Self { open: Connections::new(max, max), calls: watch::Sender::new(()), next_call: AtomicU64::new(0) }
@@ -48,7 +48,7 @@ impl ConnectionBudget {
             self.calls.send_replace(());
         }
         sleep(CALL_TIME).await;
-        self.open.admit_any().map_err(|_| DialError::Budget)
+        self.open.admit_any().map_err(|_| DialError::Limit)
     }
 
     /// Returns what changes when a worker has to close the connections that nobody uses.

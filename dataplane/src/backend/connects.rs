@@ -1,4 +1,4 @@
-//! How many endpoints of a backend may refuse a connection, and which one is left out next.
+//! Counts the connection attempts for a request or a connection, and avoids the endpoints that have refused one.
 
 use std::net::SocketAddr;
 

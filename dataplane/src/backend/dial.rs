@@ -10,7 +10,7 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 
 use super::balance::{Backend, Endpoint};
-use super::connection_limit::ConnectionBudget;
+use super::connection_limit::ConnectionLimit;
 use super::pool::{self, OwnConnections, PoolKey, SharedConnection};
 use super::proxy_protocol::ProxyHeader;
 use crate::codec::fault::Fault;
@@ -23,7 +23,7 @@ use crate::tls::EndpointTls;
 /// What all workers share to connect to endpoints.
 pub(crate) struct Dialer {
     pub(crate) limits: Limits,
-    pub(crate) connections: ConnectionBudget,
+    pub(crate) connections: ConnectionLimit,
     pub(crate) metrics: Metrics,
     /// The most HTTP/2 connections of one worker to one endpoint: its share of the limit per endpoint.
     max_shared: usize,
@@ -72,11 +72,11 @@ pub(crate) enum DialError {
     Http2(String),
     /// There are too many connections to this endpoint, or to all of them.
     #[error("too many connections to endpoints")]
-    Budget,
+    Limit,
 }
 
 impl Dialer {
-    pub(crate) fn new(settings: &Settings, connections: ConnectionBudget, metrics: Metrics) -> Self {
+    pub(crate) fn new(settings: &Settings, connections: ConnectionLimit, metrics: Metrics) -> Self {
         let max_shared = settings.limits.upstream_connections_per_endpoint.div_ceil(settings.workers.max(1));
         Self { limits: settings.limits.clone(), connections, metrics, max_shared }
     }
@@ -92,7 +92,7 @@ impl From<DialError> for Fault {
     fn from(error: DialError) -> Self {
         match error {
             DialError::Tls(cause) => Self::Tls(cause),
-            DialError::Budget => Self::ConnectionLimit,
+            DialError::Limit => Self::ConnectionLimit,
             other => Self::Connect(other.to_string()),
         }
     }
@@ -144,7 +144,7 @@ pub(crate) async fn connect(
 /// need.
 fn check_load(endpoint: &Endpoint, dialer: &Dialer) -> Result<(), DialError> {
     let is_overloaded = endpoint.is_overloaded(dialer.limits.upstream_connections_per_endpoint);
-    if is_overloaded { Err(DialError::Budget) } else { Ok(()) }
+    if is_overloaded { Err(DialError::Limit) } else { Ok(()) }
 }
 
 /// Connects to an endpoint of a backend for something else than HTTP. `is_tls` says that the client speaks TLS with the
@@ -182,7 +182,7 @@ pub(crate) async fn connect_unpooled(
 
 /// Counts a failure to connect, and avoids the endpoint for a moment.
 pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &DialError, dialer: &Dialer) {
-    if matches!(error, DialError::Budget) {
+    if matches!(error, DialError::Limit) {
         // The endpoint was not asked.
         return;
     }
@@ -247,7 +247,7 @@ async fn open_stream(
     loop {
         let conn = match pool::shared(key, dialer.max_shared) {
             SharedConnection::Ready(conn) => conn,
-            SharedConnection::Full => return Err(DialError::Budget),
+            SharedConnection::Full => return Err(DialError::Limit),
             SharedConnection::Dialing(mut outcome) => {
                 if outcome.changed().await.is_ok()
                     && let Some(error) = &*outcome.borrow()

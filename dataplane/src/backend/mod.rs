@@ -14,7 +14,7 @@ mod retry_budget;
 pub(crate) mod upstream;
 
 pub(crate) use self::balance::{Backend, BackendIndex, Endpoint, InFlight, Weighted, milliseconds};
-pub(crate) use self::connection_limit::ConnectionBudget;
+pub(crate) use self::connection_limit::ConnectionLimit;
 pub(crate) use self::connects::Connects;
 pub(crate) use self::dial::{
     Caller, Connection, DialError, Dialer, connect, connect_layer4, connect_unpooled, record_failure,

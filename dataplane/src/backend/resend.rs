@@ -1,5 +1,5 @@
-//! Attempts that follow at once and need no permission of a rule: on another endpoint if one refuses the connection, and once
-//! more if an endpoint has not processed the request.
+//! Immediate retries that need no retry policy: on another endpoint if one refuses the connection, and once more if an endpoint has
+//! not processed the request.
 
 use std::net::SocketAddr;
 

@@ -16,6 +16,7 @@ use domain::base::name::Name;
 use domain::rdata::{A, Aaaa};
 use domain::resolv::StubResolver;
 use domain::resolv::stub::conf::{ResolvConf, ServerConf, Transport};
+use postern_common::Backoff;
 use postern_config::{Backend, Config, Hostname};
 use tokio::runtime;
 use tokio::sync::{Semaphore, watch};
@@ -49,8 +50,8 @@ const MIN_TTL: Duration = Duration::from_secs(1);
 const MAX_TTL: Duration = Duration::from_secs(3600);
 /// How long it takes to ask again for a hostname without addresses.
 const NO_ADDRESS_TTL: Duration = Duration::from_secs(5);
-/// The longest pause after a failure. The first one is [`MIN_TTL`].
-const MAX_BACKOFF: Duration = Duration::from_secs(30);
+/// The pause after a failure.
+const BACKOFF: Backoff = Backoff::new(MIN_TTL, Duration::from_secs(15));
 /// How long the last good addresses are used while there is no answer. RFC 8767 suggests one to three days.
 const MAX_STALE: Duration = Duration::from_secs(24 * 3600);
 /// How long the first configuration waits for addresses.
@@ -147,24 +148,25 @@ async fn follow_all(context: &Arc<Context>, mut hostnames: watch::Receiver<BTree
 /// Resolves a hostname again and again.
 async fn follow(context: Arc<Context>, hostname: Hostname) {
     let mut good_at: Option<Instant> = None;
-    let mut backoff = MIN_TTL;
+    let mut failures: u32 = 0;
     loop {
         let pause = match context.resolve(&hostname).await {
             Ok((addresses, ttl)) => {
-                (good_at, backoff) = (Some(Instant::now()), MIN_TTL);
+                (good_at, failures) = (Some(Instant::now()), 0);
                 context.publish(&hostname, addresses);
                 ttl
             }
             Err(error) => {
                 // One warning for each outage.
-                if backoff == MIN_TTL {
+                if failures == 0 {
                     tracing::warn!(%hostname, error, "cannot resolve an external hostname, will retry");
                 }
                 if good_at.is_none_or(|at| at.elapsed() > MAX_STALE) {
                     context.publish(&hostname, Vec::new());
                 }
-                backoff = (2 * backoff).min(MAX_BACKOFF);
-                backoff / 2
+                let pause = BACKOFF.delay(failures);
+                failures = failures.saturating_add(1);
+                pause
             }
         };
         sleep(pause).await;

@@ -1,4 +1,4 @@
-//! Retry budgets: limit how much retries add to the load of a backend (GEP-3388).
+//! Retry budgets (GEP-3388): limit the retries of a backend to a share of its requests.
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What can go wrong with a request: the response to the client, and the reason in the access log.
+//! The errors of a request, each with its response to the client and its reason in the access log.
 
 use std::{fmt, io};
 

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{StreamExt, stream};
+use postern_common::Backoff;
 use postern_config::wire::{self, ClientState, IncomingUpdate, ReceivedUpdate, Report};
 use postern_config::{Config, Digest, Port, Resource, ResourceKey, VersionedConfig};
 use tokio::sync::{mpsc, watch};
@@ -35,9 +36,9 @@ pub struct Subscriber {
 /// A configuration, and the resources of it that are refused.
 type Saved = (VersionedConfig, BTreeMap<ResourceKey, String>);
 
-/// Bounds of the exponential backoff between attempts to connect.
-const MIN_BACKOFF: Duration = Duration::from_millis(100);
-const MAX_BACKOFF: Duration = Duration::from_secs(10);
+/// The pause between attempts to connect, with jitter so that data planes do not reconnect all at once.
+const BACKOFF: Backoff =
+    Backoff::new(Duration::from_millis(100), Duration::from_secs(10)).with_jitter(0.0..1.0);
 /// A stream that lasted this long resets the backoff, however it ended.
 const HEALTHY_AFTER: Duration = Duration::from_secs(10);
 /// How often ports that could not be opened are tried again.
@@ -114,7 +115,7 @@ impl Subscriber {
                 Ok(()) => tracing::debug!("the operator ended the stream"),
                 Err(error) => tracing::warn!(%error, failures, "no updates from the operator"),
             }
-            tokio::time::sleep(backoff(failures)).await;
+            tokio::time::sleep(BACKOFF.delay(failures)).await;
             self.retry_ports().await;
         }
     }
@@ -232,12 +233,6 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::Metrics(..)
         | Resource::LogLevel(..) => Ok(()),
     }
-}
-
-/// Returns the pause before the next attempt, with jitter so that data planes do not reconnect all at once.
-fn backoff(failures: u32) -> Duration {
-    let max = MIN_BACKOFF.saturating_mul(1 << failures.min(10)).min(MAX_BACKOFF);
-    max.mul_f64(fastrand::f64())
 }
 
 /// Saves configurations to the file, skipping those that are superseded meanwhile.

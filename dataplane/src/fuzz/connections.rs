@@ -3,7 +3,7 @@
 use proxy_protocol_rs::{ParseError, parse};
 
 use crate::codec::http2::conn::FrameHeads;
-use crate::codec::http2::frame_limit::FrameBudget;
+use crate::codec::http2::frame_limit::FrameLimit;
 
 /// Frames are found where their lengths say, however they arrive, and any series of them can be counted.
 pub(super) fn frame(bytes: &[u8]) {
@@ -18,11 +18,11 @@ pub(super) fn frame(bytes: &[u8]) {
         bytes.chunks(piece).for_each(|piece| heads.read(piece, |kind, length| found.push((kind, length))));
         assert_eq!(found, expected);
     }
-    let mut budget = FrameBudget::new(bytes.len().is_multiple_of(2));
+    let mut limit = FrameLimit::new(bytes.len().is_multiple_of(2));
     for (kind, length) in expected {
         match kind.checked_sub(128) {
-            Some(kind) => budget.record_sent(kind, length),
-            None => budget.record_received(kind, length),
+            Some(kind) => limit.record_sent(kind, length),
+            None => limit.record_received(kind, length),
         }
     }
 }

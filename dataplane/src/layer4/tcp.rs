@@ -113,7 +113,7 @@ async fn connect(
                 record.connect = Some(began.elapsed());
                 return Ok((endpoint, conn));
             }
-            Err(DialError::Budget) => return Err(Fault::ConnectionLimit),
+            Err(DialError::Limit) => return Err(Fault::ConnectionLimit),
             Err(_) if connects.refused(endpoint.address) => {}
             Err(DialError::Tls(_)) => return Err(Fault::EndpointTls),
             Err(_) => return Err(Fault::Connect),

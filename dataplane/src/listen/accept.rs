@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use postern_common::Backoff;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -36,13 +37,12 @@ pub(crate) struct Accepted {
 /// The connection preface of HTTP/2 with prior knowledge (RFC 9113 section 3.4).
 const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /// The backoff after the kernel had no file descriptor or no memory for a connection.
-const MIN_BACKOFF: Duration = Duration::from_millis(5);
-const MAX_BACKOFF: Duration = Duration::from_millis(500);
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(5), Duration::from_millis(500));
 
 impl Acceptor {
     /// Accepts until the drain starts, then takes what is already in the accept queue and closes the socket.
     pub(crate) async fn run(self) {
-        let mut backoff = MIN_BACKOFF;
+        let mut failures: u32 = 0;
         loop {
             let accepted = tokio::select! {
                 biased;
@@ -51,14 +51,14 @@ impl Acceptor {
             };
             match accepted {
                 Ok((tcp, client)) => {
-                    backoff = MIN_BACKOFF;
+                    failures = 0;
                     admit(&self.worker, tcp, client, self.port, &self.drain);
                 }
                 Err(error) if is_connection_error(&error) => {}
                 Err(error) => {
                     tracing::warn!(port = self.port, %error, "cannot accept connections");
-                    tokio::time::sleep(backoff).await;
-                    backoff = (backoff * 2).min(MAX_BACKOFF);
+                    tokio::time::sleep(BACKOFF.delay(failures)).await;
+                    failures = failures.saturating_add(1);
                 }
             }
         }

@@ -13,7 +13,7 @@ mod socket;
 mod stream;
 mod write_buffer;
 
-pub(crate) use self::abuse_limit::Budget;
+pub(crate) use self::abuse_limit::AbuseLimit;
 pub(crate) use self::copy::{CopyError, copy, idle};
 pub(crate) use self::drain::{Drain, Drainer};
 pub(crate) use self::errors::root_cause;

@@ -1,5 +1,4 @@
-//! Takes on less, the closer this process gets to its memory limit. At the limit, the kernel would kill it, and with it all
-//! connections.
+//! Sheds load as the process approaches its memory limit. At the limit, the kernel would kill it, and with it all connections.
 
 use std::fs;
 use std::io;

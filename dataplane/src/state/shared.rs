@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 use arc_swap::ArcSwap;
 
 use super::State;
-use crate::backend::{ConnectionBudget, Dialer};
+use crate::backend::{ConnectionLimit, Dialer};
 use crate::net::{Connections, Overload};
 use crate::settings::Settings;
 use crate::telemetry::access_log::AccessLog;
@@ -36,7 +36,7 @@ impl Shared {
         let limits = &settings.limits;
         let connections = Connections::new(limits.connections, limits.connections_per_client);
         let udp_sessions = Connections::new(limits.udp_sessions, limits.connections_per_client);
-        let endpoint_connections = ConnectionBudget::new(limits.upstream_connections);
+        let endpoint_connections = ConnectionLimit::new(limits.upstream_connections);
         let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections)?;
         let open = [&connections, &udp_sessions, endpoint_connections.open()].map(Arc::clone);
         let metrics = Metrics::new(Arc::clone(&overload), open);

@@ -15,6 +15,6 @@ pub fn log_filter(config: &Config) -> EnvFilter {
         LogLevel::Info => "info",
         LogLevel::Debug => "debug",
     });
-    let by_default = EnvFilter::builder().with_default_directive(LevelFilter::INFO.into());
-    level.map_or_else(|| by_default.from_env_lossy(), EnvFilter::new)
+
+    level.map_or_else(|| postern_common::log_filter("RUST_LOG", LevelFilter::INFO), EnvFilter::new)
 }

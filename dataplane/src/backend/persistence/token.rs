@@ -1,4 +1,4 @@
-//! The tokens by which clients hold their sessions: encrypted and authenticated, so that data planes need to store nothing.
+//! Encrypts and authenticates the tokens of session persistence, so that data planes need to store nothing.
 //!
 //! A token names an endpoint for each backend that the client was sent to. Since it is decrypted rather than compared with
 //! the endpoints that there are, their number does not matter.

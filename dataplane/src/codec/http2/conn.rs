@@ -8,7 +8,7 @@ use std::task::{Context, Poll, ready};
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use super::frame_limit::{ClientFrames, FrameBudget};
+use super::frame_limit::{ClientFrames, FrameLimit};
 use crate::net::Conn;
 
 /// A connection on which h2 speaks HTTP/2. Nothing more is read once its peer has sent too many frames.
@@ -16,7 +16,7 @@ pub(crate) struct Http2Conn {
     pub(crate) conn: Conn,
     received: FrameHeads,
     sent: FrameHeads,
-    budget: FrameBudget,
+    limit: FrameLimit,
 }
 
 /// Finds the frames in a stream of bytes (RFC 9113 section 4.1).
@@ -37,21 +37,21 @@ impl Http2Conn {
     /// and to close the connection when there were too many.
     pub(crate) fn from_client(conn: Conn) -> (Self, Arc<ClientFrames>) {
         let received = FrameHeads { skip: PREFACE_LENGTH, ..FrameHeads::default() };
-        let budget = FrameBudget::new(false);
-        let frames = Arc::clone(budget.shared());
-        (Self { conn, received, sent: FrameHeads::default(), budget }, frames)
+        let limit = FrameLimit::new(false);
+        let frames = Arc::clone(limit.shared());
+        (Self { conn, received, sent: FrameHeads::default(), limit }, frames)
     }
 
-    /// Wraps a connection to an endpoint. It fails when the budget is used up.
+    /// Wraps a connection to an endpoint. It fails when the endpoint has sent too many frames.
     pub(crate) fn to_endpoint(conn: Conn) -> Self {
         let sent = FrameHeads { skip: PREFACE_LENGTH, ..FrameHeads::default() };
-        Self { conn, received: FrameHeads::default(), sent, budget: FrameBudget::new(true) }
+        Self { conn, received: FrameHeads::default(), sent, limit: FrameLimit::new(true) }
     }
 
     fn count_sent(&mut self, slices: &[IoSlice<'_>], mut count: usize) {
         for slice in slices {
             let sent = &slice[..count.min(slice.len())];
-            self.sent.read(sent, |kind, length| self.budget.record_sent(kind, length));
+            self.sent.read(sent, |kind, length| self.limit.record_sent(kind, length));
             count -= sent.len();
         }
     }
@@ -84,18 +84,18 @@ impl AsyncRead for Http2Conn {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let Self { conn, received, budget, .. } = self.get_mut();
-        if !budget.is_used_up() {
+        let Self { conn, received, limit, .. } = self.get_mut();
+        if !limit.is_used_up() {
             let before = buffer.filled().len();
             ready!(Pin::new(conn).poll_read(cx, buffer))?;
-            received.read(&buffer.filled()[before..], |kind, length| budget.record_received(kind, length));
-            if !budget.is_used_up() {
+            received.read(&buffer.filled()[before..], |kind, length| limit.record_received(kind, length));
+            if !limit.is_used_up() {
                 return Poll::Ready(Ok(()));
             }
             // Hundreds of frames arrive at once, and h2 would handle all of them.
             buffer.set_filled(before);
         }
-        match budget.is_endpoint() {
+        match limit.is_endpoint() {
             true => Poll::Ready(Err(io::Error::other("too many frames beside responses"))),
             // Nobody has to be woken: whoever has called h2 looks at the frames next.
             false => Poll::Pending,

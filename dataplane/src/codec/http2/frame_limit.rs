@@ -6,23 +6,23 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 use std::task::Poll;
 
-use crate::net::Budget;
+use crate::net::AbuseLimit;
 
 /// What the peer of an HTTP/2 connection may still send.
-pub(crate) struct FrameBudget {
+pub(crate) struct FrameLimit {
     /// Whether the peer is an endpoint, so that the requests are ours.
     is_endpoint: bool,
-    frames: Budget,
+    frames: AbuseLimit,
     /// For frames that change every stream of the connection. No traffic makes up for them.
-    settings: Budget,
+    settings: AbuseLimit,
     shared: Arc<ClientFrames>,
 }
 
-/// What the budget of a client and those who accept its streams tell each other. All of them are in one task, so that nothing
+/// What the limit of a client shares with the loop that accepts its streams. Both are in one task, so that nothing
 /// changes between a load and a store.
 #[derive(Default)]
 pub(crate) struct ClientFrames {
-    /// The accepted requests that the budget does not know of yet.
+    /// The accepted requests that the limit does not know of yet.
     requests: AtomicU32,
     is_used_up: AtomicBool,
 }
@@ -33,12 +33,12 @@ const HEADERS: u8 = 1;
 const SETTINGS: u8 = 4;
 const GOAWAY: u8 = 7;
 
-/// The largest budget, and what a second makes up for. Most frames cost one.
+/// The most tokens, and how many a second adds. Most frames cost one.
 const MAX: u32 = 10_000;
-const PER_SECOND: u64 = 1000;
+const PER_SECOND: u32 = 1000;
 /// The same for SETTINGS. gRPC clients change their windows with each measurement, ten times a second at most.
 const MAX_SETTINGS: u32 = 100;
-const SETTINGS_PER_SECOND: u64 = 10;
+const SETTINGS_PER_SECOND: u32 = 10;
 /// What a field section costs. It may be malformed, too large, or compressed so well that it takes long to read. A client that opens
 /// many streams at once, before it knows how many it may, has some refused.
 const FIELD_SECTION: u32 = 10;
@@ -50,12 +50,12 @@ const PER_DATA: u32 = 4;
 /// How many bytes of it make up for another frame. Some receivers send a WINDOW_UPDATE each time that they have read a little of it.
 const BYTES: u32 = 256;
 
-impl FrameBudget {
+impl FrameLimit {
     pub(crate) fn new(is_endpoint: bool) -> Self {
         Self {
             is_endpoint,
-            frames: Budget::new(MAX, PER_SECOND),
-            settings: Budget::new(MAX_SETTINGS, SETTINGS_PER_SECOND),
+            frames: AbuseLimit::new(MAX, PER_SECOND),
+            settings: AbuseLimit::new(MAX_SETTINGS, SETTINGS_PER_SECOND),
             shared: Arc::default(),
         }
     }
@@ -124,32 +124,32 @@ mod tests {
     fn frames_that_follow_ours_never_use_up_the_budget() {
         // Parts of a body, and how many frames the peer sends for each: it probes the network, or confirms every kilobyte twice.
         for (length, frames) in [(0, 4), (5, 4), (16_384, 32)] {
-            let mut budget = FrameBudget::new(false);
+            let mut limit = FrameLimit::new(false);
             for _ in 0..2 * MAX {
-                budget.record_sent(DATA, length);
-                (0..frames).for_each(|_| budget.record_received(PING, 8));
+                limit.record_sent(DATA, length);
+                (0..frames).for_each(|_| limit.record_received(PING, 8));
             }
-            assert!(!budget.is_used_up(), "{frames} frames for {length} bytes");
+            assert!(!limit.is_used_up(), "{frames} frames for {length} bytes");
             // A slow peer answers when all of them are on their way.
-            (0..2 * MAX).for_each(|_| budget.record_sent(DATA, length));
-            (0..2 * MAX * frames).for_each(|_| budget.record_received(PING, 8));
-            assert!(!budget.is_used_up(), "{frames} frames for {length} bytes, later");
+            (0..2 * MAX).for_each(|_| limit.record_sent(DATA, length));
+            (0..2 * MAX * frames).for_each(|_| limit.record_received(PING, 8));
+            assert!(!limit.is_used_up(), "{frames} frames for {length} bytes, later");
         }
     }
 
     #[test]
     fn field_sections_that_are_no_requests_use_up_the_budget() {
         for is_request in [true, false] {
-            let mut budget = FrameBudget::new(false);
+            let mut limit = FrameLimit::new(false);
             for _ in 0..MAX {
-                budget.record_received(HEADERS, 100);
+                limit.record_received(HEADERS, 100);
                 if is_request {
-                    budget.shared().record_request();
+                    limit.shared().record_request();
                 }
                 // h2 responds by itself, with a status for which nobody has asked us.
-                budget.record_sent(HEADERS, 10);
+                limit.record_sent(HEADERS, 10);
             }
-            assert_eq!(budget.is_used_up(), !is_request);
+            assert_eq!(limit.is_used_up(), !is_request);
         }
     }
 }

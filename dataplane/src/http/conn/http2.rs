@@ -16,7 +16,7 @@ use crate::codec::http2::frame_limit::ClientFrames;
 use crate::codec::http2::server::{Connection, handshake};
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::serve;
-use crate::net::{Budget, Conn, Step};
+use crate::net::{AbuseLimit, Conn, Step};
 
 /// Malformed requests that a connection survives. Valid requests in between do not reset the count.
 const MAX_MALFORMED: u32 = 32;
@@ -24,7 +24,7 @@ const MAX_MALFORMED: u32 = 32;
 /// request. Those that end orderly, and time, make up for others. A client that cancels every second request, or a hundred at once
 /// and then some more, is fine.
 const MAX_RESETS: u32 = 500;
-const RESETS_PER_SECOND: u64 = 10;
+const RESETS_PER_SECOND: u32 = 10;
 /// How long a client may take to react to GOAWAY.
 const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a client that is sent away may take to read why. Closing with unread frames resets the connection, and the kernel
@@ -57,7 +57,7 @@ async fn accept_streams(
 ) {
     let limits = context.limits();
     let (mut malformed, mut remaining) = (0, request_limit(context));
-    let mut resets = Budget::new(MAX_RESETS, RESETS_PER_SECOND);
+    let mut resets = AbuseLimit::new(MAX_RESETS, RESETS_PER_SECOND);
     let mut goaway_sent: Option<Instant> = None;
     let mut idle_since = Instant::now();
     let mut drain = pin!(context.drain.started());

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use postern_common::Backoff;
 use postern_config::Retry;
 
 use super::record::RequestRecord;
@@ -20,8 +21,8 @@ pub(super) struct Retries<'a> {
 
 /// The pause before the first retry of rules that do not say.
 const DEFAULT_BACKOFF: Duration = Duration::from_millis(25);
-/// After this many retries, pauses get no longer.
-const MAX_DOUBLINGS: u32 = 3;
+/// Pauses double until they are this many times as long as the first one.
+const MAX_GROWTH: u32 = 8;
 
 impl<'a> Retries<'a> {
     /// Starts with the first attempt, which counts for the budget of the backend.
@@ -57,11 +58,12 @@ impl<'a> Retries<'a> {
         if self.budget.as_ref().is_some_and(|budget| !budget.take_retry()) {
             return None;
         }
-        let backoff = self.policy.and_then(|policy| policy.backoff).unwrap_or(DEFAULT_BACKOFF);
-        let pause = backoff.saturating_mul(1 << self.count.min(MAX_DOUBLINGS));
-        self.count += 1;
+        let first = self.policy.and_then(|policy| policy.backoff).unwrap_or(DEFAULT_BACKOFF);
         // Jitter: requests that failed together are not retried together.
-        Some(pause.saturating_add(pause.mul_f64(fastrand::f64() / 2.0)))
+        let pause =
+            Backoff::new(first, first.saturating_mul(MAX_GROWTH)).with_jitter(1.0..1.5).delay(self.count);
+        self.count += 1;
+        Some(pause)
     }
 }
 

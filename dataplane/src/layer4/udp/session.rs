@@ -1,4 +1,4 @@
-//! A session: what a client sends from one address goes to one endpoint, whose answers go back to it.
+//! A UDP session: the datagrams from one client address go to one endpoint, whose responses go back to that client.
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};

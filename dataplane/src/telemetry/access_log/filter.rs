@@ -1,4 +1,4 @@
-//! Which requests and connections get a line. It is decided before anything is written.
+//! Decides which requests and connections get a line, before anything is written.
 
 use std::time::Duration;
 

@@ -4,9 +4,9 @@ use std::collections::HashMap;
 use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::fast::RandomState;
+use postern_common::ProcessStats;
 
 use super::exposition::{Exposition, Format, Kind, Labels};
-use super::process::ProcessStats;
 use super::tally::Tally;
 use super::{Key, Metrics, Series, lock};
 use crate::net::Connections;

@@ -8,7 +8,6 @@ mod encode;
 mod exposition;
 mod histogram;
 mod layer4;
-mod process;
 mod protobuf;
 mod tally;
 
@@ -24,7 +23,6 @@ use tokio::runtime::{Handle, RuntimeMetrics};
 
 pub(crate) use self::exposition::Format;
 use self::histogram::Histogram;
-pub use self::process::ProcessStats;
 use self::tally::Tally;
 use super::report::{ConnectionReport, Report};
 use crate::net::{Connections, Overload};

@@ -1,4 +1,4 @@
-//! [OTLP](https://opentelemetry.io/docs/specs/otlp/): the way of spans and log records to a collector.
+//! Exports spans and log records to a collector by [OTLP](https://opentelemetry.io/docs/specs/otlp/).
 
 mod client;
 mod collector;

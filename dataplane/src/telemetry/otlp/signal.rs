@@ -1,4 +1,4 @@
-//! What is different between exports of spans and of log records.
+//! The export requests for spans and for log records, and how they differ.
 
 use opentelemetry_proto::tonic::common::v1::InstrumentationScope;
 use opentelemetry_proto::tonic::logs::v1::LogRecord;

@@ -1,4 +1,4 @@
-//! The way of spans from the threads that end them to the exporter. Never blocks: what has no room is dropped, and counted.
+//! Passes spans from the threads that end them to the exporter. Never blocks: spans that have no room are dropped and counted.
 
 use std::cell::RefCell;
 
