@@ -11,6 +11,8 @@ use std::time::Duration;
 
 use tokio::time::{Instant, Sleep, sleep_until};
 
+use crate::settings::Limits;
+
 /// The current deadlines in nanoseconds since `created`; `u64::MAX` is never.
 #[derive(Debug)]
 pub(crate) struct Deadlines {
@@ -28,6 +30,14 @@ pub(crate) struct Deadlines {
     awaits_reader: AtomicBool,
 }
 
+/// How long an exchange may go without progress. Made from a plain duration, it counts a single byte as progress.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct IdleTimeout {
+    time: Duration,
+    /// How many bytes have to move in that time, if only bytes are recorded.
+    min_bytes: u64,
+}
+
 /// Which timeout expired.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum Expired {
@@ -40,6 +50,21 @@ pub(crate) enum Expired {
 const NEVER: u64 = u64::MAX;
 /// Defers the idle timeout, however many bytes it takes.
 const ENOUGH: u64 = u64::MAX;
+
+impl IdleTimeout {
+    /// Returns the timeout of an ordinary request, which a trickle of bytes does not defer.
+    #[inline]
+    pub(crate) fn with_min_bytes(limits: &Limits) -> Self {
+        Self { time: limits.idle, min_bytes: limits.idle_bytes.max(1) }
+    }
+}
+
+impl From<Duration> for IdleTimeout {
+    #[inline]
+    fn from(time: Duration) -> Self {
+        Self { time, min_bytes: 1 }
+    }
+}
 
 impl Deadlines {
     pub(crate) fn new() -> Self {
@@ -67,7 +92,7 @@ impl Deadlines {
     }
 
     /// Starts a new exchange with a timeout for all of it, if there is one, and an idle timeout.
-    pub(crate) fn start(&self, now: Instant, whole: Option<Duration>, idle: Duration) {
+    pub(crate) fn start(&self, now: Instant, whole: Option<Duration>, idle: impl Into<IdleTimeout>) {
         self.request.store(self.after(now, whole), Relaxed);
         self.start_attempt(None);
         self.moved.store(0, Relaxed);
@@ -75,16 +100,12 @@ impl Deadlines {
         self.set_idle(now, idle);
     }
 
-    /// Changes the idle timeout, which counts from now. A single byte defers it.
-    pub(crate) fn set_idle(&self, now: Instant, idle: Duration) {
-        self.least.store(1, Relaxed);
-        self.idle_timeout.store(u64::try_from(idle.as_nanos()).unwrap_or(NEVER), Relaxed);
-        self.idle.store(self.after(now, Some(idle)), Relaxed);
-    }
-
-    /// Sets how many bytes have to move within the idle timeout, if only bytes are recorded.
-    pub(crate) fn require_bytes(&self, least: u64) {
-        self.least.store(least.max(1), Relaxed);
+    /// Changes the idle timeout, which counts from now.
+    pub(crate) fn set_idle(&self, now: Instant, idle: impl Into<IdleTimeout>) {
+        let IdleTimeout { time, min_bytes } = idle.into();
+        self.least.store(min_bytes, Relaxed);
+        self.idle_timeout.store(u64::try_from(time.as_nanos()).unwrap_or(NEVER), Relaxed);
+        self.idle.store(self.after(now, Some(time)), Relaxed);
     }
 
     /// Sets the timeout of the whole exchange.

@@ -156,18 +156,11 @@ impl Downstream {
         }
     }
 
-    /// Ends a response that cannot be completed, so that the client does not mistake it for a whole one.
-    pub(crate) fn abort(&mut self) {
+    /// Ends a response that cannot be completed, so that the client does not mistake it for a whole one. An HTTP/2 stream is
+    /// reset with `code`.
+    pub(crate) fn abort(&mut self, code: h2::Reason) {
         match self {
             Self::H1(downstream) => downstream.abort(),
-            Self::H2(downstream) => downstream.reset(h2::Reason::INTERNAL_ERROR),
-        }
-    }
-
-    /// Aborts the response, over HTTP/2 with this code.
-    pub(crate) fn reset(&mut self, code: h2::Reason) {
-        match self {
-            Self::H1(_) => self.abort(),
             Self::H2(downstream) => downstream.reset(code),
         }
     }

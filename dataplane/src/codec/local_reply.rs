@@ -84,7 +84,7 @@ impl LocalReply {
             let written = writer.write(body).and_then(|()| writer.finish(None));
             let sent = timeout(TIMEOUT, poll_fn(|cx| writer.poll_flush(cx))).await;
             if written.is_err() || !matches!(sent, Ok(Ok(()))) {
-                downstream.abort();
+                downstream.abort(h2::Reason::INTERNAL_ERROR);
             }
         }
         status.as_u16()

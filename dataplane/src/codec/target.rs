@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use bytes::BytesMut;
 use http::{Method, Version, header};
-use memchr::{memchr, memchr2};
+use memchr::{memchr, memchr2, memrchr};
 use postern_config::routing::path;
 
 use super::RequestHeader;
@@ -61,6 +61,11 @@ pub(crate) fn authority(request: &RequestHeader) -> &str {
         Some(authority) => authority.as_str(),
         None => request.headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default(),
     }
+}
+
+/// Removes `user:password@` from an authority. [`check`] refuses such requests, but they are logged like all others.
+pub(crate) fn without_userinfo(authority: &str) -> &str {
+    memrchr(b'@', authority.as_bytes()).map_or(authority, |at| &authority[at + 1..])
 }
 
 /// Returns path and query.
@@ -186,6 +191,15 @@ pub(crate) fn is_authority(text: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn userinfo_is_removed_up_to_the_last_at_sign() {
+        for (authority, host) in
+            [("a:80", "a:80"), ("user:secret@a", "a"), ("user:se@cret@a:80", "a:80"), ("user@", "")]
+        {
+            assert_eq!(without_userinfo(authority), host);
+        }
+    }
 
     #[test]
     fn authority_is_host_and_port_without_userinfo() {

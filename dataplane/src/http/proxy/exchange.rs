@@ -12,7 +12,7 @@ use super::upload::Upload;
 use crate::backend::persistence::Session;
 use crate::backend::upstream::{Upstream, is_interim};
 use crate::codec::body::BodyWriter;
-use crate::codec::deadlines::Deadlines;
+use crate::codec::deadlines::{Deadlines, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
@@ -93,8 +93,7 @@ pub(super) async fn respond(
     progress.first_byte = Some(now);
     if progress.is_grpc && !is_grpc(upstream.head().headers) {
         // Any client may claim to make a call, and only a backend makes it one.
-        deadlines.set_idle(now, options.limits.idle);
-        deadlines.require_bytes(options.limits.idle_bytes);
+        deadlines.set_idle(now, IdleTimeout::with_min_bytes(options.limits));
     }
     upload.answered();
     if upstream.head().status == StatusCode::SWITCHING_PROTOCOLS {

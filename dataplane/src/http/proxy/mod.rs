@@ -28,7 +28,7 @@ use self::record::RequestRecord;
 use self::upload::Upload;
 use self::upstream_call::UpstreamCall;
 use super::context::ConnectionContext;
-use crate::codec::deadlines::{Deadlines, Expired};
+use crate::codec::deadlines::{Deadlines, Expired, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::{Fault, invalid};
 use crate::codec::local_reply::LocalReply;
@@ -68,8 +68,7 @@ pub(super) async fn serve(
 ) -> Ended {
     let began = Instant::now();
     let _active = context.shared.metrics.active();
-    deadlines.start(began, None, context.limits().idle);
-    deadlines.require_bytes(context.limits().idle_bytes);
+    deadlines.start(began, None, IdleTimeout::with_min_bytes(context.limits()));
     let mut record = RequestRecord { upload: Upload::new(downstream.has_body()), ..RequestRecord::default() };
     record.progress.is_grpc = is_grpc(&downstream.request().headers);
     let mut filters = PassedFilters::default();
@@ -288,15 +287,19 @@ async fn conclude(
             tracing::debug!(reason = fault.reason(), cause = fault.cause(), "request failed");
             record.reason = Some(fault.reason());
             record.is_abandoned = matches!(fault, Fault::ClientGone);
-            if let (Fault::Reset(code), true) = (&fault, downstream.is_grpc_call()) {
-                // Servers end calls like this when their deadline is over, which only the client can tell from a cancellation.
-                (record.is_aborted, record.progress.grpc_status) = (true, Some(fault.grpc_status()));
-                return downstream.reset(*code);
-            }
-            let Some(status) = fault.status().filter(|_| !downstream.is_response_started()) else {
-                record.is_aborted = true;
-                return downstream.abort();
+            let (status, code) = match fault {
+                Fault::Reset(code) if downstream.is_grpc_call() => {
+                    // Servers end calls like this when their deadline is over, which only the client can tell from a cancellation.
+                    record.progress.grpc_status = Some(fault.grpc_status());
+                    (None, code)
+                }
+                _ => (fault.status(), h2::Reason::INTERNAL_ERROR),
             };
+            let Some(status) = status.filter(|_| !downstream.is_response_started()) else {
+                record.is_aborted = true;
+                return downstream.abort(code);
+            };
+
             if fault.closes_connection() {
                 downstream.disable_keep_alive();
             }

@@ -50,17 +50,13 @@ impl RequestRecord {
     ) -> Ended {
         let ended = Instant::now();
         let request = downstream.request();
-        let mut authority = target::authority(request);
-        if authority.contains('@') {
-            // Requests with a user and a password before the host are refused, and reported like all others.
-            authority = authority.rsplit('@').next().unwrap_or_default();
-        }
+
         let report = Report {
             inbound: &context.inbound,
             client_fields: &context.log_fields,
             method: &request.method,
             version: request.version,
-            host: &routing::host(authority),
+            host: &routing::host(target::without_userinfo(target::authority(request))),
             path: request.uri.path(),
             headers: &request.headers,
             status: self.status,

@@ -1,12 +1,13 @@
 //! The attributes of a span, encoded as they are added. As messages, each would be two strings that a worker allocates and the
 //! exporter's thread frees, which took most of the time of a span.
 
-use opentelemetry_proto::tonic::common::v1::KeyValue;
+use std::ops::Range;
+
 use opentelemetry_proto::tonic::trace::v1::Span;
 use postern_config::AttributeSource;
 use prost::{Message, length_delimiter_len};
 
-use crate::telemetry::otlp::{attribute, shortened};
+use crate::telemetry::otlp::shortened;
 
 /// A `Span` of OTLP in protobuf that has nothing but attributes.
 pub(super) struct Attributes(Vec<u8>);
@@ -38,24 +39,41 @@ impl Attributes {
         self.field(INT_VALUE, value);
     }
 
-    /// Adds those that the configuration asks for, in place of others with their keys.
-    pub(super) fn customize(&mut self, custom: Vec<(String, AttributeSource)>) {
-        // It was encoded here.
-        let mut span = Span::decode(self.0.as_slice()).unwrap_or_default();
+    /// Adds the attributes that the configuration asks for, in place of others with their keys.
+    pub(super) fn customize(&mut self, custom: &[(String, AttributeSource)]) {
         for (key, source) in custom {
-            let found = match source {
-                AttributeSource::Literal(text) => Some(attribute(&key, &text)),
-                AttributeSource::Attribute(other) => {
-                    span.attributes.iter().find(|it| it.key == other).cloned()
+            match source {
+                AttributeSource::Literal(text) => {
+                    self.remove(key);
+                    self.text(key, text);
                 }
-                AttributeSource::Header(_) => None,
-            };
-            if let Some(found) = found {
-                span.attributes.retain(|it| it.key != key);
-                span.attributes.push(KeyValue { key, ..found });
+                AttributeSource::Attribute(other) => {
+                    let Some(value) = self.find(other).map(|(_, value)| value.to_vec()) else { continue };
+                    self.remove(key);
+                    self.begin(key, value.len());
+                    self.0.extend_from_slice(&value);
+                }
+                AttributeSource::Header(_) => {}
             }
         }
-        self.0 = span.encode_to_vec();
+    }
+
+    /// Returns where the first attribute with this key is, and its encoded value.
+    fn find(&self, key: &str) -> Option<(Range<usize>, &[u8])> {
+        let mut rest = self.0.as_slice();
+        loop {
+            let start = self.0.len() - rest.len();
+            let mut attribute = take_field(&mut rest)?;
+            if take_field(&mut attribute)? == key.as_bytes() {
+                return Some((start..self.0.len() - rest.len(), take_field(&mut attribute)?));
+            }
+        }
+    }
+
+    fn remove(&mut self, key: &str) {
+        while let Some((place, _)) = self.find(key) {
+            self.0.drain(place);
+        }
     }
 
     /// Takes them, and returns them with the other fields of their span. In protobuf, a message that follows another is merged
@@ -82,6 +100,13 @@ impl Attributes {
     }
 }
 
+/// Takes a field that has a length from the front of `bytes`, and returns its content; `None` if there is none.
+fn take_field<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
+    let _tag = bytes.split_off_first()?;
+    let length = prost::decode_length_delimiter(&mut *bytes).ok()?;
+    bytes.split_off(..length)
+}
+
 /// Returns the bytes of a field with a content of this length.
 fn field_length(length: usize) -> usize {
     1 + length_delimiter_len(length) + length
@@ -92,7 +117,27 @@ mod tests {
     use opentelemetry_proto::tonic::common::v1::any_value::Value;
 
     use super::*;
-    use crate::telemetry::otlp::with_value;
+    use crate::telemetry::otlp::{attribute, with_value};
+
+    #[test]
+    fn custom_attributes_replace_and_copy_others() {
+        let (long, mut attributes) = ("x".repeat(300), Attributes::new());
+        attributes.text("url.path", &long);
+        attributes.text("secret", "a");
+        attributes.number("server.port", 443);
+        attributes.customize(&[
+            ("secret".into(), AttributeSource::Literal("hidden".into())),
+            ("port".into(), AttributeSource::Attribute("server.port".into())),
+            ("url.path".into(), AttributeSource::Attribute("url.path".into())),
+            ("port".into(), AttributeSource::Attribute("absent".into())),
+        ]);
+        let span = Span::decode(attributes.take_with(&Span::default()).as_slice()).expect("a span");
+        let port = |key| with_value(key, Value::IntValue(443));
+        assert_eq!(
+            span.attributes,
+            [port("server.port"), attribute("secret", "hidden"), port("port"), attribute("url.path", &long)]
+        );
+    }
 
     #[test]
     fn span_is_decoded_with_attributes_of_any_length() {

@@ -135,6 +135,7 @@ impl Trace {
     }
 }
 
+/// Returns a random id other than zero, which is invalid. Ids have to be unique, not secret.
 fn new_trace_id() -> TraceId {
     TraceId::from(fastrand::u128(1..))
 }

@@ -120,9 +120,7 @@ impl Drop for Span {
         if self.is_discarded {
             return;
         }
-        if !self.custom.is_empty() {
-            self.attributes.customize(std::mem::take(&mut self.custom));
-        }
+        self.attributes.customize(&self.custom);
         if self.message.end_time_unix_nano == 0 {
             self.end();
         }
