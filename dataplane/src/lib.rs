@@ -23,13 +23,9 @@ mod state;
 mod telemetry;
 mod tls;
 
-pub use postern_common::ProcessStats;
-
 pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_good};
 pub use self::filters::{Preview, PreviewRequest, PreviewResponse, preview};
 pub use self::net::own_cgroups;
 pub use self::settings::{AccessLogOutput, Binds, Dns, Limits, ProxyProtocolPorts, Settings};
 pub use self::telemetry::log_level::{LogHandle, log_filter};
-pub use self::telemetry::otlp::Exporter;
-pub use self::telemetry::traces::{Span, SpanQueue};
 pub use self::tls::{check_certificate, install_crypto};

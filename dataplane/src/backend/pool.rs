@@ -94,7 +94,7 @@ pub(super) fn check_out(key: &PoolKey) -> Option<(Conn, u32)> {
 }
 
 /// Returns a connection to the pool after its exchange, unless the pool is full or the endpoint is about to close it.
-pub(crate) fn check_in(key: PoolKey, conn: Conn, keep_alive: KeepAlive, limits: &Limits) {
+pub(super) fn check_in(key: PoolKey, conn: Conn, keep_alive: KeepAlive, limits: &Limits) {
     if !keep_alive.is_reusable() {
         return;
     }

@@ -178,7 +178,7 @@ impl Deadlines {
     }
 
     /// Ready when a timeout has expired.
-    pub(crate) fn poll_expired(&self, mut timer: Pin<&mut Sleep>, cx: &mut Context<'_>) -> Poll<Expired> {
+    pub(super) fn poll_expired(&self, mut timer: Pin<&mut Sleep>, cx: &mut Context<'_>) -> Poll<Expired> {
         loop {
             let limit = self.request.load(Relaxed);
             let due = limit.min(self.idle.load(Relaxed));

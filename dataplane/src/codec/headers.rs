@@ -71,7 +71,7 @@ pub(crate) fn is_persistent(version: Version, headers: &HeaderMap) -> bool {
 
 /// Returns the headers that `Connection` names in addition to the usual options. Allocates only if there are
 /// any.
-pub(crate) fn connection_options(headers: &HeaderMap) -> Result<Vec<HeaderName>, ()> {
+pub(super) fn connection_options(headers: &HeaderMap) -> Result<Vec<HeaderName>, ()> {
     let mut names = Vec::new();
     for value in headers.get_all(header::CONNECTION) {
         for token in list(value) {
@@ -101,7 +101,7 @@ pub(crate) fn is_hop_by_hop(name: &HeaderName) -> bool {
 
 /// Returns whether a trailer is passed on: not if it says how to read the message, or what may be done with it, since recipients
 /// could merge it into the headers (RFC 9110 section 6.5.1).
-pub(crate) fn is_trailer(name: &HeaderName) -> bool {
+pub(super) fn is_trailer(name: &HeaderName) -> bool {
     let is_for_headers = matches!(
         *name,
         header::AGE
@@ -124,7 +124,7 @@ pub(crate) fn is_trailer(name: &HeaderName) -> bool {
 }
 
 /// Returns whether a client takes trailers. Over HTTP/1, it has to say so (RFC 9110 section 10.1.4).
-pub(crate) fn accepts_trailers(request: &RequestHeader) -> bool {
+pub(super) fn accepts_trailers(request: &RequestHeader) -> bool {
     let mut codings = request.headers.get_all(header::TE).iter().flat_map(list);
     request.version == Version::HTTP_11 && codings.any(|coding| coding.eq_ignore_ascii_case(b"trailers"))
 }
@@ -266,7 +266,7 @@ impl ResponseHead<'_> {
     }
 
     /// Returns whether the response has no body, whatever its headers say (RFC 9110 section 6.4.1).
-    pub(crate) fn is_bodiless(&self, head_only: bool) -> bool {
+    pub(super) fn is_bodiless(&self, head_only: bool) -> bool {
         head_only || matches!(self.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED)
     }
 
@@ -336,7 +336,7 @@ impl ResponseHead<'_> {
     }
 
     /// Writes the head of a 101 (Switching Protocols).
-    pub(crate) fn write_upgrade(&self, out: &mut Vec<u8>) {
+    pub(super) fn write_upgrade(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(b"HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\n");
         if let Some(protocol) = self.headers.get(header::UPGRADE) {
             write_header(out, "upgrade", protocol.as_bytes());
@@ -363,7 +363,7 @@ impl ResponseHead<'_> {
     }
 }
 
-pub(crate) fn write_header(out: &mut Vec<u8>, name: &str, value: &[u8]) {
+pub(super) fn write_header(out: &mut Vec<u8>, name: &str, value: &[u8]) {
     out.extend_from_slice(name.as_bytes());
     out.extend_from_slice(b": ");
     out.extend_from_slice(value);

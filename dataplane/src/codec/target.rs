@@ -74,7 +74,7 @@ pub(crate) fn path_and_query(request: &RequestHeader) -> &str {
 }
 
 /// Returns whether a target is an `http` or `https` URL.
-pub(crate) fn is_absolute_form(target: &[u8]) -> bool {
+pub(super) fn is_absolute_form(target: &[u8]) -> bool {
     scheme(target).is_some()
 }
 
@@ -92,7 +92,7 @@ fn scheme(target: &[u8]) -> Option<(&'static [u8], &'static [u8])> {
 /// RFC 9112 section 3.2.2: "the proxy MUST ignore the received Host header field (if any) and instead replace it with
 /// the host information of the request-target." If the two name different hosts, the request is rejected instead: the
 /// backend, or a proxy before this one, could choose the other.
-pub(crate) fn to_origin_form(buffer: &mut BytesMut, length: usize) -> Result<usize, Fault> {
+pub(super) fn to_origin_form(buffer: &mut BytesMut, length: usize) -> Result<usize, Fault> {
     const INVALID: Fault = Fault::Malformed("invalid request target");
     let mut lines = buffer[..length].split_inclusive(|byte| *byte == b'\n');
     let mut request_line = lines.next().unwrap_or_default().split(|byte| *byte == b' ');

@@ -19,8 +19,6 @@ use tokio_rustls::TlsConnector;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Endpoint;
 
-use crate::net::root_cause;
-
 /// How to reach the operator.
 #[derive(Clone, Debug)]
 pub struct Channel {
@@ -176,6 +174,15 @@ where
             resolved = later => known = resolved.unwrap_or(known),
         }
     }
+}
+
+/// Returns the root cause behind tonic's "transport error".
+fn root_cause(error: &dyn std::error::Error) -> String {
+    let mut error = error;
+    while let Some(source) = error.source() {
+        error = source;
+    }
+    error.to_string()
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use super::write_buffer::WriteBuffer;
 pub(crate) struct Buffered {
     transport: Transport,
     /// Bytes that were read ahead, to be read again.
-    pub(crate) unread: BytesMut,
+    pub(super) unread: BytesMut,
     /// Bytes to be written to the transport.
     pub(crate) out: WriteBuffer,
     /// The number of bytes read so far.
@@ -62,7 +62,7 @@ impl Buffered {
     }
 
     /// Reads ahead into `unread`. Returns `false` at the end of the stream.
-    pub(crate) fn poll_read_ahead(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<bool>> {
+    pub(super) fn poll_read_ahead(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<bool>> {
         let mut unread = std::mem::take(&mut self.unread);
         let read = self.poll_read_into(&mut unread, READ_SIZE, cx);
         self.unread = unread;
@@ -71,7 +71,7 @@ impl Buffered {
 
     /// Reads what is available beyond `unread` and appends it to `into`, which gets room for `room` bytes at
     /// least. Returns `false` at the end of the stream.
-    pub(crate) fn poll_read_into(
+    pub(super) fn poll_read_into(
         &mut self,
         into: &mut BytesMut,
         room: usize,

@@ -22,9 +22,9 @@ pub(crate) struct Validation {
     id: u64,
     /// Whether clients have to prove who they are. `AllowInsecureFallback` does not look at their certificates.
     verifies: bool,
-    pub(crate) verifier: Arc<dyn ClientCertVerifier>,
+    pub(super) verifier: Arc<dyn ClientCertVerifier>,
     /// Resuming a session skips the certificate. So each validation has tickets of its own, which no other accepts.
-    pub(crate) tickets: Arc<dyn ProducesTickets>,
+    pub(super) tickets: Arc<dyn ProducesTickets>,
 }
 
 /// The validations of a configuration. One stays, with its tickets, until its settings or authorities change.

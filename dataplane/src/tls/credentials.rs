@@ -91,19 +91,19 @@ impl Credentials {
     }
 
     /// Returns those of the authorities that can be used.
-    pub(crate) fn authorities(&self, names: &[AuthorityKey]) -> Vec<Loaded<RootCertStore>> {
+    pub(super) fn authorities(&self, names: &[AuthorityKey]) -> Vec<Loaded<RootCertStore>> {
         let loaded = names.iter().filter_map(|name| self.authorities.loaded.get(name));
         loaded.filter(|roots| !roots.is_empty()).cloned().collect()
     }
 
     /// Returns the authorities that the system trusts.
-    pub(crate) fn system_authorities(&self) -> Loaded<RootCertStore> {
+    pub(super) fn system_authorities(&self) -> Loaded<RootCertStore> {
         self.system.get_or_init(|| Loaded(Arc::new(system_roots()))).clone()
     }
 }
 
 /// Returns a store with the roots of all authorities.
-pub(crate) fn join_authorities(authorities: &[Loaded<RootCertStore>]) -> Arc<RootCertStore> {
+pub(super) fn join_authorities(authorities: &[Loaded<RootCertStore>]) -> Arc<RootCertStore> {
     match authorities {
         [only] => Arc::clone(only),
         all => Arc::new(RootCertStore { roots: all.iter().flat_map(|one| one.roots.clone()).collect() }),

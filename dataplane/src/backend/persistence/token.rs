@@ -33,9 +33,9 @@ pub(crate) struct Pin {
 /// What a valid token says.
 #[derive(Debug, Eq, PartialEq)]
 pub(crate) struct OpenedToken {
-    pub(crate) pins: Vec<Pin>,
+    pub(super) pins: Vec<Pin>,
     /// Whether it was made with a key that will be gone.
-    pub(crate) is_outdated: bool,
+    pub(super) is_outdated: bool,
 }
 
 /// Maximum number of pins in a token. A rule has at most 16 backendRefs.
@@ -63,7 +63,7 @@ impl SessionKeys {
     }
 
     /// Makes a token. Returns `None` without a key, and if the operating system provides no random numbers.
-    pub(crate) fn seal(&self, pins: &[Pin]) -> Option<String> {
+    pub(super) fn seal(&self, pins: &[Pin]) -> Option<String> {
         // Random nonces repeat once in 2^48 tokens. That would let a client choose its endpoint, and no more.
         let mut nonce = [0; NONCE_LEN];
         SystemRandom::new().fill(&mut nonce).ok()?;

@@ -121,7 +121,7 @@ impl ChunkedDecoder {
 }
 
 /// Takes what has arrived of the next `left` bytes, and subtracts it from them. Returns `None` if there is nothing.
-pub(crate) fn take_data(buffer: &mut BytesMut, left: &mut u64) -> Option<Bytes> {
+pub(super) fn take_data(buffer: &mut BytesMut, left: &mut u64) -> Option<Bytes> {
     let count = buffer.len().min(usize::try_from(*left).unwrap_or(usize::MAX));
     if count == 0 {
         return None;

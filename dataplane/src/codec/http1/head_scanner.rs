@@ -166,7 +166,7 @@ impl HeadScanner {
 
 /// Returns where the first line ends; `None` until its CRLF has arrived. Fails if something else could be taken for a line end, and
 /// says what.
-pub(crate) fn line_end(bytes: &[u8]) -> Result<Option<usize>, &'static str> {
+pub(super) fn line_end(bytes: &[u8]) -> Result<Option<usize>, &'static str> {
     let Some(end) = memchr2(b'\r', b'\n', bytes) else { return Ok(None) };
     match bytes[end..] {
         [b'\r'] => Ok(None),
@@ -177,13 +177,13 @@ pub(crate) fn line_end(bytes: &[u8]) -> Result<Option<usize>, &'static str> {
 }
 
 /// Returns a number in decimal, unless it has so many digits that it may be too large for others.
-pub(crate) fn parse_length(text: &[u8]) -> Option<u64> {
+pub(super) fn parse_length(text: &[u8]) -> Option<u64> {
     let is_number = text.len() <= 18 && text.iter().all(u8::is_ascii_digit);
     std::str::from_utf8(text).ok().filter(|_| is_number)?.parse().ok()
 }
 
 /// Returns the name and the value of a header or trailer. Fails with what is wrong with it.
-pub(crate) fn split_header(line: &[u8]) -> Result<(&[u8], &[u8]), &'static str> {
+pub(super) fn split_header(line: &[u8]) -> Result<(&[u8], &[u8]), &'static str> {
     if matches!(line, [b' ' | b'\t', ..]) {
         return Err("a header is folded over two lines");
     }

@@ -60,7 +60,7 @@ impl FrameLimit {
         }
     }
 
-    pub(crate) fn is_endpoint(&self) -> bool {
+    pub(super) fn is_endpoint(&self) -> bool {
         self.is_endpoint
     }
 
@@ -69,7 +69,7 @@ impl FrameLimit {
     }
 
     /// Returns whether the peer has sent too much.
-    pub(crate) fn is_used_up(&self) -> bool {
+    pub(super) fn is_used_up(&self) -> bool {
         self.shared.is_used_up.load(Relaxed)
     }
 

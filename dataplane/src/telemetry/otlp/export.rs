@@ -5,20 +5,18 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use http::Uri;
-use postern_config::ObjectKey;
 use tokio::runtime;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::Queue;
 use super::client::{Client, ExportError};
-use super::collector::{Collector, Connected, UrlCollector};
-use super::signal::{EncodedSpan, ExportRequest, Signal};
+use super::collector::{Collector, Connected};
+use super::signal::{ExportRequest, Signal};
 use crate::net::LogLimit;
 
 /// The thread that sends records. Dropping this sends the last ones.
-pub struct Exporter {
+pub(crate) struct Exporter {
     stop: Option<oneshot::Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
@@ -48,13 +46,6 @@ const PAUSE: Duration = Duration::from_secs(1);
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Exporter {
-    /// Sends the spans of a service to the collector at `http://HOST:PORT`.
-    ///
-    /// Fails if the operating system provides no thread.
-    pub fn of_service(service: ObjectKey, url: Uri, records: &Arc<Queue<EncodedSpan>>) -> io::Result<Self> {
-        Self::start(UrlCollector { url, service }, records)
-    }
-
     /// Starts the thread that sends these records to a collector.
     ///
     /// Fails if the operating system provides no thread.

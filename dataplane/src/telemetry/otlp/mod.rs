@@ -13,11 +13,11 @@ use tokio::sync::{Semaphore, mpsc};
 
 pub(crate) use self::client::{Client, ExportError};
 pub(crate) use self::collector::{Collector, Connected};
-pub use self::export::Exporter;
-pub use self::signal::EncodedSpan;
+pub(crate) use self::export::Exporter;
+pub(crate) use self::signal::EncodedSpan;
 
 /// Takes records for an exporter. Never blocks: what has no room is dropped, and counted.
-pub struct Queue<R> {
+pub(crate) struct Queue<R> {
     /// Set when there is an exporter. There is never another one.
     to: OnceLock<mpsc::UnboundedSender<Vec<R>>>,
     /// A permit for each further record that may wait.
@@ -35,7 +35,7 @@ const MAX_TEXT: usize = 1024;
 
 impl<R> Queue<R> {
     /// Creates a queue without an exporter. `lost` gets the number of records whenever no collector gets them.
-    pub fn new(lost: impl Fn(usize) + Send + Sync + 'static) -> Arc<Self> {
+    pub(crate) fn new(lost: impl Fn(usize) + Send + Sync + 'static) -> Arc<Self> {
         Self { to: OnceLock::new(), room: Semaphore::new(MAX_QUEUED), lost: Box::new(lost) }.into()
     }
 

@@ -24,7 +24,7 @@ pub(crate) trait Signal: Send + Sync + 'static {
 }
 
 /// A span that has ended, in protobuf.
-pub struct EncodedSpan(pub(crate) Vec<u8>);
+pub(crate) struct EncodedSpan(pub(crate) Vec<u8>);
 
 /// `ExportTraceServiceRequest` and `ExportLogsServiceRequest`, which have the same fields under other names.
 #[derive(Message)]

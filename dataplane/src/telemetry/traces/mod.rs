@@ -17,9 +17,8 @@ use postern_config::{AttributeSource, ObjectKey, RouteName, SamplingRate, Tracin
 
 use self::propagation::Formats;
 pub(crate) use self::propagation::{TraceHeaders, hexadecimal};
-pub use self::queue::SpanQueue;
-pub use self::span::Span;
-use self::span::SpanKind;
+pub(crate) use self::queue::SpanQueue;
+use self::span::{Span, SpanKind};
 
 /// Begins traces as a configuration wants them.
 #[derive(Debug)]
@@ -29,12 +28,12 @@ pub(crate) struct Tracer {
 }
 
 /// The trace that a request belongs to.
-pub(crate) struct Trace {
+struct Trace {
     tracer: Arc<Tracer>,
     /// The span that those of backends are below: that of this request, or the one before it if the trace is not sampled.
     context: SpanContext,
     /// The span of the request, if the trace is sampled.
-    pub(crate) span: Option<Box<Span>>,
+    span: Option<Box<Span>>,
 }
 
 /// What a span has of its trace, and passes on to those below it.
@@ -53,7 +52,7 @@ impl Tracer {
     }
 
     /// Returns the trace of a request with these headers, which begins here unless they tell one.
-    pub(crate) fn begin(self: &Arc<Self>, headers: &HeaderMap, queue: &Arc<SpanQueue>) -> Trace {
+    fn begin(self: &Arc<Self>, headers: &HeaderMap, queue: &Arc<SpanQueue>) -> Trace {
         let Tracing { numerator, denominator, .. } = *self.settings;
         self.begin_at(SamplingRate { numerator, denominator }, headers, queue)
     }
@@ -96,34 +95,29 @@ pub(crate) fn samples(rate: SamplingRate) -> bool {
 
 impl Trace {
     /// Returns the trace that takes the place of this one, if the route of its request has a sampling rate of its own.
-    pub(crate) fn for_route(
-        &mut self,
-        route: &RouteName,
-        headers: &HeaderMap,
-        queue: &Arc<SpanQueue>,
-    ) -> Option<Self> {
+    fn for_route(&mut self, route: &RouteName, headers: &HeaderMap, queue: &Arc<SpanQueue>) -> Option<Self> {
         let rate = self.tracer.settings.routes.get(route)?;
         self.span.iter_mut().for_each(|span| span.is_discarded = true);
         Some(self.tracer.begin_at(*rate, headers, queue))
     }
 
     /// Returns the name that the configuration gives to the span of the request, if any.
-    pub(crate) fn span_name(&self) -> Option<String> {
+    fn span_name(&self) -> Option<String> {
         self.tracer.settings.span_name.clone()
     }
 
     /// Returns the identifier of the trace.
-    pub(crate) fn id(&self) -> TraceId {
+    fn id(&self) -> TraceId {
         self.context.trace
     }
 
     /// Returns the Gateway that requests are traced for.
-    pub(crate) fn gateway(&self) -> &ObjectKey {
+    fn gateway(&self) -> &ObjectKey {
         &self.tracer.settings.gateway
     }
 
     /// Begins the span of a request to a backend, if the trace is sampled. Returns it with the headers of that request.
-    pub(crate) fn client_span(&self) -> (Option<Box<Span>>, TraceHeaders) {
+    fn client_span(&self) -> (Option<Box<Span>>, TraceHeaders) {
         let mut context = self.context.clone();
         let span = self.span.as_ref().map(|parent| {
             context.span = new_span_id();

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use crate::telemetry::otlp::{BUFFER_SIZE, EncodedSpan, Queue};
 
 /// Takes spans that have ended.
-pub type SpanQueue = Queue<EncodedSpan>;
+pub(crate) type SpanQueue = Queue<EncodedSpan>;
 
 thread_local! {
     static SPANS: RefCell<Vec<EncodedSpan>> = const { RefCell::new(Vec::new()) };
@@ -26,7 +26,7 @@ impl SpanQueue {
     }
 
     /// Hands the spans of this thread to the exporter.
-    pub fn flush(&self) {
+    pub(crate) fn flush(&self) {
         self.push(SPANS.take());
     }
 }

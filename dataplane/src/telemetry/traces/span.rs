@@ -1,26 +1,25 @@
 //! A span of a sampled trace, in the form that collectors get.
 
 use std::sync::Arc;
-use std::time::{Instant, SystemTime};
+use std::time::SystemTime;
 
-use opentelemetry::trace::{SpanId, TraceId};
+use opentelemetry::trace::SpanId;
 pub(super) use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
 use opentelemetry_proto::tonic::trace::v1::status::StatusCode;
 use opentelemetry_proto::tonic::trace::v1::{Span as Message, SpanFlags, Status};
 use postern_config::AttributeSource;
 
+use super::SpanContext;
 use super::attributes::Attributes;
 use super::queue::SpanQueue;
-use super::{SpanContext, new_span_id, new_trace_id};
 use crate::telemetry::otlp::EncodedSpan;
 
 /// A span that has begun. It ends when it is dropped, and so on every way out of a request.
-pub struct Span {
+pub(super) struct Span {
     /// All but the attributes.
     message: Message,
     attributes: Attributes,
-    trace: TraceId,
-    id: SpanId,
+
     queue: Arc<SpanQueue>,
     /// The attributes that the configuration asks for, with the values of headers filled in. They are added at the end.
     pub(super) custom: Vec<(String, AttributeSource)>,
@@ -53,30 +52,11 @@ impl Span {
         Self {
             message,
             attributes: Attributes::new(),
-            trace: context.trace,
-            id: context.span,
+
             queue: Arc::clone(queue),
             custom: Vec::new(),
             is_discarded: false,
         }
-    }
-
-    /// Begins the first span of a new trace, about work that this process began by itself.
-    pub fn root(began: Instant, queue: &Arc<SpanQueue>) -> Self {
-        Self::internal(new_trace_id(), SpanId::INVALID, began, queue)
-    }
-
-    /// Begins a span below this one, about a part of the same work.
-    pub fn child(&self, began: Instant) -> Self {
-        Self::internal(self.trace, self.id, began, &self.queue)
-    }
-
-    fn internal(trace: TraceId, parent: SpanId, began: Instant, queue: &Arc<SpanQueue>) -> Self {
-        let context = SpanContext { trace, span: new_span_id(), is_sampled: true, state: None };
-        let mut span = Self::new(SpanKind::Internal, &context, parent, queue);
-        let ago = u64::try_from(began.elapsed().as_nanos()).unwrap_or(u64::MAX);
-        span.message.start_time_unix_nano = now().saturating_sub(ago);
-        span
     }
 
     pub(super) fn queue(&self) -> &Arc<SpanQueue> {
@@ -84,34 +64,29 @@ impl Span {
     }
 
     /// Sets the name, which must not be for the client to choose.
-    pub fn rename(&mut self, name: String) {
+    pub(super) fn rename(&mut self, name: String) {
         self.message.name = name;
     }
 
     /// Adds an attribute.
-    pub fn text(&mut self, key: &str, value: &str) {
+    pub(super) fn text(&mut self, key: &str, value: &str) {
         self.attributes.text(key, value);
     }
 
     /// Adds an attribute that is a number, unless it is negative.
-    pub(crate) fn number(&mut self, key: &str, value: impl TryInto<usize>) {
+    pub(super) fn number(&mut self, key: &str, value: impl TryInto<usize>) {
         if let Ok(value) = value.try_into() {
             self.attributes.number(key, value);
         }
     }
 
     /// Marks what the span is about as failed, unless it is already. `error_type` is a word, or a status.
-    pub fn fail(&mut self, error_type: &str) {
+    pub(super) fn fail(&mut self, error_type: &str) {
         if self.message.status.is_some() {
             return;
         }
         self.message.status = Some(Status { code: StatusCode::Error.into(), message: String::new() });
         self.text("error.type", error_type);
-    }
-
-    /// Sets the end to now, for a span that is dropped later.
-    pub fn end(&mut self) {
-        self.message.end_time_unix_nano = now();
     }
 }
 
@@ -121,9 +96,7 @@ impl Drop for Span {
             return;
         }
         self.attributes.customize(&self.custom);
-        if self.message.end_time_unix_nano == 0 {
-            self.end();
-        }
+        self.message.end_time_unix_nano = now();
         self.queue.add(EncodedSpan(self.attributes.take_with(&self.message)));
     }
 }
