@@ -1,4 +1,4 @@
-//! Writes that are done in rounds. A round ends without what still is under way, so that one namespace with a slow admission
+//! Runs writes in rounds. A round does not wait for slow writes, so that one namespace with a slow admission
 //! webhook delays no other.
 
 use std::time::Duration;

@@ -80,7 +80,7 @@ impl Authority {
     }
 
     /// Returns the authority after rotation, or `None` if nothing is due.
-    pub fn rotated(&self, names: &[String], now: SystemTime) -> Result<Option<Self>, AuthorityError> {
+    pub(super) fn rotated(&self, names: &[String], now: SystemTime) -> Result<Option<Self>, AuthorityError> {
         let now = seconds(now);
         let mut next = self.clone();
         next.cas.retain(|ca| now < ca.until);

@@ -27,41 +27,41 @@ use self::traces::Traces;
 #[derive(Clone, Debug)]
 pub struct Telemetry {
     /// Whether the API server answers.
-    pub api_available: Gauge,
+    pub(crate) api_available: Gauge,
     /// Whether this replica holds the Lease.
-    pub leads: Gauge,
+    pub(crate) leads: Gauge,
     /// The duration of translations.
-    pub translations: Histogram,
+    pub(crate) translations: Histogram,
     /// The time from a change until all connected data planes of a Gateway have acknowledged it.
-    pub propagation: Histogram,
+    pub(crate) propagation: Histogram,
     /// Connected data planes.
-    pub data_planes: Gauge,
+    pub(crate) data_planes: Gauge,
     /// Updates sent to data planes.
-    pub pushes: Counter,
+    pub(crate) pushes: Counter,
     /// Resources that data planes refused.
-    pub rejects: Counter,
+    pub(crate) rejects: Counter,
     /// Requests to the API server.
-    pub requests: Family<RequestLabels, Counter>,
+    pub(crate) requests: Family<RequestLabels, Counter>,
     /// When served certificates expire.
     expiries: Family<Certificate, Gauge>,
     /// Objects that made translation panic, counted at each translation.
-    pub panics: Counter,
+    pub(crate) panics: Counter,
     /// Objects with a status of ours, by kind and state.
     objects: Family<State, Gauge>,
     /// The latest translation, until a scrape has counted its objects.
     uncounted: watch::Sender<Option<Arc<Translation>>>,
     /// Status writes.
-    pub status_writes: Family<Write, Counter>,
+    pub(crate) status_writes: Family<Write, Counter>,
     /// Workload objects that another writer keeps changing back.
-    pub contended: Family<KindLabel, Gauge>,
+    pub(crate) contended: Family<KindLabel, Gauge>,
     /// Deployments that wait for others to be rolled out.
-    pub waiting_rollouts: Gauge,
+    pub(crate) waiting_rollouts: Gauge,
     /// 1 for each kind that the API server does not let us read.
-    pub forbidden: Family<KindLabel, Gauge>,
+    pub(crate) forbidden: Family<KindLabel, Gauge>,
     /// Writes of workload objects.
-    pub workload_writes: Family<Write, Counter>,
+    pub(crate) workload_writes: Family<Write, Counter>,
     /// Spans that the collector of traces did not get.
-    pub spans_lost: Counter,
+    pub(crate) spans_lost: Counter,
     /// The traces of changes.
     pub traces: Traces,
     registry: Arc<Mutex<Registry>>,
@@ -225,7 +225,7 @@ impl Telemetry {
     }
 
     /// Replaces the expiry times of all certificates, in seconds since 1970, by Secret.
-    pub fn set_expiries(&self, certificates: &SharedMap<ObjectKey, i64>) {
+    pub(crate) fn set_expiries(&self, certificates: &SharedMap<ObjectKey, i64>) {
         // The lock keeps a scrape from seeing half of them.
         let _registry = self.registry.lock().expect("nothing panics while it registers");
         self.expiries.clear();
@@ -236,7 +236,7 @@ impl Telemetry {
     }
 
     /// Has the next scrape count the objects of a translation. There are far fewer scrapes than translations.
-    pub fn count_objects_of(&self, translation: Arc<Translation>) {
+    pub(crate) fn count_objects_of(&self, translation: Arc<Translation>) {
         self.uncounted.send_replace(Some(translation));
     }
 

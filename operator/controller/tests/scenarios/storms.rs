@@ -135,6 +135,25 @@ async fn pruning_that_is_refused_backs_off_and_spares_gateways_of_other_apis() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn status_write_that_keeps_failing_backs_off() {
+    let (cluster, attempts) = (Cluster::default(), Arc::new(Mutex::new(Vec::new())));
+    cluster.put(SHOP);
+    let (server, seen) = (cluster.clone(), attempts.clone());
+    let failing = tower::service_fn(move |request: Request<Body>| {
+        if request.uri().path().ends_with("/httproutes/app/status") {
+            seen.lock().expect("no panic").push(tokio::time::Instant::now());
+            return async { Ok(failure(StatusCode::INTERNAL_SERVER_ERROR, "InternalError")) }.boxed();
+        }
+        server.clone().answer(request)
+    });
+    let _running = start_with(&cluster, Client::new(failing, "default"), "postern:1", Hosts::default());
+    sleep(Duration::from_secs(100)).await;
+    let attempts = attempts.lock().expect("no panic");
+    let delays = Vec::from_iter(attempts.windows(2).map(|pair| (pair[1] - pair[0]).as_millis()));
+    assert_eq!(delays, [250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn large_statuses_of_a_namespace_take_a_tenth_of_the_api_servers_time() {
     let (cluster, busy) = (Cluster::default(), Arc::new(Mutex::new(Duration::ZERO)));
     cluster

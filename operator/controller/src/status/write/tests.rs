@@ -1,4 +1,4 @@
-//! What the writer keeps between two comparisons.
+//! Tests of the state that the status writer keeps between two comparisons.
 
 use std::sync::Arc;
 use std::time::Duration;

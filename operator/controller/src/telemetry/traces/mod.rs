@@ -85,7 +85,7 @@ impl Traces {
     }
 
     /// Says that an object was created or changed. `objects` are those before, and `revision` is the one that has the change.
-    pub fn changed(&self, kind: &'static str, object: &AnyObject, objects: &ObjectSet, revision: u64) {
+    pub(crate) fn changed(&self, kind: &'static str, object: &AnyObject, objects: &ObjectSet, revision: u64) {
         if let Some(tracer) = self.sample()
             && !objects.is_unchanged(object)
         {
@@ -94,7 +94,7 @@ impl Traces {
     }
 
     /// Says that an object was deleted.
-    pub fn deleted(&self, kind: &'static str, key: &ObjectKey, objects: &ObjectSet, revision: u64) {
+    pub(crate) fn deleted(&self, kind: &'static str, key: &ObjectKey, objects: &ObjectSet, revision: u64) {
         if let Some(tracer) = self.sample()
             && let Some(object) = objects.get(kind, key)
         {
@@ -103,13 +103,13 @@ impl Traces {
     }
 
     /// Says that no Gateway is concerned by any change up to a revision. Those get no trace.
-    pub fn ignored(&self, revision: u64) {
+    pub(crate) fn ignored(&self, revision: u64) {
         let Some(tracer) = self.0.get() else { return };
         tracer.changes().waiting.retain(|change| change.revision > revision);
     }
 
     /// Says that all changes up to a revision have been translated, since `began`.
-    pub fn translated(&self, revision: u64, began: Instant) {
+    pub(crate) fn translated(&self, revision: u64, began: Instant) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = tracer.changes();
         let Changes { waiting, traces, .. } = &mut *changes;
@@ -119,14 +119,14 @@ impl Traces {
 
     /// Says that the configurations of a revision are published now: what is pushed until the next call follows from changes since
     /// the last one.
-    pub fn publishing(&self, revision: u64) {
+    pub(crate) fn publishing(&self, revision: u64) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = tracer.changes();
         changes.publishing = (changes.publishing.1, revision);
     }
 
     /// Says that the data planes of a Gateway, by their pods, are to get this version of its configuration.
-    pub fn pushed<'a>(
+    pub(crate) fn pushed<'a>(
         &self,
         gateway: &ObjectKey,
         version: &Version,
@@ -152,14 +152,14 @@ impl Traces {
     }
 
     /// Says that data planes of a Gateway may have acknowledged something. `has` tells whether a pod has had a version.
-    pub fn acknowledged(&self, gateway: &ObjectKey, has: impl Fn(&str, &Version) -> bool) {
+    pub(crate) fn acknowledged(&self, gateway: &ObjectKey, has: impl Fn(&str, &Version) -> bool) {
         let Some(tracer) = self.0.get() else { return };
         tracer.changes().traces.iter_mut().for_each(|trace| trace.acknowledge(gateway, &has));
     }
 
     /// Says that a write of an object's status began at `began` and has ended, with a result as in the metric. It belongs to the
     /// latest change of the object: those of earlier ones are out of date.
-    pub fn wrote_status(&self, object: &ObjectRef, result: &'static str, began: Instant) {
+    pub(crate) fn wrote_status(&self, object: &ObjectRef, result: &'static str, began: Instant) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = tracer.changes();
         let has_room = changes.room() > 0;
@@ -179,7 +179,7 @@ impl Traces {
 
     /// Sends all traces as they are, for an operator that stops. Returns after a second at most; what no collector has by then is
     /// counted as lost.
-    pub async fn stop(&self) {
+    pub(crate) async fn stop(&self) {
         let Some(tracer) = self.0.get() else { return };
         let Changes { waiting, traces, .. } = std::mem::take(&mut *tracer.changes());
         tracer.lost.inc_by(waiting.len() as u64);

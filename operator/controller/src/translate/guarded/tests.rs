@@ -1,4 +1,4 @@
-//! Poisoned objects, marked in their metadata, among objects that translate well.
+//! Tests with poisoned objects, whose metadata makes translation panic, among objects that translate well.
 
 use std::fmt::Write;
 use std::sync::Arc;
