@@ -77,7 +77,7 @@ leaderElection:
 operator:
   # -- Every replica serves configuration, and the leader writes
   replicas: 2
-  # -- error, warn, info, debug, or directives such as info,postern::cluster::watch=debug
+  # -- error, warn, info, debug, or directives such as info,postern_controller::watch=debug
   logLevel: info
   # -- text or json
   logFormat: text

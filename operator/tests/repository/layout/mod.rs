@@ -9,7 +9,23 @@ use self::imports::{cyclic, imports};
 use crate::files::{ROOT, files, read};
 
 /// The top-level modules of the data plane, lowest first. Each imports only from those before it.
-const DATA_PLANE_LAYERS: &[&str] = &[];
+const DATA_PLANE_LAYERS: &[&str] = &[
+    "settings",
+    "net",
+    "telemetry",
+    "codec",
+    "tls",
+    "backend",
+    "filters",
+    "state",
+    "layer4",
+    "http",
+    "listen",
+    "control",
+    "admin",
+    "fuzz",
+    "lib",
+];
 
 /// Maximum number of source files directly in one folder.
 const MAX_FILES: usize = 20;
@@ -90,7 +106,7 @@ fn released_log_targets_lead_to_modules_that_log() {
     let folders: BTreeMap<_, _> =
         crates().into_iter().map(|it| (package_name(&it).replace('-', "_"), it)).collect();
     for (released, present) in postern_common::MOVED_MODULES {
-        let (name, module) = present.split_once("::").expect("a module of a crate");
+        let (name, module) = present.split_once("::").unwrap_or((present, "main"));
         let path = format!("{}/src/{}", folders[name], module.replace("::", "/"));
         let file = [format!("{path}.rs"), format!("{path}/mod.rs")]
             .into_iter()
