@@ -30,6 +30,7 @@ pub const MOVED_MODULES: &[(&str, &str)] = &[
     ("postern_dataplane::listen::accept", "postern_dataplane::listen::accept"),
     ("postern_dataplane::listen::bind", "postern_dataplane::listen::bind"),
     ("postern_dataplane::listen::proxy_protocol", "postern_dataplane::listen::proxy_protocol"),
+    ("postern_dataplane::otlp::export", "postern_controller::telemetry::traces::export"),
     ("postern_dataplane::otlp::export", "postern_dataplane::telemetry::otlp::export"),
     ("postern_dataplane::overload", "postern_dataplane::net::overload"),
     ("postern_dataplane::resolver", "postern_dataplane::backend::resolver"),
