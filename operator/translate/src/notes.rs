@@ -28,6 +28,15 @@ impl Notes {
         before.0.changes(&self.0).filter(|change| change.old.is_none()).map(|change| change.key)
     }
 
+    /// Takes back the remarks in `kept`, adds the `new` ones, and leaves those in `kept` for the next time.
+    pub(crate) fn replace(&mut self, kept: &mut Vec<Note>, new: Vec<Note>) {
+        if *kept != new {
+            self.count(&*kept, -1);
+            self.count(&new, 1);
+            *kept = new;
+        }
+    }
+
     /// Adds remarks where `more` is 1, and takes them back where it is -1.
     pub(crate) fn count<'a>(&mut self, notes: impl IntoIterator<Item = &'a Note>, more: i32) {
         for note in notes {

@@ -11,8 +11,9 @@ use postern_config::{Backend, BackendTls, CertificateKey, ExternalHostname, Host
 
 use super::session_persistence;
 use crate::inputs::grants::Referrer;
-use crate::inputs::{Inputs, Memo};
+use crate::inputs::{Changes, Inputs, Memo};
 use crate::refusal::{Reason, Refusal};
+use crate::stage::{Context, Stage};
 use crate::tls::authorities::{Authorities, Found};
 use crate::tls::certificates::Pair;
 use crate::tls::{authorities, certificates};
@@ -20,6 +21,21 @@ use crate::{backend, workload};
 
 /// What all XBackends ask for.
 pub(crate) type Destinations = Memo<ObjectKey, Destination>;
+
+impl Stage for Destinations {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        let Context { inputs, changes, .. } = context;
+        self.refresh(inputs, changes, changes.objects::<XBackend>(), |key| {
+            inputs.object::<XBackend>(key).map(|object| resolve(inputs, key, object))
+        });
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
 
 /// What an XBackend asks for.
 #[derive(Debug, Default)]
@@ -58,7 +74,7 @@ impl Destination {
 }
 
 /// Resolves what an XBackend asks for.
-pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &XBackend) -> Destination {
+fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &XBackend) -> Destination {
     let spec = &object.spec;
     let from = Referrer { kind: XBackendSpec::KIND, namespace: &key.namespace };
     let mut destination = Destination::default();
@@ -83,12 +99,6 @@ pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &XBackend) -
         Backend { fault, ..Backend::default() }
     });
     Destination { backend: Arc::new(backend), ..destination }
-}
-
-/// Returns the Secret whose key data planes get in order to connect to an XBackend.
-pub(crate) fn client_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Option<ObjectKey> {
-    let (secret, _) = resolve(inputs, key, inputs.object::<XBackend>(key)?).client_certificate?;
-    Some(secret)
 }
 
 /// Refuses what we do not do, and fields that we do not know: they may say how to protect a request.

@@ -9,12 +9,29 @@ use super::listeners::OurListener;
 use super::{classes, conflicts, listeners, unsupported};
 use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::ParentKey;
-use crate::inputs::{Inputs, Memo};
+use crate::inputs::{Changes, Inputs, Memo};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
+use crate::stage::{Context, Stage};
 
 /// All ListenerSets by name.
 pub(crate) type ListenerSets = Memo<ObjectKey, ListenerSetResult>;
+
+impl Stage for ListenerSets {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        let Context { inputs, changes, translation, .. } = context;
+        let refreshed = self.refresh(inputs, changes, changes.objects::<ListenerSet>(), |key| {
+            inputs.object::<ListenerSet>(key).map(|set| resolve(inputs, key, set))
+        });
+        refreshed.balance(self).for_each(|(set, more)| translation.notes.count(&set.notes, more));
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
 
 /// What follows from a ListenerSet and its Gateway, whatever else is attached to that.
 #[derive(Debug)]
@@ -43,7 +60,7 @@ pub(crate) struct OurListenerSet {
 }
 
 /// Judges a ListenerSet by itself.
-pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> ListenerSetResult {
+fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> ListenerSetResult {
     let spec = &object.spec;
     let mut result =
         ListenerSetResult { object: object.clone(), refusal: None, listeners: Vec::new(), notes: Vec::new() };

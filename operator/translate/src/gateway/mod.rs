@@ -16,10 +16,11 @@ use postern_config::{CertificateKey, Config, ObjectKey};
 use self::listener_sets::{ListenerSets, OurListenerSet};
 use self::listeners::OurListener;
 use crate::inputs::parents::{Exposure, ParentKey, Parents};
-use crate::inputs::{Inputs, Memo, Refreshed};
+use crate::inputs::{Changes, Inputs, Memo, Refreshed};
 use crate::notes::Note;
 use crate::parameters::{Found, GatewayParameters};
 use crate::refusal::{Reason, Refusal};
+use crate::stage::{Context, Stage};
 use crate::tls::certificates;
 use crate::tls::certificates::Pair;
 use crate::translation::Plan;
@@ -30,6 +31,26 @@ pub(crate) type Gateways = Memo<ObjectKey, Option<OurGateway>>;
 
 /// What a refresh has changed of them.
 pub(crate) type RefreshedGateways = Refreshed<ObjectKey, Option<OurGateway>>;
+
+impl Stage for Gateways {
+    type Changed = RefreshedGateways;
+
+    fn run(&mut self, context: &mut Context<'_>) -> RefreshedGateways {
+        let Context { inputs, changes, .. } = &*context;
+        let refreshed = self.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
+            inputs.object::<Gateway>(key).map(|gateway| resolve(context, key, gateway))
+        });
+        for (gateway, more) in refreshed.balance(self) {
+            context.translation.notes.count(gateway.iter().flat_map(|it| &it.notes), more);
+        }
+        context.inputs.update_parents(&mut context.changes, |before| parents(before, &refreshed, self));
+        refreshed
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
 
 /// A Gateway of ours.
 #[derive(Debug)]
@@ -74,7 +95,7 @@ pub(crate) fn ours(gateways: &Gateways) -> impl Iterator<Item = (&ObjectKey, &Ou
 }
 
 /// Returns the parents that routes can attach to after a refresh, given those before it.
-pub(crate) fn parents(before: &Parents, refreshed: &RefreshedGateways, gateways: &Gateways) -> Parents {
+fn parents(before: &Parents, refreshed: &RefreshedGateways, gateways: &Gateways) -> Parents {
     let mut parents = before.clone();
     for (key, gateway) in &refreshed.outdated {
         gateway.iter().flat_map(|it| it.parents(key)).for_each(|(parent, _)| _ = parents.remove(&parent));
@@ -90,8 +111,23 @@ pub(crate) fn parents(before: &Parents, refreshed: &RefreshedGateways, gateways:
 /// The listeners of all Gateways, each judged by itself; none of those that are not ours.
 pub(crate) type GatewayListeners = Memo<ObjectKey, Vec<Arc<OurListener>>>;
 
+impl Stage for GatewayListeners {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        let Context { inputs, changes, .. } = context;
+        self.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
+            inputs.object::<Gateway>(key).map(|gateway| listeners(inputs, key, &gateway.spec))
+        });
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
+
 /// Judges the listeners of a Gateway, if it is ours.
-pub(crate) fn listeners(inputs: &Inputs<'_>, key: &ObjectKey, spec: &GatewaySpec) -> Vec<Arc<OurListener>> {
+fn listeners(inputs: &Inputs<'_>, key: &ObjectKey, spec: &GatewaySpec) -> Vec<Arc<OurListener>> {
     if !classes::claim(inputs, key, spec) {
         return Vec::new();
     }
@@ -99,14 +135,8 @@ pub(crate) fn listeners(inputs: &Inputs<'_>, key: &ObjectKey, spec: &GatewaySpec
 }
 
 /// Returns what follows from a Gateway with its ListenerSets, if it is ours.
-pub(crate) fn resolve(
-    inputs: &Inputs<'_>,
-    listeners: &GatewayListeners,
-    sets: &ListenerSets,
-    key: &ObjectKey,
-    object: &Arc<Gateway>,
-) -> Option<OurGateway> {
-    let spec = &object.spec;
+fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Option<OurGateway> {
+    let (inputs, spec) = (&context.inputs, &object.spec);
     if !classes::claim(inputs, key, spec) {
         return None;
     }
@@ -132,12 +162,13 @@ pub(crate) fn resolve(
         Err(refusal) => (None, Some(refusal)),
     };
     notes.extend(unsupported::ignored_options(&ParentKey::gateway(key.clone()), &spec.listeners));
-    let own = listeners.get(inputs, key).map_or(&[][..], Vec::as_slice);
+    let own = context.results::<GatewayListeners>().get(inputs, key).map_or(&[][..], Vec::as_slice);
+    let sets = context.results::<ListenerSets>();
     let sets = inputs.listener_sets(key).iter().filter_map(|set| Some((*set, sets.get(inputs, set)?)));
     let (listeners, listener_sets) =
         listener_sets::merge(own, &sets.collect::<Vec<_>>(), is_served, refusal.as_ref());
     let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
-    let (no_collector, telemetry_policies) = telemetry::add_to(&mut config, inputs, key, &parameters);
+    let (no_collector, telemetry_policies) = telemetry::add_to(&mut config, context, key, &parameters);
     let unresolved =
         unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
     let infrastructure = inputs.settings.infrastructure.as_ref().filter(|_| refusal.is_none());

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::{KindInfo, ObjectSet, Role};
-use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerSetSpec, ReferenceGrantSpec};
+use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerSetSpec};
 use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName};
 
@@ -20,7 +20,7 @@ use crate::snapshot::{Absence, Settings, Snapshot};
 pub(crate) struct Previous {
     settings: Option<(Settings, BTreeMap<&'static str, Absence>)>,
     objects: ObjectSet,
-    pub(crate) parents: Parents,
+    pub(super) parents: Parents,
     parsed: Parsed,
     usage: Usage,
     pub(super) slices: Slices,
@@ -94,20 +94,13 @@ impl Changes {
         self.note(gateways.iter().map(Subject::ListenerSets).chain([Subject::Workloads]));
     }
 
-    fn note<'a>(&mut self, subjects: impl IntoIterator<Item = Subject<'a>>) {
+    pub(super) fn note<'a>(&mut self, subjects: impl IntoIterator<Item = Subject<'a>>) {
         self.topics.extend(subjects.into_iter().map(Subject::topic));
     }
 
-    /// Compares the parents, too.
-    pub(crate) fn with_parents(mut self, previous: &Previous, inputs: &Inputs<'_>) -> Self {
-        self.note(previous.parents.changed_keys(&inputs.parents).map(Subject::Parent));
-        self
-    }
-
     /// Adds the Ingresses that were translated anew, or are gone.
-    pub(crate) fn with_ingresses<V>(mut self, refreshed: &Refreshed<ObjectKey, V>) -> Self {
+    pub(crate) fn add_ingresses<V>(&mut self, refreshed: &Refreshed<ObjectKey, V>) {
         self.note(refreshed.keys().map(Subject::Ingress));
-        self
     }
 
     /// Adds an object that changed, or of which something else follows than before.
@@ -143,8 +136,7 @@ impl Changes {
     /// Returns whether an object changed that matters by itself, or the settings. All others are read where something refers to them.
     pub(crate) fn matter_by_themselves(&self) -> bool {
         let is_support = |kind: &str| KindInfo::find(kind).is_some_and(|info| info.role == Role::Support);
-        // Remarks are about all ReferenceGrants.
-        self.all || self.objects.keys().any(|kind| !is_support(kind) || *kind == ReferenceGrantSpec::KIND)
+        self.all || self.objects.keys().any(|kind| !is_support(kind))
     }
 
     /// Returns the objects of a kind that came, went or changed.

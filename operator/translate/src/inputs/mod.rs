@@ -45,7 +45,9 @@ pub(crate) struct Inputs<'a> {
     pub(crate) absent_kinds: &'a BTreeMap<&'static str, Absence>,
     objects: &'a ObjectSet,
     observed: &'a Observed,
+    /// Empty until the stage of Gateways has run.
     parents: Parents,
+    previous_parents: Parents,
     grants: OnceCell<Grants<'a>>,
     listener_sets: OnceCell<BTreeMap<ObjectKey, Vec<&'a ObjectKey>>>,
     slices: Slices,
@@ -64,6 +66,7 @@ impl<'a> Inputs<'a> {
             objects: &snapshot.objects,
             observed: &snapshot.observed,
             parents: Parents::default(),
+            previous_parents: std::mem::take(&mut previous.parents),
             grants: OnceCell::new(),
             listener_sets: OnceCell::new(),
             slices: previous.slices.clone(),
@@ -73,9 +76,10 @@ impl<'a> Inputs<'a> {
         }
     }
 
-    /// The same with the parents that routes can attach to.
-    pub(crate) fn with_parents(self, parents: Parents) -> Self {
-        Self { parents, ..self }
+    /// Sets the parents that routes can attach to, and adds those that differ to `changes`. `update` gets the previous parents.
+    pub(crate) fn update_parents(&mut self, changes: &mut Changes, update: impl FnOnce(&Parents) -> Parents) {
+        self.parents = update(&self.previous_parents);
+        changes.note(self.previous_parents.changed_keys(&self.parents).map(Subject::Parent));
     }
 
     /// Returns what stages see of an object.

@@ -8,8 +8,10 @@ use postern_config::{Backend, BackendKey, BackendKind, BackendTls, CertificateKe
 use crate::backend;
 use crate::backend::x_backends::Destinations;
 use crate::inputs::{Inputs, Memo};
-use crate::policy::backend_tls::{BackendTlsPolicies, TlsSetting};
+use crate::policy::Attached;
+use crate::policy::backend_tls::{BackendTlsPolicies, TlsSetting, TlsSettings};
 use crate::policy::backend_traffic::BackendTrafficPolicies;
+use crate::stage::Context;
 use crate::tls::authorities::Found;
 use crate::tls::certificates::Pair;
 
@@ -24,6 +26,18 @@ pub(crate) struct Policies<'a> {
     pub(crate) traffic: BackendTrafficPolicies<'a>,
     /// What XBackends ask for.
     pub(crate) destinations: &'a Destinations,
+}
+
+impl<'a> Policies<'a> {
+    /// Sorts the policies by their targets.
+    pub(crate) fn new(context: &Context<'a>) -> Self {
+        let attached = Attached::new(context.inputs.all::<BackendTlsPolicy>());
+        Self {
+            tls: BackendTlsPolicies { attached, settings: context.results::<TlsSettings>() },
+            traffic: BackendTrafficPolicies::new(&context.inputs),
+            destinations: context.results::<Destinations>(),
+        }
+    }
 }
 
 /// A backend with all that it refers to, whichever Gateway forwards to it.

@@ -12,8 +12,9 @@ use self::assembly::Assembly;
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Inputs};
 use crate::plan::backends::{Policies, ServedBackend, ServedBackends};
+use crate::route::RouteResults;
 use crate::route::owners::Owners;
-use crate::route::{RouteResults, Touched};
+use crate::stage::{Context, Stage};
 use crate::translation::Plan;
 
 /// The plans of our Gateways. What changes in one is exchanged, and the rest is kept.
@@ -26,29 +27,41 @@ pub(crate) struct Plans {
     users: BTreeMap<BackendKey, Vec<ObjectKey>>,
 }
 
+impl Stage for Plans {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        self.refresh(context);
+        context.translation.plans = self.of_gateways.clone();
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.backends.is_outdated(inputs, changes)
+    }
+}
+
 impl Plans {
-    /// Follows the Gateways that `changed`, the routes that are `touched`, and the backends that the changes concern.
-    pub(crate) fn refresh(
-        &mut self,
-        inputs: &Inputs<'_>,
-        changes: &Changes,
-        (gateways, routes, owners): (&Gateways, &RouteResults, &Owners),
-        policies: &Policies<'_>,
-        (changed, touched): (&BTreeSet<&ObjectKey>, &Touched),
-    ) {
+    /// Follows the Gateways, the routes and the backends that have changed.
+    fn refresh(&mut self, context: &Context<'_>) {
+        let (gateways, of_gateways) = (context.results::<Gateways>(), context.changed::<Gateways>());
+        let (owners, touched) = (context.results::<Owners>(), context.changed::<Owners>());
+        let routes = context.results::<RouteResults>();
+        let changed = BTreeSet::from_iter(of_gateways.keys());
+        let policies = &Policies::new(context);
         let gateway = |key: &ObjectKey| gateways.peek(key)?.as_ref();
-        for key in changed {
+        for key in &changed {
             self.assembly(key).set_base(gateway(key).map(|it| it.plan.config.clone()).unwrap_or_default());
         }
-        for (key, names) in touched {
+        for (key, names) in touched.iter() {
             let assembly = self.assembly(key);
             names.iter().for_each(|name| assembly.set_route(name, owners.rest(key, name, routes)));
         }
         let mut outdated: BTreeSet<ObjectKey> =
             changed.iter().copied().chain(touched.keys()).cloned().collect();
         let needed = Vec::from_iter(outdated.iter().flat_map(|key| self.update_users(key))).into_iter();
-        let refreshed =
-            self.backends.refresh(inputs, changes, needed, |key| ServedBackend::new(inputs, key, policies));
+        let refreshed = self.backends.refresh(&context.inputs, &context.changes, needed, |key| {
+            ServedBackend::new(&context.inputs, key, policies)
+        });
         for backend in refreshed.keys() {
             for user in self.users.get(backend).cloned().unwrap_or_default() {
                 self.assembly(&user).touch_backend(backend);
@@ -56,14 +69,16 @@ impl Plans {
             }
         }
         for key in outdated {
-            let former = self.of_gateways.remove(&key);
+            let previous = self.of_gateways.remove(&key);
             let Some((gateway, assembly)) = gateway(&key).zip(self.assemblies.get_mut(&key)) else {
                 self.assemblies.remove(&key);
                 continue;
             };
             let config = Arc::new(assembly.finish(gateway, routes, &self.backends));
             // Nobody has to compare the workload with the cluster again when it is as it was.
-            let same = former.map(|former| former.workload).filter(|former| *former == gateway.plan.workload);
+            let same = previous
+                .map(|previous| previous.workload)
+                .filter(|previous| *previous == gateway.plan.workload);
             let workload = same.unwrap_or_else(|| gateway.plan.workload.clone());
             self.of_gateways.insert(key, Plan { config, workload });
         }
@@ -88,15 +103,5 @@ impl Plans {
             }
         }
         needed
-    }
-
-    /// Returns whether a refresh would change any plan, whose Gateway and routes are the same.
-    pub(crate) fn is_outdated(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
-        self.backends.is_outdated(inputs, changes)
-    }
-
-    /// Returns the plans by Gateway.
-    pub(crate) fn all(&self) -> &SharedMap<ObjectKey, Plan> {
-        &self.of_gateways
     }
 }

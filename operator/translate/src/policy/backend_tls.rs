@@ -6,14 +6,31 @@ use postern_config::{BackendKey, BackendTls, ObjectKey};
 use super::Attached;
 use crate::backend;
 use crate::inputs::grants::Referrer;
-use crate::inputs::{Inputs, Memo};
+use crate::inputs::{Changes, Inputs, Memo};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
+use crate::stage::{Context, Stage};
 use crate::tls::authorities;
 use crate::tls::authorities::Authorities;
 
 /// What all BackendTLSPolicies ask for.
 pub(crate) type TlsSettings = Memo<ObjectKey, TlsSetting>;
+
+impl Stage for TlsSettings {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        let Context { inputs, changes, translation, .. } = context;
+        let refreshed = self.refresh(inputs, changes, changes.objects::<BackendTlsPolicy>(), |key| {
+            inputs.object::<BackendTlsPolicy>(key).map(|policy| resolve(inputs, key, policy))
+        });
+        refreshed.balance(self).for_each(|(setting, more)| translation.notes.count(&setting.notes, more));
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
 
 /// What a BackendTLSPolicy asks for, wherever it is attached.
 #[derive(Debug)]
@@ -42,7 +59,7 @@ impl<'a> BackendTlsPolicies<'a> {
 }
 
 /// Resolves what a policy asks for.
-pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> TlsSetting {
+fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> TlsSetting {
     let from = Referrer { kind: BackendTlsPolicySpec::KIND, namespace: &key.namespace };
     let references = &policy.spec.validation.ca_certificate_refs;
     let authorities = authorities::resolve(inputs, from, references, Reason::InvalidKind);

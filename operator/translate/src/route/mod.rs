@@ -14,20 +14,43 @@ use postern_api::types::RouteStatus;
 use postern_config::{CertificateKey, ObjectKey, RouteName};
 
 use self::rules::ServedRoute;
-use crate::ingress::live::{Ingresses, ingress_of};
+use crate::ingress::live::{Ingresses, OurIngress, ingress_of};
 use crate::inputs::parents::{ParentKey, ParentListener};
-use crate::inputs::{Inputs, Memo, Refreshed};
+use crate::inputs::{Changes, Inputs, Memo, Refreshed};
 use crate::notes::Note;
+use crate::stage::{Context, Stage};
 use crate::tls::certificates::Pair;
 
 /// The results of all routes.
 pub(crate) type RouteResults = Memo<RouteName, RouteResult>;
 
+impl Stage for RouteResults {
+    type Changed = Refreshed<RouteName, RouteResult>;
+
+    /// Translates routes, and the hosts of Ingresses as routes.
+    fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
+        let (ingresses, of_ingresses) = (context.results::<Ingresses>(), context.changed::<Ingresses>());
+        let Context { inputs, changes, translation, .. } = context;
+        let new_ingresses = of_ingresses.results(ingresses).flat_map(|(_, ingress)| ingress);
+        let changed = changes.routes().chain(new_ingresses.flat_map(OurIngress::routes));
+        let refreshed = self.refresh(inputs, changes, changed, |name| match ingress_of(&name.key) {
+            Some(_) => RouteResult::of_ingress(inputs, ingresses, name),
+            None => inputs.route(name).map(|route| RouteResult::new(inputs, &route)),
+        });
+        refreshed.balance(self).for_each(|(route, more)| translation.notes.count(&route.notes, more));
+        refreshed
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
+
 /// The routes that Gateways may serve otherwise than in the last translation, by Gateway.
 pub(crate) type Touched = BTreeMap<ObjectKey, BTreeSet<RouteName>>;
 
 /// Returns the routes that a refresh has changed, with the Gateways that serve them, or did.
-pub(crate) fn touched(refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) -> Touched {
+fn touched(refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) -> Touched {
     let before = refreshed.outdated.iter().map(|(name, result)| (name, result));
     let mut touched = Touched::new();
     for (name, result) in before.chain(refreshed.results(routes)) {
@@ -57,7 +80,7 @@ pub(crate) struct RouteResult {
 
 impl RouteResult {
     /// Translates a route.
-    pub(crate) fn new(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> Self {
+    fn new(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> Self {
         let (parents, notes) = attach::parents(inputs, route);
         if parents.is_empty() {
             return Self { notes, ..Self::default() };
@@ -93,7 +116,7 @@ impl RouteResult {
     }
 
     /// Translates the route of a host of an Ingress; `None` if the Ingress has it no more.
-    pub(crate) fn of_ingress(inputs: &Inputs<'_>, ingresses: &Ingresses, name: &RouteName) -> Option<Self> {
+    fn of_ingress(inputs: &Inputs<'_>, ingresses: &Ingresses, name: &RouteName) -> Option<Self> {
         let key = ingress_of(&name.key)?;
         inputs.depend_on_ingress(&key);
         let ingress = ingresses.peek(&key)?.as_ref()?;

@@ -11,19 +11,65 @@ use postern_api::types::{
 };
 use postern_config::{BackendKind, ObjectKey, SharedMap};
 
-use crate::backend::x_backends::Destinations;
+use crate::backend::x_backends::{Destination, Destinations};
 use crate::conditions::{ConditionType, Conditions};
 use crate::gateway;
 use crate::gateway::Gateways;
-use crate::inputs::{Input, Inputs};
+use crate::inputs::{Changes, Dependency, Input, Inputs};
+use crate::plan::backends::Policies;
 use crate::policy::backend_tls::BackendTlsPolicies;
 use crate::policy::backend_traffic::BackendTrafficPolicies;
 use crate::policy::{Ancestors, Attached, backend_traffic};
 use crate::refusal::{Reason, Refusal};
+use crate::stage::{Context, Stage};
 use crate::translation::Plan;
 
 /// Statuses by kind and name.
 type Statuses = BTreeMap<(&'static str, ObjectKey), Arc<PolicyStatus>>;
+
+/// The statuses of policies and XBackends, and the Services for the XBackends that are used. Each translation computes all of them.
+#[derive(Debug, Default)]
+pub(crate) struct DescendantStatuses {
+    dependencies: Vec<Dependency>,
+}
+
+impl Stage for DescendantStatuses {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        let (statuses, dependencies) = context.inputs.record(|| all(context));
+        self.dependencies = dependencies;
+        context.translation.statuses.descendants = statuses;
+        if context.inputs.settings.infrastructure.is_some() {
+            let used = used_x_backends(context);
+            context.translation.pod_selectors =
+                used.filter_map(|(key, it)| Some((key.clone(), it.pod_selector.clone()?))).collect();
+        }
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        changes.invalidate(&self.dependencies, inputs)
+    }
+}
+
+/// Returns the XBackends that our Gateways forward to: only those have a status. [`DescendantStatuses`] has to have run.
+pub(super) fn used_x_backends<'c>(
+    context: &'c Context<'_>,
+) -> impl Iterator<Item = (&'c ObjectKey, &'c Destination)> {
+    let statuses = &context.translation.statuses.descendants;
+    let has_status = |key: &ObjectKey| statuses.contains_key(&(XBackendSpec::KIND, key.clone()));
+    context.results::<Destinations>().iter().filter(move |(key, _)| has_status(key))
+}
+
+/// Returns the statuses of all kinds.
+fn all(context: &Context<'_>) -> Statuses {
+    let (inputs, plans, policies) = (&context.inputs, &context.translation.plans, Policies::new(context));
+    let mut all = backend_tls(inputs, &policies.tls, plans);
+    all.extend(backend_traffic(inputs, &policies.traffic, plans));
+    all.extend(telemetry(inputs, context.results::<Gateways>()));
+    all.extend(x_backends(inputs, policies.destinations, plans, context.obstacles));
+    all
+}
 
 /// What is wrong with a policy, whatever it is attached to.
 #[derive(Default)]
@@ -35,7 +81,7 @@ struct Problems<'a> {
 }
 
 /// Returns the statuses of BackendTLSPolicies.
-pub(crate) fn backend_tls(
+fn backend_tls(
     inputs: &Inputs<'_>,
     policies: &BackendTlsPolicies<'_>,
     plans: &SharedMap<ObjectKey, Plan>,
@@ -50,7 +96,7 @@ pub(crate) fn backend_tls(
 }
 
 /// Returns the statuses of XBackendTrafficPolicies.
-pub(crate) fn backend_traffic(
+fn backend_traffic(
     inputs: &Inputs<'_>,
     policies: &BackendTrafficPolicies<'_>,
     plans: &SharedMap<ObjectKey, Plan>,
@@ -65,7 +111,7 @@ pub(crate) fn backend_traffic(
 }
 
 /// Returns the statuses of XTelemetryPolicies. Their ancestors are the Gateways that they target.
-pub(crate) fn telemetry(inputs: &Inputs<'_>, gateways: &Gateways) -> Statuses {
+fn telemetry(inputs: &Inputs<'_>, gateways: &Gateways) -> Statuses {
     let mut all = Statuses::new();
     for (key, gateway) in gateway::ours(gateways) {
         for verdict in &gateway.telemetry_policies {
@@ -82,7 +128,7 @@ pub(crate) fn telemetry(inputs: &Inputs<'_>, gateways: &Gateways) -> Statuses {
 }
 
 /// Returns the statuses of XBackends. Their ancestors are the Gateways that forward to them. `obstacles` are those of the snapshot.
-pub(crate) fn x_backends(
+fn x_backends(
     inputs: &Inputs<'_>,
     destinations: &Destinations,
     plans: &SharedMap<ObjectKey, Plan>,

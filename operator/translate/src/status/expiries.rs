@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use postern_config::{CertificateKey, ObjectKey, SharedMap};
+use postern_config::{CertificateKey, SharedMap};
 
+use super::descendants::used_x_backends;
 use crate::backend::x_backends::Destination;
-use crate::gateway::{Gateways, RefreshedGateways};
-use crate::ingress::live::{Ingresses, OurIngress};
-use crate::inputs::Refreshed;
+use crate::gateway::Gateways;
+use crate::ingress::live::Ingresses;
 use crate::inputs::parents::Exposure;
+use crate::inputs::{Changes, Inputs};
+use crate::stage::{Context, Stage};
 use crate::tls::certificates::Pair;
 
 /// The certificates of Gateways and Ingresses.
@@ -18,13 +20,26 @@ pub(crate) struct Expiries {
     users: BTreeMap<CertificateKey, i32>,
 }
 
+impl Stage for Expiries {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        self.refresh(context);
+        context.translation.expiries =
+            self.with(used_x_backends(context).map(|(_, destination)| destination));
+    }
+
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // The certificates are those in the results of earlier stages.
+        false
+    }
+}
+
 impl Expiries {
     /// Follows a refresh of the Gateways and one of the Ingresses.
-    pub(crate) fn refresh(
-        &mut self,
-        (gateways, of_gateways): (&Gateways, &RefreshedGateways),
-        (ingresses, of_ingresses): (&Ingresses, &Refreshed<ObjectKey, Option<OurIngress>>),
-    ) {
+    fn refresh(&mut self, context: &Context<'_>) {
+        let (gateways, of_gateways) = (context.results::<Gateways>(), context.changed::<Gateways>());
+        let (ingresses, of_ingresses) = (context.results::<Ingresses>(), context.changed::<Ingresses>());
         for (gateway, more) in of_gateways.balance(gateways) {
             let Some(gateway) = gateway else { continue };
             let served = gateway.all_listeners().filter(|it| it.offer.exposure == Exposure::Full);
@@ -50,7 +65,7 @@ impl Expiries {
     }
 
     /// Returns the times in seconds since 1970, with those of the certificates that are presented to some XBackends.
-    pub(crate) fn with<'a>(
+    fn with<'a>(
         &self,
         destinations: impl Iterator<Item = &'a Destination>,
     ) -> SharedMap<CertificateKey, i64> {

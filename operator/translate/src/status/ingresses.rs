@@ -9,11 +9,14 @@ use k8s_openapi::api::networking::v1::{
 use postern_api::types::{Condition, ConditionStatus, GatewayStatus, GatewayStatusAddress, ParentStatus};
 use postern_config::{ObjectKey, PathMatch, Route, RouteKind, RouteName, SharedMap};
 
+use super::ParentStatuses;
 use crate::ingress::live::{IngressHost, Ingresses, OurIngress, ingress_of};
+use crate::inputs::{Changes, Inputs};
 use crate::refusal::{Reason, Refusal};
 use crate::route::owners::Owners;
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, Touched};
+use crate::stage::{Context, Stage};
 use crate::translation::{IngressOutcome, Warning};
 
 /// The most warnings about one Ingress. Each is an Event.
@@ -22,26 +25,40 @@ const MAX_WARNINGS: usize = 16;
 /// The outcome for each Ingress. One that is not ours has no address of ours, and one whose Gateway is another's is left to that one.
 #[derive(Debug, Default)]
 pub(crate) struct IngressOutcomes {
-    pub(crate) all: SharedMap<ObjectKey, Arc<IngressOutcome>>,
+    all: SharedMap<ObjectKey, Arc<IngressOutcome>>,
     /// The statuses of our Gateways that they were made with.
     gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
 }
 
+impl Stage for IngressOutcomes {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        self.refresh(context);
+        context.translation.statuses.ingresses = self.all.clone();
+    }
+
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // The outcomes follow from the results of earlier stages.
+        false
+    }
+}
+
 impl IngressOutcomes {
-    /// Follows the Ingresses that `changed`, themselves or in their routes, and those beside the routes that are `touched`.
-    pub(crate) fn refresh(
-        &mut self,
-        (ingresses, routes, owners): (&Ingresses, &RouteResults, &Owners),
-        gateways: &SharedMap<ObjectKey, Arc<GatewayStatus>>,
-        mut changed: BTreeSet<ObjectKey>,
-        touched: &Touched,
-    ) {
+    /// Follows the Ingresses that changed, themselves or in their routes, and those that share a host with a changed route.
+    fn refresh(&mut self, context: &Context<'_>) {
+        let (ingresses, of_ingresses) = (context.results::<Ingresses>(), context.changed::<Ingresses>());
+        let (routes, of_routes) = (context.results::<RouteResults>(), context.changed::<RouteResults>());
+        let (owners, touched) = (context.results::<Owners>(), context.changed::<Owners>());
+        let gateways = &context.results::<ParentStatuses>().gateways;
+        let mut changed = BTreeSet::from_iter(of_routes.keys().filter_map(|name| ingress_of(&name.key)));
+        changed.extend(of_ingresses.keys().cloned());
         let before = std::mem::replace(&mut self.gateways, gateways.clone());
         if before.changes(gateways).any(|it| it.differs_in(|status| &status.addresses)) {
             changed.extend(ingresses.iter().map(|(key, _)| key.clone()));
         }
         changed.extend(
-            owners.neighboring_ingresses(touched).iter().filter_map(|(_, name)| ingress_of(&name.key)),
+            owners.neighboring_ingresses(&touched).iter().filter_map(|(_, name)| ingress_of(&name.key)),
         );
         let mut of_changed = Touched::new();
         for ingress in changed.iter().filter_map(|key| ingresses.peek(key)?.as_ref()) {
@@ -73,7 +90,7 @@ impl IngressOutcomes {
         let mut warnings = BTreeSet::new();
         if let Some(gateway) = &ingress.gateway {
             let of_gateway = &self.gateways.get(gateway)?.addresses;
-            if judge((ingress, gateway), routes, owners, &mut refusals, &mut warnings) {
+            if judge(ingress, gateway, routes, owners, &mut refusals, &mut warnings) {
                 addresses = of_gateway.iter().map(address).collect();
             }
         }
@@ -88,7 +105,8 @@ impl IngressOutcomes {
 
 /// Adds what is not served of the hosts of an Ingress. Returns whether any is served.
 fn judge(
-    (ingress, gateway): (&OurIngress, &ObjectKey),
+    ingress: &OurIngress,
+    gateway: &ObjectKey,
     routes: &RouteResults,
     owners: &Owners,
     refusals: &mut Vec<Refusal>,

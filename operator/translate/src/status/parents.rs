@@ -6,32 +6,48 @@ use std::sync::Arc;
 use postern_api::types::{GatewayStatus, ListenerSetStatus};
 use postern_config::{ObjectKey, SharedMap};
 
-use super::listener_sets;
 use super::listener_sets::Basis;
+use super::{RouteTotals, listener_sets};
 use crate::gateway::{Gateways, OurGateway, RefreshedGateways};
-use crate::inputs::Inputs;
 use crate::inputs::parents::{AttachedRoutes, ParentKey};
+use crate::inputs::{Changes, Inputs};
+use crate::route::RouteResults;
+use crate::route::owners::Owners;
 use crate::snapshot::Observed;
+use crate::stage::{Context, Stage};
 
 /// The statuses, and what they were made of beside the objects.
 #[derive(Debug, Default)]
 pub(crate) struct ParentStatuses {
-    pub(crate) gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
-    pub(crate) listener_sets: SharedMap<ObjectKey, Arc<ListenerSetStatus>>,
+    pub(super) gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
+    listener_sets: SharedMap<ObjectKey, Arc<ListenerSetStatus>>,
     bases: BTreeMap<ObjectKey, Basis>,
     observed: Observed,
     attached: AttachedRoutes,
 }
 
+impl Stage for ParentStatuses {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        self.refresh(context);
+        context.translation.statuses.gateways = self.gateways.clone();
+        context.translation.statuses.listener_sets = self.listener_sets.clone();
+    }
+
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // Of the inputs, only the parents are read, which follow from the Gateways.
+        false
+    }
+}
+
 impl ParentStatuses {
     /// Follows a refresh of the Gateways, what was observed, and the routes that are attached.
-    pub(crate) fn refresh(
-        &mut self,
-        inputs: &Inputs<'_>,
-        (gateways, refreshed): (&Gateways, &RefreshedGateways),
-        observed: &Observed,
-        attached: &AttachedRoutes,
-    ) {
+    fn refresh(&mut self, context: &Context<'_>) {
+        let (inputs, observed) = (&context.inputs, context.observed);
+        let (gateways, refreshed) = (context.results::<Gateways>(), &*context.changed::<Gateways>());
+        let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
+        let attached = &context.results::<RouteTotals>().attached(routes, owners);
         let observed_before = std::mem::replace(&mut self.observed, observed.clone());
         let attached_before = std::mem::replace(&mut self.attached, attached.clone());
         let mut changed = BTreeSet::from_iter(refreshed.keys());

@@ -7,10 +7,11 @@ use postern_config::{ObjectKey, RouteName, SharedMap};
 
 use crate::ingress::live::ingress_of;
 use crate::inputs::parents::{AttachedRoutes, ParentKey};
-use crate::inputs::{Inputs, Refreshed};
+use crate::inputs::{Changes, Inputs, Refreshed};
 use crate::route::owners::Owners;
 use crate::route::{RouteResult, RouteResults, status};
 use crate::snapshot::Observed;
+use crate::stage::{Context, Stage};
 
 /// The totals as if no route lost a host or were refused by data planes. Few are, and those are looked at each time.
 #[derive(Debug, Default)]
@@ -19,9 +20,24 @@ pub(crate) struct RouteTotals {
     attached: AttachedRoutes,
 }
 
+impl Stage for RouteTotals {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
+        self.refresh(&context.changed::<RouteResults>(), routes);
+        context.translation.statuses.routes = self.statuses(&context.inputs, context.observed, owners);
+    }
+
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // The totals follow from the routes and the owners of hosts.
+        false
+    }
+}
+
 impl RouteTotals {
     /// Follows a refresh of the routes.
-    pub(crate) fn refresh(&mut self, refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) {
+    fn refresh(&mut self, refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) {
         for (result, more) in refreshed.balance(routes) {
             for listener in &result.attached_listeners {
                 let count = self.attached.get(&listener.key).unwrap_or(&0) + more;
@@ -39,7 +55,7 @@ impl RouteTotals {
     }
 
     /// Returns the `attachedRoutes` of listeners.
-    pub(crate) fn attached(&self, routes: &RouteResults, owners: &Owners) -> AttachedRoutes {
+    pub(super) fn attached(&self, routes: &RouteResults, owners: &Owners) -> AttachedRoutes {
         let mut attached = self.attached.clone();
         for (gateway, name, _) in owners.losses().filter(|(.., loss)| loss.is_total()) {
             let listeners = routes.peek(name).into_iter().flat_map(|result| &result.attached_listeners);
@@ -51,7 +67,7 @@ impl RouteTotals {
     }
 
     /// Returns the statuses, with the hosts that routes have lost and what data planes refuse of them.
-    pub(crate) fn statuses(
+    fn statuses(
         &self,
         inputs: &Inputs<'_>,
         observed: &Observed,

@@ -18,18 +18,21 @@ use postern_config::{
 
 pub(crate) use self::policy::Verdict;
 pub use self::provider::HEADERS_ENTRY;
+use crate::backend::x_backends::Destinations;
 use crate::inputs::Inputs;
 use crate::parameters::GatewayParameters;
 use crate::refusal::{Reason, Refusal};
+use crate::stage::Context;
 
 /// Adds the settings to the configuration of a Gateway. Returns why it is served without a collector that its parameters name, and
 /// what becomes of each policy.
 pub(crate) fn add_to(
     config: &mut Config,
-    inputs: &Inputs<'_>,
+    context: &Context<'_>,
     gateway: &ObjectKey,
     parameters: &GatewayParameters,
 ) -> (Option<Refusal>, Vec<Verdict>) {
+    let (inputs, destinations) = (&context.inputs, context.results::<Destinations>());
     let wanted = parameters.spec.telemetry.clone().unwrap_or_default();
     config.log_level.extend(wanted.log_level.map(|level| ("data-plane".into(), Arc::new(log_level(level)))));
     config.metrics.extend(wanted.metrics.map(|wanted| ("data-plane".into(), Arc::new(metrics(&wanted)))));
@@ -37,7 +40,7 @@ pub(crate) fn add_to(
     let mut verdicts = policy::judge(inputs, gateway, parameters);
     let tracing = match verdicts.first_mut().filter(|first| first.decides()) {
         Some(first) => Ok(first.tracing(inputs, gateway, &of_parameters)),
-        None => tracing(inputs, gateway, &parameters.tracing_namespace, &of_parameters),
+        None => tracing(inputs, destinations, gateway, &parameters.tracing_namespace, &of_parameters),
     };
     let without =
         |what: &str, refusal: &Refusal| refusal.reason.because(format!("{what}: {}", refusal.message));
@@ -47,7 +50,7 @@ pub(crate) fn add_to(
         let found = wanted
             .provider
             .as_ref()
-            .map(|it| provider::resolve(inputs, gateway, &parameters.log_namespace, it))
+            .map(|it| provider::resolve(inputs, destinations, gateway, &parameters.log_namespace, it))
             .transpose();
         unresolved = unresolved
             .or(found.as_ref().err().map(|refusal| without("no collector gets the access log", refusal)));
@@ -66,6 +69,7 @@ pub(crate) fn add_to(
 /// Fails if there is nobody who can get the spans.
 fn tracing(
     inputs: &Inputs<'_>,
+    destinations: &Destinations,
     gateway: &ObjectKey,
     namespace: &str,
     wanted: &TracingParameters,
@@ -76,7 +80,8 @@ fn tracing(
             Err(Reason::InvalidParameters.because("`telemetry.tracing` has no `provider`: add one"))
         }
         (_, Some(named)) => {
-            Ok(Some(settings(gateway, provider::resolve(inputs, gateway, namespace, named)?, wanted)))
+            let (collector, otlp) = provider::resolve(inputs, destinations, gateway, namespace, named)?;
+            Ok(Some(settings(gateway, collector, otlp, wanted)))
         }
     }
 }
@@ -118,11 +123,7 @@ fn rate(Fraction { numerator, denominator }: Fraction) -> SamplingRate {
     SamplingRate { numerator, denominator: denominator.unwrap_or(100) }
 }
 
-fn settings(
-    gateway: &ObjectKey,
-    (collector, otlp): (BackendKey, Otlp),
-    wanted: &TracingParameters,
-) -> Tracing {
+fn settings(gateway: &ObjectKey, collector: BackendKey, otlp: Otlp, wanted: &TracingParameters) -> Tracing {
     let all = Fraction { numerator: 100, denominator: None };
     let SamplingRate { numerator, denominator } = rate(wanted.sampling_rate.unwrap_or(all));
     let ParentBasedSampling { mode } = wanted.parent_based_sampling.unwrap_or_default();

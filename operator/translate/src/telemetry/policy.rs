@@ -136,7 +136,7 @@ impl Verdict {
             sampling_rate: wanted.sampling_rate.or(below.sampling_rate),
             ..below.clone()
         };
-        let below = settings(gateway, (found.ok()?.0, otlp(provider).ok()?), &below);
+        let below = settings(gateway, found.ok()?.0, otlp(provider).ok()?, &below);
         let parent = wanted.parent_based_sampling.as_ref();
         Some(Tracing {
             ignores_parent: parent

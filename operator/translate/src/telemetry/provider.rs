@@ -6,7 +6,7 @@ use http::{HeaderName, HeaderValue};
 use postern_api::types::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
 use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp, SecretText};
 
-use crate::backend::x_backends;
+use crate::backend::x_backends::Destinations;
 use crate::filters::is_framing;
 use crate::inputs::Inputs;
 use crate::inputs::grants::{Referrer, SECRET};
@@ -20,6 +20,7 @@ pub const HEADERS_ENTRY: &str = "otlp-headers";
 /// Follows the references of a provider in the parameters of a namespace.
 pub(super) fn resolve(
     inputs: &Inputs<'_>,
+    destinations: &Destinations,
     gateway: &ObjectKey,
     namespace: &str,
     provider: &OtlpProvider,
@@ -27,12 +28,13 @@ pub(super) fn resolve(
     let from = Referrer { kind: parameters::KIND, namespace };
     let (collector, _) = backend::resolve(inputs, from, &provider.backend_ref)?;
     let secret = provider.headers_secret_name.as_ref().map(|name| ObjectKey::new(namespace, name));
-    let client_certificate = match collector.kind {
-        BackendKind::XBackend => x_backends::client_secret(inputs, &collector.object),
+    let destination = match collector.kind {
+        BackendKind::XBackend => destinations.get(inputs, &collector.object),
         BackendKind::Service => None,
     };
+    let client_certificate = destination.and_then(|it| it.client_certificate.as_ref()).map(|(key, _)| key);
     // Whoever has the namespace of a Gateway can read what its data planes get.
-    for credential in secret.iter().chain(&client_certificate) {
+    for credential in secret.iter().chain(client_certificate) {
         inputs.permit(
             Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace },
             SECRET,

@@ -15,8 +15,9 @@ use postern_config::{CertificateKey, Hostname, ObjectKey, PathMatch, RouteKind, 
 
 use crate::ingress::convert::Demands;
 use crate::inputs::grants::SERVICE;
-use crate::inputs::{Input, Inputs, Memo};
+use crate::inputs::{Changes, Input, Inputs, Memo, Refreshed};
 use crate::refusal::{Reason, Refusal, quoted};
+use crate::stage::{Context, Stage};
 use crate::tls::certificates;
 use crate::tls::certificates::Pair;
 
@@ -27,6 +28,23 @@ const PREFIX: &str = "ingress:";
 
 /// All Ingresses by name, with what follows from those that are ours.
 pub(crate) type Ingresses = Memo<ObjectKey, Option<OurIngress>>;
+
+impl Stage for Ingresses {
+    type Changed = Refreshed<ObjectKey, Option<OurIngress>>;
+
+    fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
+        let Context { inputs, changes, .. } = context;
+        let refreshed = self.refresh(inputs, changes, changes.objects::<Ingress>(), |key| {
+            inputs.object::<Ingress>(key).map(|ingress| resolve(inputs, key, ingress))
+        });
+        changes.add_ingresses(&refreshed);
+        refreshed
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
 
 /// An Ingress of a class of ours.
 #[derive(Debug, Default)]
@@ -72,7 +90,7 @@ impl OurIngress {
 }
 
 /// Translates an Ingress, if it is ours.
-pub(crate) fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<OurIngress> {
+fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<OurIngress> {
     let spec = ingress.spec.as_ref().filter(|_| inputs.settings.hosts.ingresses)?;
     let class = classes::of(inputs, ingress)?;
     let gateway =

@@ -134,7 +134,7 @@ pub(super) fn losses(
     }
     let lost = settle(hosts, &claims);
     let losses = routes.iter().filter_map(|(name, route)| {
-        let loss = loss(&Claim::new(name, route), route, listeners, (&lost, &protected))?;
+        let loss = loss(&Claim::new(name, route), route, listeners, &lost, &protected)?;
         Some(((*name).clone(), loss))
     });
     losses.collect()
@@ -145,7 +145,8 @@ fn loss(
     claim: &Claim<'_>,
     route: &Route,
     listeners: &Listeners<'_>,
-    (lost, protected): (&Lost<'_>, &Protected<'_>),
+    lost: &Lost<'_>,
+    protected: &Protected<'_>,
 ) -> Option<Loss> {
     let refusal = |hosts: &Option<Hostname>| {
         let place = (hosts.clone(), claim.claimant());

@@ -10,10 +10,12 @@ use postern_config::{Hostname, ObjectKey, RouteName};
 
 use self::claims::{Loss, is_route};
 use crate::gateway::Gateways;
+use crate::inputs::{Changes, Inputs};
 use crate::route::host_listeners::{Listeners, wildcards_above};
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, Touched};
 use crate::snapshot::Hosts;
+use crate::stage::{Context, Stage};
 
 /// The owners of hosts, by Gateway. Empty where hosts have none.
 #[derive(Debug, Default)]
@@ -31,28 +33,35 @@ struct OfGateway {
     losses: BTreeMap<RouteName, Loss>,
 }
 
-impl Owners {
-    /// Follows the Gateways that `changed` and the routes that are `touched`, and adds to these the routes that may get more or less
-    /// because of them.
-    pub(crate) fn refresh(
-        &mut self,
-        hosts: Hosts,
-        (gateways, routes): (&Gateways, &RouteResults),
-        changed: &BTreeSet<&ObjectKey>,
-        touched: &mut Touched,
-    ) {
+impl Stage for Owners {
+    /// The routes that changed, and those that may gain or lose hosts because of them.
+    type Changed = Touched;
+
+    fn run(&mut self, context: &mut Context<'_>) -> Touched {
+        let (gateways, routes) = (context.results::<Gateways>(), context.results::<RouteResults>());
+        let hosts = context.inputs.settings.hosts;
+        let mut touched = super::touched(&context.changed::<RouteResults>(), routes);
         // With other listeners, the same routes claim other hosts.
-        for (key, former) in changed.iter().filter_map(|key| self.0.remove_entry(*key)) {
-            touched.entry(key).or_default().extend(former.hosts.into_keys());
+        for (key, previous) in context.changed::<Gateways>().keys().filter_map(|key| self.0.remove_entry(key))
+        {
+            touched.entry(key).or_default().extend(previous.hosts.into_keys());
         }
         for (key, names) in touched.iter_mut().filter(|_| hosts.ingresses || hosts.have_owners) {
             if let Some(Some(gateway)) = gateways.peek(key) {
                 let listeners = Listeners::new(&gateway.plan.config);
-                self.0.entry(key.clone()).or_default().refresh(hosts, (key, &listeners), routes, names);
+                self.0.entry(key.clone()).or_default().refresh(hosts, key, &listeners, routes, names);
             }
         }
+        touched
     }
 
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // The owners follow from the Gateways and the routes.
+        false
+    }
+}
+
+impl Owners {
     /// Returns what a route does not get at a Gateway, if anything.
     pub(crate) fn loss(&self, gateway: &ObjectKey, route: &RouteName) -> Option<&Loss> {
         self.0.get(gateway)?.losses.get(route)
@@ -92,7 +101,8 @@ impl OfGateway {
     fn refresh(
         &mut self,
         hosts: Hosts,
-        (gateway, listeners): (&ObjectKey, &Listeners<'_>),
+        gateway: &ObjectKey,
+        listeners: &Listeners<'_>,
         routes: &RouteResults,
         touched: &mut BTreeSet<RouteName>,
     ) {

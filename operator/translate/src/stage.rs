@@ -1,0 +1,92 @@
+//! What a stage of translation is, and the context that every stage gets. `translator` lists the stages.
+
+use std::any::{Any, type_name};
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+use std::rc::Rc;
+
+use postern_config::ObjectKey;
+
+use crate::inputs::{Changes, Inputs};
+use crate::snapshot::{Observed, Snapshot};
+use crate::translation::Translation;
+
+/// A step of translation. The value holds the results that the stage caches from one translation to the next.
+pub(crate) trait Stage: Any + Debug + Default + Send {
+    /// What one run has changed in the results, for later stages that update theirs from it.
+    type Changed: Any;
+
+    /// Brings the results up to date, and writes the stage's part of `context.translation`.
+    fn run(&mut self, context: &mut Context<'_>) -> Self::Changed;
+
+    /// Returns whether the changes invalidate anything that the last run read through `Inputs`. The results of earlier stages do
+    /// not count, because those stages are asked too.
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool;
+}
+
+/// Everything that a stage reads and writes, apart from its own results.
+pub(crate) struct Context<'a> {
+    /// The objects and the settings.
+    pub(crate) inputs: Inputs<'a>,
+    /// What has changed in them since the previous translation.
+    pub(crate) changes: Changes,
+    /// What the cluster and the data planes report. Reads are not recorded, so only statuses may depend on it.
+    pub(crate) observed: &'a Observed,
+    /// Why the Services of some XBackends cannot be created. Reads are not recorded either.
+    pub(crate) obstacles: &'a BTreeMap<ObjectKey, String>,
+    /// The output. It starts empty except for the notes, which are those of the previous translation: a stage takes back the notes
+    /// of the results that it drops.
+    pub(crate) translation: Translation,
+    /// The stages that have run, each with its `Changed`.
+    earlier: Vec<(&'a dyn Any, Rc<dyn Any>)>,
+}
+
+impl<'a> Context<'a> {
+    /// Returns the context of the first stage.
+    pub(crate) fn new(snapshot: &'a Snapshot, inputs: Inputs<'a>, changes: Changes) -> Self {
+        let Snapshot { observed, obstacles, .. } = snapshot;
+        Self {
+            inputs,
+            changes,
+            observed,
+            obstacles,
+            translation: Translation::default(),
+            earlier: Vec::new(),
+        }
+    }
+
+    /// Returns the results of an earlier stage. Panics if `S` is not listed before the running stage.
+    pub(crate) fn results<S: Stage>(&self) -> &'a S {
+        self.earlier.iter().find_map(|&(stage, _)| stage.downcast_ref()).unwrap_or_else(|| not_earlier::<S>())
+    }
+
+    /// Returns what an earlier stage has changed in this translation. Panics if `S` is not listed before the running stage.
+    pub(crate) fn changed<S: Stage>(&self) -> Rc<S::Changed> {
+        let found = self.earlier.iter().find(|(stage, _)| stage.is::<S>());
+        found.and_then(|(_, changed)| changed.clone().downcast().ok()).unwrap_or_else(|| not_earlier::<S>())
+    }
+}
+
+fn not_earlier<S>() -> ! {
+    panic!("the stage {} has to be listed before the stages that read it", type_name::<S>())
+}
+
+/// A [`Stage`] of any type, so that all stages fit in one list.
+pub(crate) trait AnyStage: Any + Debug + Send {
+    /// Runs the stage, and makes its results available to the later ones.
+    fn run_in<'a>(&'a mut self, context: &mut Context<'a>);
+
+    /// See [`Stage::is_affected`].
+    fn is_affected_by(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool;
+}
+
+impl<S: Stage> AnyStage for S {
+    fn run_in<'a>(&'a mut self, context: &mut Context<'a>) {
+        let changed = self.run(context);
+        context.earlier.push((&*self, Rc::new(changed)));
+    }
+
+    fn is_affected_by(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_affected(inputs, changes)
+    }
+}

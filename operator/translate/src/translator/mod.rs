@@ -1,0 +1,108 @@
+//! Lists the stages of translation and runs them in order.
+
+use crate::backend::x_backends::Destinations;
+use crate::gateway::listener_sets::ListenerSets;
+use crate::gateway::{GatewayListeners, Gateways};
+use crate::ingress::live::Ingresses;
+use crate::inputs::{Inputs, Previous};
+use crate::notes::Notes;
+use crate::plan::Plans;
+use crate::policy::backend_tls::TlsSettings;
+use crate::route::RouteResults;
+use crate::route::owners::Owners;
+use crate::snapshot::Snapshot;
+use crate::stage::{AnyStage, Context, Stage};
+use crate::status::{
+    ClassStatuses, DescendantStatuses, Expiries, GrantNotes, IngressOutcomes, ParentStatuses, RouteTotals,
+};
+use crate::translation::Translation;
+
+/// The stages in the order in which they run. Each may read the results of those above it.
+const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
+    // What XBackends and BackendTLSPolicies ask for, wherever they are used.
+    stage::<Destinations>,
+    stage::<TlsSettings>,
+    // The listeners of each Gateway and ListenerSet by themselves, and then together.
+    stage::<GatewayListeners>,
+    stage::<ListenerSets>,
+    stage::<Gateways>,
+    // Routes, including one for each host of an Ingress, and the owners of hosts.
+    stage::<Ingresses>,
+    stage::<RouteResults>,
+    stage::<Owners>,
+    // The configuration and the workload of each Gateway.
+    stage::<Plans>,
+    // Statuses and other reports.
+    stage::<ClassStatuses>,
+    stage::<RouteTotals>,
+    stage::<ParentStatuses>,
+    stage::<IngressOutcomes>,
+    stage::<DescendantStatuses>,
+    stage::<Expiries>,
+    stage::<GrantNotes>,
+];
+
+fn stage<S: Stage>() -> Box<dyn AnyStage> {
+    Box::<S>::default()
+}
+
+/// Translates what the objects say into everything that we do about it.
+///
+/// Never fails: a user's mistake becomes a condition on that user's object and leaves every other object as it was.
+pub fn translate(snapshot: &Snapshot) -> Translation {
+    Translator::default().translate(snapshot)
+}
+
+/// Translates incrementally. What follows from a Gateway or a route is cached until one of its dependencies changes; the result is
+/// that of [`translate`], whatever was translated before.
+#[derive(Debug)]
+pub struct Translator {
+    previous: Previous,
+    stages: Vec<Box<dyn AnyStage>>,
+    /// The notes of the last translation.
+    notes: Notes,
+}
+
+impl Default for Translator {
+    fn default() -> Self {
+        let stages = STAGES.iter().map(|stage| stage()).collect();
+        Self { previous: Previous::default(), stages, notes: Notes::default() }
+    }
+}
+
+impl Translator {
+    /// Returns whether a snapshot can translate to something else than the last one did, as far as objects and settings are
+    /// concerned. Most changes of a cluster are of objects that nothing refers to, and this costs far less than to translate. What it
+    /// finds is kept for [`translate`](Self::translate), which does not compare the objects again.
+    pub fn is_affected(&mut self, snapshot: &Snapshot) -> bool {
+        let changes = self.previous.compare(snapshot);
+        let inputs = Inputs::new(snapshot, &mut Previous::default());
+        let is_affected = changes.matter_by_themselves()
+            || self.stages.iter().any(|stage| stage.is_affected_by(&inputs, &changes));
+        if is_affected {
+            self.previous.keep(changes);
+        }
+        is_affected
+    }
+
+    /// Translates a snapshot, as [`translate`] does.
+    pub fn translate(&mut self, snapshot: &Snapshot) -> Translation {
+        // Should anything below panic, nothing is kept, which is correct, too.
+        let mut taken = std::mem::take(self);
+        let translation = taken.run_stages(snapshot);
+        *self = taken;
+        translation
+    }
+
+    fn run_stages(&mut self, snapshot: &Snapshot) -> Translation {
+        let changes = self.previous.compare(snapshot);
+        let mut context = Context::new(snapshot, Inputs::new(snapshot, &mut self.previous), changes);
+        context.translation.notes = std::mem::take(&mut self.notes);
+        for stage in &mut self.stages {
+            stage.run_in(&mut context);
+        }
+        self.previous.take_over(context.inputs);
+        self.notes = context.translation.notes.clone();
+        context.translation
+    }
+}
