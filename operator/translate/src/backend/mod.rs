@@ -18,6 +18,7 @@ use postern_config::{
 
 use crate::inputs::Inputs;
 use crate::inputs::grants::{Referrer, SERVICE};
+use crate::inputs::targets::{ObjectKind, Target};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 
@@ -160,10 +161,9 @@ fn x_backend(
 const WSS: &str = "kubernetes.io/wss";
 
 fn has_tls_policy(inputs: &Inputs<'_>, service: &ObjectKey, port: &ServicePort) -> bool {
-    let name = port.name.as_deref().unwrap_or_default();
-    let mut policies = inputs.in_namespace::<BackendTlsPolicy>(&service.namespace);
-    policies
-        .any(|(_, policy)| policy.spec.target_refs.iter().any(|target| target.covers(&service.name, name)))
+    let target = Target { kind: ObjectKind::Service, key: service.clone() };
+    let policies = inputs.policies_of::<BackendTlsPolicy>(&target);
+    policies.iter().any(|(entry, _)| entry.section.as_ref().is_none_or(|name| name == name_of(port)))
 }
 
 /// Returns the name of a Service port, which can be empty; `None` if there is no such port.

@@ -67,8 +67,8 @@ pub(crate) struct OurGateway {
     pub(crate) listeners: Vec<Arc<OurListener>>,
     /// The ListenerSets that name it as their parent, in the order of precedence.
     pub(crate) listener_sets: Vec<OurListenerSet>,
-    /// What becomes of the XTelemetryPolicies that target it.
-    pub(crate) telemetry_policies: Vec<telemetry::Verdict>,
+    /// The XTelemetryPolicy that decides for it.
+    pub(crate) telemetry_policy: Option<telemetry::Verdict>,
     /// What to run for it, but for routes and backends.
     pub(crate) plan: Plan,
     /// Remarks that have no place in a status.
@@ -87,11 +87,6 @@ impl OurGateway {
             self.listener_sets.iter().map(|set| (ParentKey::listener_set(set.key.clone()), &set.listeners));
         std::iter::once((ParentKey::gateway(key.clone()), &self.listeners)).chain(sets)
     }
-}
-
-/// Returns the Gateways that are ours.
-pub(crate) fn ours(gateways: &Gateways) -> impl Iterator<Item = (&ObjectKey, &OurGateway)> {
-    gateways.iter().filter_map(|(key, gateway)| Some((key, gateway.as_ref()?)))
 }
 
 /// Returns the parents that routes can attach to after a refresh, given those before it.
@@ -168,7 +163,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let (listeners, listener_sets) =
         listener_sets::merge(own, &sets.collect::<Vec<_>>(), is_served, refusal.as_ref());
     let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
-    let (no_collector, telemetry_policies) = telemetry::add_to(&mut config, context, key, &parameters);
+    let (no_collector, telemetry_policy) = telemetry::add_to(&mut config, context, key, &parameters);
     let unresolved =
         unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
     let infrastructure = inputs.settings.infrastructure.as_ref().filter(|_| refusal.is_none());
@@ -183,7 +178,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         client_certificate,
         listeners,
         listener_sets,
-        telemetry_policies,
+        telemetry_policy,
         plan: Plan { config: Arc::new(config), workload },
         notes,
     })

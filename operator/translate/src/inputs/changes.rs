@@ -12,6 +12,7 @@ use super::parents::Parents;
 use super::parsed::Parsed;
 use super::quotas::Usage;
 use super::slices::Slices;
+use super::targets::Targets;
 use super::{Dependency, Input, Inputs, Refreshed};
 use crate::snapshot::{Absence, Settings, Snapshot};
 
@@ -24,6 +25,7 @@ pub(crate) struct Previous {
     parsed: Parsed,
     usage: Usage,
     pub(super) slices: Slices,
+    pub(super) targets: Targets,
     /// Changes that are still to be translated, since they matter.
     changes: Changes,
 }
@@ -44,6 +46,7 @@ impl Previous {
         changes.compare([&previous, &self.objects]);
         let services = self.slices.refresh([&previous.endpoint_slices, &self.objects.endpoint_slices]);
         changes.note(services.iter().map(Subject::EndpointSlices));
+        changes.follow_policies(&mut self.targets, [&previous, &self.objects]);
         self.usage.refresh(&snapshot.settings.quotas, [&previous, &self.objects], &mut changes);
         changes
     }
@@ -92,6 +95,16 @@ impl Changes {
         let gateways: Vec<ObjectKey> = gateways.collect();
         // Few results depend on workloads, so those dependencies are checked each time.
         self.note(gateways.iter().map(Subject::ListenerSets).chain([Subject::Workloads]));
+    }
+
+    /// Updates the index for the policies that changed, and adds their old and new targets.
+    fn follow_policies(&mut self, index: &mut Targets, states: [&ObjectSet; 2]) {
+        let is_policy = |kind: &str| KindInfo::find(kind).is_some_and(|info| info.role == Role::Descendant);
+        for (kind, keys) in self.objects.iter().filter(|(kind, _)| is_policy(kind)) {
+            for target in keys.iter().flat_map(|key| index.refresh(kind, key, states)) {
+                self.topics.insert(Subject::Policies(kind, &target).topic());
+            }
+        }
     }
 
     pub(super) fn note<'a>(&mut self, subjects: impl IntoIterator<Item = Subject<'a>>) {

@@ -7,6 +7,7 @@ use postern_config::ObjectKey;
 
 use super::grants::Reference;
 use super::parents::ParentKey;
+use super::targets::Target;
 
 /// Something that stages read, and that can change.
 #[derive(Clone, Copy, Hash)]
@@ -21,6 +22,8 @@ pub(super) enum Subject<'a> {
     ListenerSets(&'a ObjectKey),
     /// The EndpointSlices of a Service.
     EndpointSlices(&'a ObjectKey),
+    /// The policies of a kind that name a target.
+    Policies(&'static str, &'a Target),
     /// The listeners of a parent.
     Parent(&'a ParentKey),
     /// What follows from an Ingress. Its routes do not copy its dependencies: it may have thousands of hosts.

@@ -10,6 +10,7 @@ pub(crate) mod parents;
 mod parsed;
 mod quotas;
 mod slices;
+pub(crate) mod targets;
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
@@ -31,6 +32,7 @@ use postern_config::{ObjectKey, RouteName};
 use quotas::Usage;
 use serde_json::Value;
 use slices::Slices;
+use targets::{Target, TargetEntry, Targets};
 
 use self::grants::{Grants, Reference, Referrer, TargetKind};
 use self::parents::{ParentKey, ParentListener, Parents};
@@ -51,6 +53,7 @@ pub(crate) struct Inputs<'a> {
     grants: OnceCell<Grants<'a>>,
     listener_sets: OnceCell<BTreeMap<ObjectKey, Vec<&'a ObjectKey>>>,
     slices: Slices,
+    targets: Targets,
     parsed: Parsed,
     usage: Usage,
     /// The dependencies of the result that is being computed, if there is one.
@@ -70,6 +73,7 @@ impl<'a> Inputs<'a> {
             grants: OnceCell::new(),
             listener_sets: OnceCell::new(),
             slices: previous.slices.clone(),
+            targets: previous.targets.clone(),
             parsed: previous.take_parsed(),
             usage: previous.take_usage(),
             dependencies: RefCell::new(None),
@@ -139,15 +143,24 @@ impl<'a> Inputs<'a> {
         self.slices.of(service).filter_map(|key| self.objects.endpoint_slices.get(&key)).map(Arc::as_ref)
     }
 
+    /// Returns each `targetRef` of the policies of a kind that names a target, with its policy. The result depends on these policies
+    /// and on no others.
+    pub(crate) fn policies_of<K: Input>(&self, target: &Target) -> Vec<(&TargetEntry, &'a Arc<K>)> {
+        self.read(Subject::Policies(K::KIND, target));
+        let entries = self.targets.of(K::KIND, target).into_iter();
+        entries.filter_map(|entry| Some((entry, K::objects(self.objects).get(&entry.policy)?))).collect()
+    }
+
+    /// Returns the targets of all policies of a kind, in order.
+    pub(crate) fn policy_targets<K: Input>(&self) -> Vec<&Target> {
+        self.read(Subject::Kind(K::KIND));
+        self.targets.all(K::KIND)
+    }
+
     /// Refuses a listener of a Gateway or ListenerSet, by its `place` there, or a route, whose place is 0, that is beyond a quota of its
     /// namespace. An object whose answer changes counts as changed, so nothing else has to be recorded.
     pub(crate) fn admit(&self, kind: &'static str, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
         self.usage.admit(kind, key, place)
-    }
-
-    /// Records that a result depends on the objects of a kind in a namespace, which somebody else has read for it.
-    pub(crate) fn depend_on<K: Input>(&self, namespace: &str) {
-        self.read(Subject::Namespace(K::KIND, namespace));
     }
 
     /// Records that a result depends on what follows from an Ingress.
@@ -156,11 +169,8 @@ impl<'a> Inputs<'a> {
     }
 
     /// Returns all objects of a kind in a namespace. Their statuses are not to be read, either.
-    pub(crate) fn in_namespace<K: Input>(
-        &self,
-        namespace: &str,
-    ) -> impl Iterator<Item = (&'a ObjectKey, &'a Arc<K>)> {
-        self.depend_on::<K>(namespace);
+    fn in_namespace<K: Input>(&self, namespace: &str) -> impl Iterator<Item = (&'a ObjectKey, &'a Arc<K>)> {
+        self.read(Subject::Namespace(K::KIND, namespace));
         let from = ObjectKey::new(namespace, "");
         let others = K::objects(self.objects).range(from.clone()..);
         others.take_while(move |(key, _)| key.namespace == from.namespace)

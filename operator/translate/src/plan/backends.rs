@@ -2,43 +2,19 @@
 
 use std::sync::Arc;
 
-use postern_api::types::{BackendTlsPolicy, BackendTrafficPolicy};
 use postern_config::{Backend, BackendKey, BackendKind, BackendTls, CertificateKey, Resource};
 
 use crate::backend;
 use crate::backend::x_backends::Destinations;
-use crate::inputs::{Inputs, Memo};
-use crate::policy::Attached;
-use crate::policy::backend_tls::{BackendTlsPolicies, TlsSetting, TlsSettings};
-use crate::policy::backend_traffic::BackendTrafficPolicies;
+use crate::inputs::Memo;
+use crate::policy::backend_tls::TlsSetting;
+use crate::policy::{Scope, backend_tls, backend_traffic};
 use crate::stage::Context;
 use crate::tls::authorities::Found;
 use crate::tls::certificates::Pair;
 
 /// The backends that any Gateway of ours forwards to.
 pub(crate) type ServedBackends = Memo<BackendKey, ServedBackend>;
-
-/// What decides how requests are sent to backends.
-pub(crate) struct Policies<'a> {
-    /// How to speak TLS with those of Services.
-    pub(crate) tls: BackendTlsPolicies<'a>,
-    /// How often to retry there, and whether clients stay with an endpoint.
-    pub(crate) traffic: BackendTrafficPolicies<'a>,
-    /// What XBackends ask for.
-    pub(crate) destinations: &'a Destinations,
-}
-
-impl<'a> Policies<'a> {
-    /// Sorts the policies by their targets.
-    pub(crate) fn new(context: &Context<'a>) -> Self {
-        let attached = Attached::new(context.inputs.all::<BackendTlsPolicy>());
-        Self {
-            tls: BackendTlsPolicies { attached, settings: context.results::<TlsSettings>() },
-            traffic: BackendTrafficPolicies::new(&context.inputs),
-            destinations: context.results::<Destinations>(),
-        }
-    }
-}
 
 /// A backend with all that it refers to, whichever Gateway forwards to it.
 #[derive(Debug)]
@@ -51,9 +27,10 @@ pub(crate) struct ServedBackend {
 
 impl ServedBackend {
     /// Resolves a backend that a route or a listener refers to; `None` for an XBackend that is gone.
-    pub(crate) fn new(inputs: &Inputs<'_>, key: &BackendKey, policies: &Policies<'_>) -> Option<Self> {
+    pub(crate) fn new(context: &Context<'_>, key: &BackendKey) -> Option<Self> {
+        let inputs = &context.inputs;
         if key.kind == BackendKind::XBackend {
-            let destination = policies.destinations.get(inputs, &key.object)?;
+            let destination = context.results::<Destinations>().get(inputs, &key.object)?;
             let (authorities, certificate) = destination.references();
             return Some(Self {
                 backend: destination.backend(inputs),
@@ -61,14 +38,12 @@ impl ServedBackend {
                 certificate: certificate.cloned(),
             });
         }
-        // Policies are for Services of their own namespace.
-        inputs.depend_on::<BackendTlsPolicy>(&key.object.namespace);
-        inputs.depend_on::<BackendTrafficPolicy>(&key.object.namespace);
-        let setting = policies.tls.of(inputs, key);
+        let scope = Scope::backend(inputs, key);
+        let setting = backend_tls::setting(context, &scope);
         let backend = with_tls(backend::with_endpoints(inputs, key), setting);
         let honored = setting.filter(|setting| setting.tls.is_ok());
         Some(Self {
-            backend: Arc::new(policies.traffic.apply(inputs, key, backend)),
+            backend: Arc::new(backend_traffic::apply(inputs, &scope, backend)),
             authorities: honored.map(|setting| setting.authorities.found.clone()).unwrap_or_default(),
             certificate: None,
         })

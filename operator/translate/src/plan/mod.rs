@@ -1,17 +1,17 @@
 //! Assembles the plan of each Gateway: its listeners, the routes that are attached to them, and the backends of those routes.
 
 mod assembly;
-pub(crate) mod backends;
+mod backends;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{BackendKey, ObjectKey, SharedMap};
+use postern_config::{BackendKey, BackendKind, ObjectKey, SharedMap};
 
 use self::assembly::Assembly;
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Inputs};
-use crate::plan::backends::{Policies, ServedBackend, ServedBackends};
+use crate::plan::backends::{ServedBackend, ServedBackends};
 use crate::route::RouteResults;
 use crate::route::owners::Owners;
 use crate::stage::{Context, Stage};
@@ -47,7 +47,6 @@ impl Plans {
         let (owners, touched) = (context.results::<Owners>(), context.changed::<Owners>());
         let routes = context.results::<RouteResults>();
         let changed = BTreeSet::from_iter(of_gateways.keys());
-        let policies = &Policies::new(context);
         let gateway = |key: &ObjectKey| gateways.peek(key)?.as_ref();
         for key in &changed {
             self.assembly(key).set_base(gateway(key).map(|it| it.plan.config.clone()).unwrap_or_default());
@@ -59,9 +58,9 @@ impl Plans {
         let mut outdated: BTreeSet<ObjectKey> =
             changed.iter().copied().chain(touched.keys()).cloned().collect();
         let needed = Vec::from_iter(outdated.iter().flat_map(|key| self.update_users(key))).into_iter();
-        let refreshed = self.backends.refresh(&context.inputs, &context.changes, needed, |key| {
-            ServedBackend::new(&context.inputs, key, policies)
-        });
+        let refreshed = self
+            .backends
+            .refresh(&context.inputs, &context.changes, needed, |key| ServedBackend::new(context, key));
         for backend in refreshed.keys() {
             for user in self.users.get(backend).cloned().unwrap_or_default() {
                 self.assembly(&user).touch_backend(backend);
@@ -82,6 +81,14 @@ impl Plans {
             let workload = same.unwrap_or_else(|| gateway.plan.workload.clone());
             self.of_gateways.insert(key, Plan { config, workload });
         }
+    }
+
+    /// Returns the ports of a Service or an XBackend that our Gateways forward to, each with those Gateways.
+    pub(crate) fn users(&self, kind: BackendKind, object: &ObjectKey) -> Vec<(&BackendKey, &[ObjectKey])> {
+        let first = BackendKey { kind, object: object.clone(), port: 0.into() };
+        let ports =
+            self.users.range(first..).take_while(|(key, _)| key.kind == kind && key.object == *object);
+        ports.map(|(key, gateways)| (key, gateways.as_slice())).collect()
     }
 
     fn assembly(&mut self, gateway: &ObjectKey) -> &mut Assembly {

@@ -1,11 +1,12 @@
 //! BackendTLSPolicy: how to speak TLS with the backends of a Service, and whom to trust.
 
-use postern_api::types::{BackendTlsPolicy, BackendTlsPolicySpec, Kind, Service};
-use postern_config::{BackendKey, BackendTls, ObjectKey};
+use postern_api::types::{BackendTlsPolicy, BackendTlsPolicySpec, Kind};
+use postern_config::{BackendTls, ObjectKey};
 
-use super::Attached;
+use super::{Merge, Policy, Scope, Unattached, effective, unattached};
 use crate::backend;
 use crate::inputs::grants::Referrer;
+use crate::inputs::targets::ObjectKind;
 use crate::inputs::{Changes, Inputs, Memo};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
@@ -43,19 +44,16 @@ pub(crate) struct TlsSetting {
     pub(crate) notes: Vec<Note>,
 }
 
-/// The BackendTLSPolicies of all Service ports.
-pub(crate) struct BackendTlsPolicies<'a> {
-    /// Those that decide.
-    pub(crate) attached: Attached<'a>,
-    /// What they ask for.
-    pub(crate) settings: &'a TlsSettings,
+impl Policy for BackendTlsPolicy {
+    type Object = Self;
+    const TARGETS: &[ObjectKind] = &[ObjectKind::Service];
+    const MERGE: Merge = Merge::Exclusive;
 }
 
-impl<'a> BackendTlsPolicies<'a> {
-    /// Returns what the policy asks for that decides for a Service port.
-    pub(crate) fn of(&self, inputs: &Inputs<'_>, backend: &BackendKey) -> Option<&'a TlsSetting> {
-        self.settings.get(inputs, self.attached.deciding(inputs, backend)?)
-    }
+/// Returns the setting of the policy that decides for a Service port.
+pub(crate) fn setting<'a>(context: &Context<'a>, port: &Scope<'_>) -> Option<&'a TlsSetting> {
+    let policy = effective::<BackendTlsPolicy>(&context.inputs, port).pop()?;
+    context.results::<TlsSettings>().get(&context.inputs, policy.key)
 }
 
 /// Resolves what a policy asks for.
@@ -78,21 +76,9 @@ fn unknown(spec: &BackendTlsPolicySpec) -> Option<&String> {
 
 /// Notes what has no effect. No status can say it: a policy without an effect on any Gateway has none.
 fn notes(inputs: &Inputs<'_>, key: &ObjectKey, spec: &BackendTlsPolicySpec) -> Vec<Note> {
-    let targets = spec.target_refs.iter().filter_map(|target| {
-        let Some(name) = target.service() else {
-            let (group, kind) = (&target.group, &target.kind);
-            return Some(format!(
-                "the target {kind} of group `{group}` has no effect: only core Services do"
-            ));
-        };
-        let service = ObjectKey::new(&*key.namespace, name);
-        inputs.get::<Service>(&service).is_none().then(|| {
-            let hint = inputs.nearest::<Service>(&service);
-            format!("the target Service `{service}` does not exist, so it has no effect{hint}")
-        })
-    });
+    let targets = unattached::<BackendTlsPolicy>(inputs, &key.namespace, &spec.target_refs);
     let options: Vec<&str> = spec.options.keys().map(String::as_str).collect();
     let options = (!options.is_empty()).then(|| format!("`options` have no effect: {}", options.join(", ")));
     let note = |message| Note { kind: BackendTlsPolicySpec::KIND, object: key.clone(), message };
-    targets.chain(options).map(note).collect()
+    targets.into_iter().map(Unattached::into_message).chain(options).map(note).collect()
 }

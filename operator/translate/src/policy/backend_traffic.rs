@@ -7,34 +7,30 @@ use postern_api::durations;
 use postern_api::types::{
     BackendTrafficPolicy, BackendTrafficPolicySpec, Kind, RequestRate, RetryBudgetDetails, RetryConstraint,
 };
-use postern_config::{Backend, BackendKey, ObjectKey, RetryBudget, SessionPersistence};
+use postern_config::{Backend, ObjectKey, RetryBudget, SessionPersistence};
 
-use super::Attached;
+use super::{Merge, Policy, Scope, effective};
 use crate::backend::session_persistence;
 use crate::inputs::Inputs;
+use crate::inputs::targets::ObjectKind;
 use crate::refusal::{Reason, Refusal};
 
-/// The XBackendTrafficPolicies of all Services.
-pub(crate) struct BackendTrafficPolicies<'a>(pub(crate) Attached<'a>);
+impl Policy for BackendTrafficPolicy {
+    type Object = Self;
+    const TARGETS: &[ObjectKind] = &[ObjectKind::Service];
+    const MERGE: Merge = Merge::Exclusive;
+}
 
-impl<'a> BackendTrafficPolicies<'a> {
-    /// Sorts the policies by their targets.
-    pub(crate) fn new(inputs: &Inputs<'a>) -> Self {
-        Self(Attached::new(inputs.all::<BackendTrafficPolicy>()))
-    }
-
-    /// Returns a Service port as the policy wants it that decides for it.
-    ///
-    /// A limit on retries that cannot be honored permits none: it was written to protect the backend.
-    pub(crate) fn apply(&self, inputs: &Inputs<'_>, key: &BackendKey, backend: Backend) -> Backend {
-        let Some(policy) = self.0.deciding(inputs, key) else { return backend };
-        let Some(spec) = inputs.get::<BackendTrafficPolicy>(policy) else { return backend };
-        let constraint = spec.retry_constraint.as_ref();
-        Backend {
-            retry_budget: constraint.map(|constraint| budget(constraint).unwrap_or(NO_RETRIES)),
-            session_persistence: persistence(policy, spec).and_then(Result::ok),
-            ..backend
-        }
+/// Adds the settings of the policy that decides for a Service port to its backend.
+///
+/// A limit on retries that cannot be honored permits none: it was written to protect the backend.
+pub(crate) fn apply(inputs: &Inputs<'_>, port: &Scope<'_>, backend: Backend) -> Backend {
+    let Some(policy) = effective::<BackendTrafficPolicy>(inputs, port).pop() else { return backend };
+    let spec = &policy.object.spec;
+    Backend {
+        retry_budget: spec.retry_constraint.as_ref().map(|it| budget(it).unwrap_or(NO_RETRIES)),
+        session_persistence: persistence(policy.key, spec).and_then(Result::ok),
+        ..backend
     }
 }
 

@@ -1,5 +1,6 @@
 //! Builds the statuses of objects from the results of the other stages.
 
+mod ancestors;
 mod classes;
 mod descendants;
 mod expiries;
@@ -8,6 +9,7 @@ mod grants;
 mod ingresses;
 mod listener_sets;
 mod parents;
+pub(crate) mod policies;
 mod routes;
 
 pub(crate) use classes::ClassStatuses;

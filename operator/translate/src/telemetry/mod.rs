@@ -25,21 +25,21 @@ use crate::refusal::{Reason, Refusal};
 use crate::stage::Context;
 
 /// Adds the settings to the configuration of a Gateway. Returns why it is served without a collector that its parameters name, and
-/// what becomes of each policy.
+/// the policy that decides for it.
 pub(crate) fn add_to(
     config: &mut Config,
     context: &Context<'_>,
     gateway: &ObjectKey,
     parameters: &GatewayParameters,
-) -> (Option<Refusal>, Vec<Verdict>) {
+) -> (Option<Refusal>, Option<Verdict>) {
     let (inputs, destinations) = (&context.inputs, context.results::<Destinations>());
     let wanted = parameters.spec.telemetry.clone().unwrap_or_default();
     config.log_level.extend(wanted.log_level.map(|level| ("data-plane".into(), Arc::new(log_level(level)))));
     config.metrics.extend(wanted.metrics.map(|wanted| ("data-plane".into(), Arc::new(metrics(&wanted)))));
     let of_parameters = wanted.tracing.unwrap_or_default();
-    let mut verdicts = policy::judge(inputs, gateway, parameters);
-    let tracing = match verdicts.first_mut().filter(|first| first.decides()) {
-        Some(first) => Ok(first.tracing(inputs, gateway, &of_parameters)),
+    let mut verdict = policy::judge(inputs, gateway, parameters);
+    let tracing = match verdict.as_mut().filter(|it| it.decides()) {
+        Some(verdict) => Ok(verdict.tracing(inputs, gateway, &of_parameters)),
         None => tracing(inputs, destinations, gateway, &parameters.tracing_namespace, &of_parameters),
     };
     let without =
@@ -61,7 +61,7 @@ pub(crate) fn add_to(
         });
         config.access_log.insert("requests".into(), Arc::new(access_log(wanted, export)));
     }
-    (unresolved, verdicts)
+    (unresolved, verdict)
 }
 
 /// Returns how parameters of a namespace have the requests to a Gateway traced, if they do.

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use postern_api::types::{
-    AttributeSourceType, GROUP, GatewaySpec, Kind, PolicyMode, PolicyProvider, PolicyTargetReference,
-    PolicyTracing, SpanAttribute, TelemetryPolicy, TelemetryPolicySpec, TracingParameters,
+    AttributeSourceType, Kind, PolicyMode, PolicyProvider, PolicyTracing, SpanAttribute, TelemetryPolicy,
+    TelemetryPolicySpec, TracingParameters,
 };
 use postern_config::{AttributeSource, ObjectKey, Otlp, Tracing};
 use serde_json::json;
@@ -13,48 +13,48 @@ use super::{provider, rate, settings};
 use crate::backend;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
+use crate::inputs::targets::ObjectKind;
 use crate::parameters::GatewayParameters;
+use crate::policy::{AttachedPolicy, Merge, Policy, Scope, effective};
 use crate::refusal::{Reason, Refusal};
 
 /// The most attributes that a policy may add. The API has no limit, and spans wait in memory.
 const MAX_ATTRIBUTES: usize = 16;
 
-/// What becomes of a policy at a Gateway.
+impl Policy for TelemetryPolicy {
+    type Object = Self;
+    const TARGETS: &[ObjectKind] = &[ObjectKind::Gateway];
+    const HAS_SECTIONS: bool = false;
+    const MERGE: Merge = Merge::Exclusive;
+
+    fn conflict(earlier: &AttachedPolicy<'_, Self>, _: &AttachedPolicy<'_, Self>) -> Option<Refusal> {
+        let first = earlier.key;
+        Some(Reason::Conflicted.because(format!(
+            "XTelemetryPolicy `{first}` is for the same Gateway, and comes first: remove one of them"
+        )))
+    }
+}
+
+/// The policy that decides for a Gateway, and its problems there.
 #[derive(Debug)]
 pub(crate) struct Verdict {
     pub(crate) key: ObjectKey,
-    pub(crate) policy: Arc<TelemetryPolicy>,
+    policy: Arc<TelemetryPolicy>,
     /// Why it has no effect.
     pub(crate) refusal: Option<Refusal>,
     /// Why its collector cannot be found.
     pub(crate) unresolved: Option<Refusal>,
 }
 
-/// Judges the policies that target a Gateway, in the order of precedence.
+/// Judges the policy that decides for a Gateway, if there is one.
 pub(super) fn judge(
     inputs: &Inputs<'_>,
     gateway: &ObjectKey,
     parameters: &GatewayParameters,
-) -> Vec<Verdict> {
-    let is_gateway = |it: &PolicyTargetReference| {
-        (&*it.group, &*it.kind, &it.name) == (GROUP, GatewaySpec::KIND, &gateway.name)
-    };
-    let all = inputs.in_namespace::<TelemetryPolicy>(&gateway.namespace);
-    let mut all: Vec<_> = all.filter(|(_, policy)| policy.spec.target_refs.iter().any(is_gateway)).collect();
-    // Those of one age keep the order of their names.
-    all.sort_by_key(|(_, policy)| policy.metadata.creation_timestamp.as_ref().map(|time| time.0));
-    let verdicts = all.iter().map(|&(key, policy)| {
-        let refusal = match all[0].0 {
-            first if first == key => {
-                invalid(&policy.spec, parameters).map(|why| Reason::Invalid.because(why))
-            }
-            first => Some(Reason::Conflicted.because(format!(
-                "XTelemetryPolicy `{first}` is for the same Gateway, and comes first: remove one of them"
-            ))),
-        };
-        Verdict { key: key.clone(), policy: policy.clone(), refusal, unresolved: None }
-    });
-    verdicts.collect()
+) -> Option<Verdict> {
+    let policy = effective::<TelemetryPolicy>(inputs, &Scope::gateway(gateway)).pop()?;
+    let refusal = invalid(&policy.object.spec, parameters).map(|why| Reason::Invalid.because(why));
+    Some(Verdict { key: policy.key.clone(), policy: policy.object.clone(), refusal, unresolved: None })
 }
 
 /// Returns why a policy cannot be honored.

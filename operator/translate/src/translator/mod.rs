@@ -1,5 +1,8 @@
 //! Lists the stages of translation and runs them in order.
 
+#[cfg(test)]
+mod policy_tests;
+
 use crate::backend::x_backends::Destinations;
 use crate::gateway::listener_sets::ListenerSets;
 use crate::gateway::{GatewayListeners, Gateways};

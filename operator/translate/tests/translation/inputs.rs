@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 /// Stages read objects through `Inputs`, which records what they ask: nothing else may get at them.
 #[test]
 fn stages_read_objects_through_inputs() {
-    let allowed = ["inputs", "kinds", "manifest", "snapshot", "workload"];
+    let allowed = ["inputs", "snapshot", "workload"];
     for (module, text) in sources(Path::new("src")) {
         let reads = text.contains("ObjectSet") || text.contains("snapshot.objects");
         assert!(!reads || allowed.contains(&module.as_str()), "{module} reads objects past Inputs");
@@ -21,7 +21,7 @@ fn sources(root: &Path) -> Vec<(String, String)> {
         if path.is_dir() {
             let entries = std::fs::read_dir(&path).expect("a folder of sources");
             files.extend(entries.map(|entry| entry.expect("readable").path()));
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
+        } else if path.extension().is_some_and(|extension| extension == "rs") && !is_test(&path) {
             let inside: PathBuf = path.strip_prefix(root).expect("below it").with_extension("");
             let module = inside.iter().next().expect("a file").to_string_lossy().into_owned();
             let text = std::fs::read_to_string(&path).expect("readable");
@@ -30,4 +30,9 @@ fn sources(root: &Path) -> Vec<(String, String)> {
         }
     }
     sources
+}
+
+/// Returns whether a file holds only unit tests, which build the objects that they translate.
+fn is_test(path: &Path) -> bool {
+    path.to_string_lossy().ends_with("_tests.rs")
 }

@@ -18,7 +18,7 @@ pub struct PolicyTargetReference {
     pub kind: String,
     /// Name of the target.
     pub name: String,
-    /// A part of the target, which is a port of a Service; all of it by default.
+    /// A listener, rule or port of the target; all of it by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub section_name: Option<SectionName>,
     /// Fields of a newer API.
@@ -35,11 +35,6 @@ impl PolicyTargetReference {
     /// Returns the part that it targets; `None` is all of the target.
     pub fn section(&self) -> Option<&str> {
         self.section_name.as_deref().filter(|name| !name.is_empty())
-    }
-
-    /// Returns whether it targets this port of this Service.
-    pub fn covers(&self, service: &str, port_name: &str) -> bool {
-        self.service() == Some(service) && self.section().is_none_or(|name| name == port_name)
     }
 }
 

@@ -1,0 +1,137 @@
+//! Finds the policies of a kind that cover a scope, in order of precedence, and those that are refused at a target.
+
+use std::sync::Arc;
+
+use postern_config::ObjectKey;
+
+use super::{Merge, Policy, Scope, target};
+use crate::inputs::targets::{Target, TargetEntry};
+use crate::inputs::{Input, Inputs};
+use crate::refusal::Refusal;
+
+/// A policy at one of its targets.
+pub(crate) struct AttachedPolicy<'i, P: Policy> {
+    /// The namespace and name of the policy.
+    pub(crate) key: &'i ObjectKey,
+    /// The policy. Its status is not to be read, since a change of it invalidates nothing.
+    pub(crate) object: &'i Arc<P::Object>,
+    /// The object that it is attached to.
+    pub(crate) target: &'i Target,
+    /// The listener, rule or port that it covers; `None` is the whole target.
+    pub(crate) section: Option<&'i str>,
+}
+
+impl<'i, P: Policy> AttachedPolicy<'i, P> {
+    /// Returns its place among the policies of its target. An object from a file that has no creation time counts as the oldest.
+    fn precedence(&self) -> (bool, i64, &'i ObjectKey, Option<&'i str>) {
+        let created = self.object.metadata().creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
+        (self.section.is_none(), created, self.key, self.section)
+    }
+
+    fn covers(&self, section: Option<&str>) -> bool {
+        self.section.is_none() || self.section == section
+    }
+}
+
+/// Returns the policies of a kind that are in force in a scope, in order of precedence: at most one if the kind is exclusive.
+///
+/// A policy that targets several levels of the scope is returned for each. The result depends only on the policies that name a target
+/// of the scope, and for guards that name a section, on that target.
+pub(crate) fn effective<'i, P: Policy>(
+    inputs: &'i Inputs<'_>,
+    scope: &Scope<'_>,
+) -> Vec<AttachedPolicy<'i, P>> {
+    let mut all = Vec::new();
+    for (target, section) in scope.0.iter().rev() {
+        let mut attached = Attached::<P>::new(inputs, target);
+        if P::MERGE == Merge::Guards {
+            attached.widen(inputs);
+        }
+        all.extend(attached.0.into_iter().filter(|policy| policy.covers(*section)));
+    }
+    if P::MERGE == Merge::Exclusive {
+        all.truncate(1);
+    }
+    all
+}
+
+/// The policies of one kind that name one target or a section of it, in order of precedence.
+pub(crate) struct Attached<'i, P: Policy>(Vec<AttachedPolicy<'i, P>>);
+
+impl<'i, P: Policy> Attached<'i, P> {
+    /// Finds the policies of a target. There are none if the kind cannot target it.
+    pub(crate) fn new(inputs: &'i Inputs<'_>, target: &Target) -> Self {
+        let is_supported = P::TARGETS.contains(&target.kind);
+        let entries = if is_supported { inputs.policies_of::<P::Object>(target) } else { Vec::new() };
+        let policy = |(entry, object): (&'i TargetEntry, &'i Arc<P::Object>)| AttachedPolicy {
+            key: &entry.policy,
+            object,
+            target: &entry.target,
+            section: entry.section.as_deref().filter(|_| P::HAS_SECTIONS),
+        };
+        let mut attached = Self(entries.into_iter().map(policy).collect());
+        attached.sort();
+        attached
+    }
+
+    /// Returns the sections that the policies name, each once. They need not exist.
+    pub(crate) fn named_sections(&self) -> Vec<&'i str> {
+        let mut names = Vec::from_iter(self.0.iter().filter_map(|policy| policy.section));
+        names.sort_unstable();
+        names.dedup();
+        names
+    }
+
+    /// Returns the policies whose status has to mention a Gateway that serves `section` of the target, each with why it is not
+    /// accepted there. Those are the policies that cover the section, and those that name a section that does not exist.
+    pub(crate) fn verdicts(
+        &self,
+        inputs: &Inputs<'_>,
+        section: Option<&str>,
+    ) -> Vec<(&AttachedPolicy<'i, P>, Option<Refusal>)> {
+        let sections = self.existing_sections(inputs);
+        let mut covering: Vec<&AttachedPolicy<'i, P>> = Vec::new();
+        let mut verdicts = Vec::new();
+        for policy in &self.0 {
+            let missing =
+                policy.section.and_then(|name| target::missing_section(policy.target, &sections, name));
+            if let Some(mut refusal) = missing {
+                if P::MERGE == Merge::Guards {
+                    refusal.message +=
+                        &format!(". The policy covers all of the {}", policy.target.kind.as_str());
+                }
+                verdicts.push((policy, Some(refusal)));
+                continue;
+            }
+            // A policy for the whole target decides for the other sections, and is in no conflict with one for this section.
+            let is_overridden = covering.first().is_some_and(|first| first.section != policy.section);
+            if !policy.covers(section) || (P::MERGE == Merge::Exclusive && is_overridden) {
+                continue;
+            }
+            let mut rivals = covering.iter().filter(|earlier| earlier.section == policy.section);
+            verdicts.push((policy, rivals.find_map(|earlier| P::conflict(earlier, policy))));
+            covering.push(policy);
+        }
+        verdicts
+    }
+
+    /// Makes the policies that name a missing section cover the whole target.
+    fn widen(&mut self, inputs: &Inputs<'_>) {
+        let sections = self.existing_sections(inputs);
+        for policy in &mut self.0 {
+            policy.section = policy.section.filter(|name| sections.contains(name));
+        }
+        self.sort();
+    }
+
+    /// Returns the sections of the target. The target is read only if a policy names a section, so that nothing else depends on it.
+    fn existing_sections<'a>(&self, inputs: &Inputs<'a>) -> Vec<&'a str> {
+        let naming = self.0.iter().find(|policy| policy.section.is_some());
+        naming.and_then(|policy| target::sections(inputs, policy.target)).unwrap_or_default()
+    }
+
+    fn sort(&mut self) {
+        self.0.sort_unstable_by_key(AttachedPolicy::precedence);
+        self.0.dedup_by_key(|policy| policy.precedence());
+    }
+}

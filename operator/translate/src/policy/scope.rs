@@ -1,0 +1,62 @@
+//! The targets and sections that a request passes, for looking up the policies that cover it.
+
+use postern_api::types::{GatewaySpec, Kind};
+use postern_config::{BackendKey, BackendKind, ObjectKey, RouteName, Transport};
+
+use crate::backend;
+use crate::inputs::Inputs;
+use crate::inputs::parents::ParentListener;
+use crate::inputs::targets::{ObjectKind, Target};
+
+/// The objects that a request passes, from the most general one on, each with the name of the section that it passes there.
+#[derive(Debug, Default)]
+pub(crate) struct Scope<'s>(pub(super) Vec<(Target, Option<&'s str>)>);
+
+impl<'s> Scope<'s> {
+    /// Returns the scope of a Gateway as a whole.
+    pub(crate) fn gateway(key: &ObjectKey) -> Self {
+        Self::default().then(ObjectKind::Gateway, key, None)
+    }
+
+    /// Returns the scope of a listener. A `sectionName` on a Gateway names one of its own listeners, never one of a ListenerSet.
+    #[cfg_attr(not(test), expect(dead_code, reason = "only tests define a kind that targets listeners"))]
+    pub(crate) fn listener(listener: &'s ParentListener) -> Self {
+        let (parent, name) = (&listener.key.parent, Some(listener.key.name.as_str()));
+        if parent.kind == GatewaySpec::KIND {
+            Self::default().then(ObjectKind::Gateway, &parent.key, name)
+        } else {
+            Self::gateway(&listener.gateway).then(ObjectKind::ListenerSet, &parent.key, name)
+        }
+    }
+
+    /// Narrows the scope to a rule of a route. `rule` is `None` for a rule without a name, and for the route as a whole.
+    #[cfg_attr(not(test), expect(dead_code, reason = "only tests define a kind that targets routes"))]
+    pub(crate) fn rule(self, route: &RouteName, rule: Option<&'s str>) -> Self {
+        self.then(ObjectKind::Route(route.kind), &route.key, rule)
+    }
+
+    /// Returns the scope of a backend. No policy covers a Service port that is missing or is for UDP, since all are about connections.
+    pub(crate) fn backend(inputs: &'s Inputs<'_>, key: &BackendKey) -> Self {
+        match key.kind {
+            BackendKind::XBackend => Self::default().then(ObjectKind::XBackend, &key.object, None),
+            BackendKind::Service => match tcp_port_name(inputs, key) {
+                Some(port) => Self::default().then(ObjectKind::Service, &key.object, Some(port)),
+                None => Self::default(),
+            },
+        }
+    }
+
+    /// Returns the most specific target with its section; `None` if no policy can cover the scope.
+    pub(crate) fn innermost(&self) -> Option<&(Target, Option<&'s str>)> {
+        self.0.last()
+    }
+
+    fn then(mut self, kind: ObjectKind, key: &ObjectKey, section: Option<&'s str>) -> Self {
+        self.0.push((Target { kind, key: key.clone() }, section));
+        self
+    }
+}
+
+fn tcp_port_name<'a>(inputs: &Inputs<'a>, key: &BackendKey) -> Option<&'a str> {
+    (key.port.transport == Transport::Tcp).then(|| backend::port_name(inputs, key))?
+}

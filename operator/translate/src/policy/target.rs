@@ -1,0 +1,114 @@
+//! Looks up whether the target of a policy exists, and which sections it has.
+
+use postern_api::kinds::RouteObject;
+use postern_api::types::{
+    Gateway, GrpcRoute, HttpRoute, Listener, ListenerSet, PolicyTargetReference, Service, TcpRoute, TlsRoute,
+    UdpRoute, XBackend,
+};
+use postern_config::{RouteKind, RouteName};
+
+use super::Policy;
+use crate::backend;
+use crate::inputs::Inputs;
+use crate::inputs::targets::{ObjectKind, Target};
+use crate::refusal::{Reason, Refusal, quoted};
+
+/// Returns the names of the sections of a target; `None` if the target does not exist.
+pub(super) fn sections<'a>(inputs: &Inputs<'a>, target: &Target) -> Option<Vec<&'a str>> {
+    let key = &target.key;
+    let names = |listeners: &'a [Listener]| listeners.iter().map(|it| it.name.as_str()).collect();
+    let mut sections: Vec<&str> = match target.kind {
+        ObjectKind::Gateway => names(&inputs.get::<Gateway>(key)?.listeners),
+        ObjectKind::ListenerSet => names(&inputs.get::<ListenerSet>(key)?.listeners),
+        ObjectKind::Route(kind) => rule_names(inputs.route(&RouteName { key: key.clone(), kind })?.object),
+        ObjectKind::Service => inputs.get::<Service>(key).map(|_| backend::port_names(inputs, key))?,
+        ObjectKind::XBackend => inputs.get::<XBackend>(key).map(|_| Vec::new())?,
+    };
+    sections.retain(|name| !name.is_empty());
+    Some(sections)
+}
+
+fn rule_names(route: RouteObject<'_>) -> Vec<&str> {
+    match route {
+        RouteObject::GrpcRoute(it) => it.spec.rules.iter().filter_map(|rule| rule.name.as_deref()).collect(),
+        RouteObject::HttpRoute(it) => it.spec.rules.iter().filter_map(|rule| rule.name.as_deref()).collect(),
+        RouteObject::TcpRoute(it) => it.spec.rules.iter().filter_map(|rule| rule.name.as_deref()).collect(),
+        RouteObject::TlsRoute(it) => it.spec.rules.iter().filter_map(|rule| rule.name.as_deref()).collect(),
+        RouteObject::UdpRoute(it) => it.spec.rules.iter().filter_map(|rule| rule.name.as_deref()).collect(),
+    }
+}
+
+/// Refuses a `sectionName` that is not among the `sections` of its target: "the Policy must fail to attach".
+pub(super) fn missing_section(target: &Target, sections: &[&str], wanted: &str) -> Option<Refusal> {
+    (!sections.contains(&wanted)).then(|| {
+        let there = if sections.is_empty() { "none with a name".into() } else { quoted(sections) };
+        let noun = target.kind.section_noun();
+        Reason::TargetNotFound.because(format!("{target} has no {noun} named `{wanted}`: it has {there}"))
+    })
+}
+
+/// A `targetRef` that leads nowhere. It has no ancestor in whose status to report it, so the kind makes a note of it.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub(crate) enum Unattached {
+    /// The policy cannot target the kind. The text is a message for the author.
+    UnsupportedKind(String),
+    /// The object does not exist. The text is a message for the author.
+    MissingTarget(String),
+}
+
+impl Unattached {
+    /// Returns the message for the author.
+    pub(crate) fn into_message(self) -> String {
+        let (Self::UnsupportedKind(message) | Self::MissingTarget(message)) = self;
+        message
+    }
+}
+
+/// Returns the `targetRefs` of a policy in `namespace` that lead nowhere. A missing section is not among them: it is reported in the
+/// status, at the ancestors of its target.
+pub(crate) fn unattached<P: Policy>(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    references: &[PolicyTargetReference],
+) -> Vec<Unattached> {
+    let unattached = |reference: &PolicyTargetReference| {
+        let Some(target) = Target::named(reference, namespace).filter(|it| P::TARGETS.contains(&it.kind))
+        else {
+            return Some(unsupported(reference, P::TARGETS));
+        };
+        sections(inputs, &target).is_none().then(|| {
+            let hint = nearest(inputs, &target);
+            Unattached::MissingTarget(format!(
+                "the target {target} does not exist, so it has no effect{hint}"
+            ))
+        })
+    };
+    references.iter().filter_map(unattached).collect()
+}
+
+fn unsupported(reference: &PolicyTargetReference, supported: &[ObjectKind]) -> Unattached {
+    let plural = |kind: &ObjectKind| {
+        let core = if kind.group().is_empty() { "core " } else { "" };
+        format!("{core}{}s", kind.as_str())
+    };
+    let (group, kind) = (&reference.group, &reference.kind);
+    let supported = Vec::from_iter(supported.iter().map(plural)).join(", ");
+    Unattached::UnsupportedKind(format!(
+        "the target {kind} of group `{group}` has no effect: only {supported} do"
+    ))
+}
+
+/// Returns a hint at the object that a missing target was most likely meant to be, or an empty string.
+fn nearest(inputs: &Inputs<'_>, Target { kind, key }: &Target) -> String {
+    match kind {
+        ObjectKind::Gateway => inputs.nearest::<Gateway>(key),
+        ObjectKind::ListenerSet => inputs.nearest::<ListenerSet>(key),
+        ObjectKind::Route(RouteKind::Grpc) => inputs.nearest::<GrpcRoute>(key),
+        ObjectKind::Route(RouteKind::Http) => inputs.nearest::<HttpRoute>(key),
+        ObjectKind::Route(RouteKind::Tcp) => inputs.nearest::<TcpRoute>(key),
+        ObjectKind::Route(RouteKind::Tls) => inputs.nearest::<TlsRoute>(key),
+        ObjectKind::Route(RouteKind::Udp) => inputs.nearest::<UdpRoute>(key),
+        ObjectKind::Service => inputs.nearest::<Service>(key),
+        ObjectKind::XBackend => inputs.nearest::<XBackend>(key),
+    }
+}
