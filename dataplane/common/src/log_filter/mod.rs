@@ -23,19 +23,25 @@ fn parse(text: &str, default: LevelFilter, moved: &[(&str, &str)]) -> EnvFilter 
         .map(|directive| directive.split_at(directive.find(['[', '=']).unwrap_or(directive.len())))
         .collect();
     let is_released = |target: &str| moved.iter().any(|(old, _)| old.starts_with(target));
+    // A directive that names no released module was written for the present paths, and decides.
+    let is_decided =
+        |new: &str| directives.iter().any(|(target, _)| new.starts_with(target) && !is_released(target));
+    let undecided = || moved.iter().filter(|(_, new)| !is_decided(new));
+    // As in `EnvFilter`, a target is a prefix of the text, and the longest one decides.
+    let directive_for = |old: &str| {
+        directives.iter().filter(|(target, _)| old.starts_with(target)).max_by_key(|(target, _)| target.len())
+    };
+    let needs_directive = |old: &str, new: &str| directive_for(old).is_some_and(|it| !new.starts_with(it.0));
+    let added: Vec<&str> =
+        undecided().filter(|(old, new)| needs_directive(old, new)).map(|it| it.1).collect();
+    let global =
+        directives.iter().rfind(|(word, rest)| rest.is_empty() && word.parse::<LevelFilter>().is_ok());
+    let global = format!("={}", global.map_or("off", |(level, _)| level));
+
     let mut text = text.to_owned();
-    for (old, new) in moved {
-        // A directive that names no released module was written for the present paths, and decides.
-        if directives.iter().any(|(target, _)| new.starts_with(target) && !is_released(target)) {
-            continue;
-        }
-        // As in `EnvFilter`, a target is a prefix of the text, and the longest one decides.
-        let matching = directives.iter().filter(|(target, _)| old.starts_with(target));
-        if let Some((_, rest)) =
-            matching.max_by_key(|(target, _)| target.len()).filter(|it| !new.starts_with(it.0))
-        {
-            text += &format!(",{new}{rest}");
-        }
+    // An added directive also selects the modules that have moved below its target, so each of those gets its own.
+    for (old, new) in undecided().filter(|(_, new)| added.iter().any(|target| new.starts_with(target))) {
+        text += &format!(",{new}{}", directive_for(old).map_or(&*global, |(_, rest)| rest));
     }
     builder.parse_lossy(text)
 }
@@ -51,6 +57,7 @@ mod tests {
         ("app::cluster::watch", "core::watch"),
         ("app::cluster::push", "core::channel"),
         ("core::channel::tls", "core::channel::tls"),
+        ("app::cluster::discover", "core::watch::discover"),
     ];
 
     /// Returns whether `core::watch` and `core::channel` log at the level debug.
@@ -78,6 +85,20 @@ mod tests {
             ("core=warn,app::cluster::watch=debug", (true, false)),
         ] {
             assert_eq!(debugs(text), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn module_that_has_moved_below_another_keeps_its_own_level() {
+        for (text, expected) in [
+            ("info,app::cluster::watch=off", true),
+            ("app::cluster=info,app::cluster::watch=off", true),
+            ("warn,app::cluster::watch=debug", false),
+            ("app::cluster::watch=debug", false),
+        ] {
+            let subscriber = tracing_subscriber::registry().with(parse(text, LevelFilter::INFO, MOVED));
+            let informs = || tracing::enabled!(target: "core::watch::discover", Level::INFO);
+            assert_eq!(tracing::subscriber::with_default(subscriber, informs), expected, "{text}");
         }
     }
 }
