@@ -31,8 +31,9 @@ stale() {
 made() { echo "$made_of" >"$made"; }
 
 kubernetes=$("$here/prebuilt" kubernetes "${POSTERN_KUBERNETES:-}")
-coredns=$("$here/prebuilt" coredns)/coredns
 archive=$("$here/tool" archive)
+# conda-forge has CoreDNS 1.8, which crashes on the EndpointSlices of the suite `convergence`.
+coredns=$("$here/tool" coredns)
 # conda-forge and Debian 12 have etcd 3.4, with which the API server can neither stream lists nor answer them from its cache.
 kubenode=$("$here/tool" kubenode)
 
