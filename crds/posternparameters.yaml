@@ -1,4 +1,4 @@
-# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo test -p postern-translate --test crds`.
+# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo test -p postern-translate --test translation crds`.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -95,6 +95,14 @@ spec:
                     maximum: 3600
                     minimum: 1
                     type: integer
+                  logLevel:
+                    description: "Deprecated: use `telemetry.logLevel`, which wins if one object sets both."
+                    enum:
+                    - Error
+                    - Warn
+                    - Info
+                    - Debug
+                    type: string
                   proxyProtocol:
                     description: >-
                       Requires the PROXY protocol (version 1 or 2), by which load balancers tell the

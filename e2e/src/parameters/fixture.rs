@@ -13,7 +13,7 @@ use kube::core::discovery::ApiResource;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use crate::cluster::{CONTROLLER, Cluster, Error, FIELD_MANAGER, observe, wait_for};
+use crate::cluster::{CONTROLLER, Cluster, Error, FIELD_MANAGER, is_true, observe, wait_for};
 use crate::load::{Target, wait_for_response};
 use crate::manifests::{self, echo, gateway};
 use crate::request;
@@ -68,6 +68,11 @@ impl Fixture {
         let all = self.api("postern.dev", "v1alpha1", "PosternParameters");
         all.patch(name, &params, &Patch::Apply(&object)).await?;
         Ok(())
+    }
+
+    /// Returns the spec of parameters as the API server has stored it.
+    pub async fn stored_parameters(&self, name: &str) -> Result<Value, Error> {
+        Ok(self.api("postern.dev", "v1alpha1", "PosternParameters").get(name).await?.data["spec"].take())
     }
 
     pub async fn delete_parameters(&self, name: &str) -> Result<(), Error> {
@@ -130,6 +135,12 @@ impl Fixture {
         gateway: &str,
     ) -> Result<bool, Error> {
         Ok(self.api(group, version, kind).get_opt(&generated_name(gateway)).await?.is_some())
+    }
+
+    /// Returns whether a Gateway is accepted in its current generation.
+    pub async fn is_accepted(&self, gateway: &str) -> Result<bool, Error> {
+        let found = self.cluster.gateway_api("Gateway", NAMESPACE).get(gateway).await?;
+        Ok(is_true(&found.data["status"]["conditions"], "Accepted", found.metadata.generation))
     }
 
     /// Waits until the Gateway is refused for its parameters, and returns the message.
@@ -214,11 +225,16 @@ impl Fixture {
 
     /// Returns whether a pod has logged a request.
     pub async fn writes_access_log(&self, gateway: &str) -> Result<bool, Error> {
-        let pods = Api::<Pod>::namespaced(self.cluster.client.clone(), NAMESPACE);
         // Lines are buffered for a moment.
         sleep(Duration::from_secs(3)).await;
+        self.has_logged(gateway, "\"url.path\"").await
+    }
+
+    /// Returns whether the log of any pod of a Gateway contains a text.
+    pub async fn has_logged(&self, gateway: &str, text: &str) -> Result<bool, Error> {
+        let pods = Api::<Pod>::namespaced(self.cluster.client.clone(), NAMESPACE);
         for pod in self.pods(gateway).await? {
-            if pods.logs(&pod, &LogParams::default()).await?.contains("\"url.path\"") {
+            if pods.logs(&pod, &LogParams::default()).await?.contains(text) {
                 return Ok(true);
             }
         }

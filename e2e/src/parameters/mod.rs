@@ -30,6 +30,7 @@ async fn run_all(fixture: &Fixture, report: &mut Report) -> Result<(), Error> {
     defaults_apply_without_parameters(fixture, report).await?;
     externally_scaled_replicas_are_kept(fixture, report).await?;
     autoscaler_and_disruption_budget_follow_parameters(fixture, report).await?;
+    deprecated_log_level_is_accepted(fixture, report).await?;
     parameters_of_a_class_apply_to_its_gateways(fixture, report).await
 }
 
@@ -227,6 +228,19 @@ async fn autoscaler_and_disruption_budget_follow_parameters(
     report.eventually("an autoscaler and a disruption budget are made", TIMEOUT, [true; 2], &made).await?;
     fixture.apply_parameters("own", &json!({ "replicas": 3 })).await?;
     report.eventually("both go with their parameters", TIMEOUT, [false; 2], &made).await
+}
+
+async fn deprecated_log_level_is_accepted(fixture: &Fixture, report: &mut Report) -> Result<(), Error> {
+    let logs_details = async || fixture.has_logged(GATEWAY, "serving a new version").await;
+    fixture.wait_for_rollout(GATEWAY, 3).await?;
+    report.equal("the data plane logs no details by default", logs_details().await?, false);
+    let spec = json!({ "replicas": 2, "dataPlane": { "logLevel": "Debug" } });
+    fixture.apply_parameters("own", &spec).await?;
+    report.equal("the API server stores dataPlane.logLevel", fixture.stored_parameters("own").await?, spec);
+    report.succeeded("the other parameters beside it apply", fixture.wait_for_rollout(GATEWAY, 2).await);
+    report.eventually("the data plane logs at that level", TIMEOUT, true, logs_details).await?;
+    report.equal("the Gateway is accepted", fixture.is_accepted(GATEWAY).await?, true);
+    Ok(())
 }
 
 async fn parameters_of_a_class_apply_to_its_gateways(

@@ -2,11 +2,14 @@
 
 use serde_json::Value;
 
+use super::{DEPRECATED_LOG_LEVEL, LOG_LEVEL, TELEMETRY};
+
 /// Returns a field that is locked by the parameters of the class, and that those of a Gateway set.
 pub(super) fn violation<'a>(class: &'a Value, gateway: &Value) -> Option<&'a str> {
     let locked = class.get("locked").and_then(Value::as_array).into_iter().flatten();
     let locked = locked.filter_map(Value::as_str).map(whole);
-    locked.flat_map(|field| [Some(field), counterpart(field)]).flatten().find(|field| sets(gateway, field))
+    let locked = locked.flat_map(|field| [Some(field), counterpart(field), other_spelling(class, field)]);
+    locked.flatten().find(|field| value(gateway, field).is_some())
 }
 
 /// Returns the mapping that a field is part of, if that is replaced as a whole, or else the field.
@@ -26,9 +29,22 @@ fn counterpart(field: &str) -> Option<&'static str> {
     }
 }
 
-fn sets(spec: &Value, field: &str) -> bool {
-    let value = field.split('.').try_fold(spec, |value, name| value.get(name));
-    value.is_some_and(|value| !value.is_null())
+/// Returns the other spelling of the log level, if a locked field is the log level or contains it.
+///
+/// A lock on all of `dataPlane` covers the level only if the class sets it there. Other classes with that lock leave `telemetry` to
+/// their Gateways, which must not lose their acceptance because of a spelling that nobody uses.
+fn other_spelling(class: &Value, field: &str) -> Option<&'static str> {
+    match field {
+        TELEMETRY | LOG_LEVEL => Some(DEPRECATED_LOG_LEVEL),
+        DEPRECATED_LOG_LEVEL => Some(LOG_LEVEL),
+        "dataPlane" => value(class, DEPRECATED_LOG_LEVEL).map(|_| LOG_LEVEL),
+        _ => None,
+    }
+}
+
+/// Returns the value of a field such as `service.type`, unless it is missing or null.
+pub(super) fn value<'a>(spec: &'a Value, field: &str) -> Option<&'a Value> {
+    field.split('.').try_fold(spec, |value, name| value.get(name)).filter(|value| !value.is_null())
 }
 
 #[cfg(test)]
@@ -55,5 +71,20 @@ mod tests {
         let tracing = |field: &str| json!({ "telemetry": { "tracing": { field: {} } } });
         assert!(violation("telemetry.tracing.samplingRate.numerator", tracing("routes")).is_some());
         assert!(violation("telemetry.tracing.provider.protocol", tracing("provider")).is_some());
+    }
+
+    #[test]
+    fn locked_log_level_holds_for_both_spellings() {
+        let level = |parent: &str| json!({ parent: { "logLevel": "Debug" } });
+        let (old, new) = (level("dataPlane"), level("telemetry"));
+        for locked in ["telemetry", "telemetry.logLevel", "dataPlane.logLevel"] {
+            let class = json!({ "locked": [locked] });
+            assert!(violation(&class, &old).is_some() && violation(&class, &new).is_some(), "{locked}");
+            assert_eq!(violation(&class, &json!({ "dataPlane": { "workers": 1 } })), None, "{locked}");
+        }
+        let mut class = json!({ "locked": ["dataPlane"] });
+        assert_eq!((violation(&class, &old), violation(&class, &new)), (Some("dataPlane"), None));
+        class["dataPlane"] = json!({ "logLevel": "Warn" });
+        assert_eq!(violation(&class, &new), Some("telemetry.logLevel"));
     }
 }

@@ -4,7 +4,7 @@ mod locked;
 
 use k8s_openapi::api::core::v1::Affinity;
 use postern_api::types::{
-    DataPlaneParameters, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec,
+    DataPlaneParameters, LogLevel, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec,
     ProxyProtocolParameters, has_parameter, is_network,
 };
 use postern_config::ObjectKey;
@@ -24,6 +24,10 @@ const INSTALL: &str = "helm install postern-crds charts/postern-crds";
 
 /// The field that has an effect also where nothing is run for a Gateway.
 const TELEMETRY: &str = "telemetry";
+/// The log level of data planes.
+const LOG_LEVEL: &str = "telemetry.logLevel";
+/// Its earlier spelling, which stored objects still have.
+const DEPRECATED_LOG_LEVEL: &str = "dataPlane.logLevel";
 /// Mappings that are one value, and replaced as a whole. The headers for one collector must not reach another.
 const ATOMIC: [&str; 2] = ["provider", "samplingRate"];
 
@@ -113,8 +117,11 @@ pub(crate) fn merged(
         }
         merge(&mut merged, spec.as_object().unwrap_or(&Map::new()));
     }
-    let merged = PosternParametersSpec::deserialize(Value::Object(merged))
+    let mut merged = PosternParametersSpec::deserialize(Value::Object(merged))
         .expect("what is well-formed stays so when it is merged");
+    if let Some(level) = gateway.iter().chain(&class).find_map(|it| log_level(it.spec)) {
+        merged.telemetry.get_or_insert_default().log_level = Some(level);
+    }
     if merged.data_plane.as_ref().is_some_and(admits_nobody) {
         return Err(refuse(format!(
             "`spec.dataPlane.proxyProtocol` of {KIND} lets nobody connect, since `trustedProxies` is empty: add the networks of the load balancers"
@@ -127,6 +134,12 @@ pub(crate) fn merged(
     }
     let class = class.map(|it| it.spec.clone()).unwrap_or_default();
     Ok(GatewayParameters { spec: merged, tracing_namespace, log_namespace, class })
+}
+
+/// Returns the log level that a spec sets, in the current spelling or else in the deprecated one.
+fn log_level(spec: &Value) -> Option<LogLevel> {
+    let level = |field| LogLevel::deserialize(locked::value(spec, field)?).ok();
+    level(LOG_LEVEL).or_else(|| level(DEPRECATED_LOG_LEVEL))
 }
 
 /// Returns whether ports require the PROXY protocol while nobody is trusted to speak it.

@@ -147,6 +147,7 @@ fn everything() -> Value {
         "dataPlane": {
             "workers": 2,
             "accessLog": "None",
+            "logLevel": "Warn",
             "drainSeconds": 30,
             "connections": 1000,
             "connectionsPerClient": 100,

@@ -116,12 +116,17 @@ fn data_plane() -> Schema {
     object([
         optional("workers", int32().min(1).max(256)),
         optional("accessLog", string_enum(&["JSON", "None"])),
+        optional("logLevel", log_level()),
         optional("drainSeconds", int32().min(1).max(3600)),
         optional("connections", int32().min(1)),
         optional("connectionsPerClient", int32().min(1)),
         optional("trustedProxies", networks()),
         optional("proxyProtocol", object([optional("ports", list(int32().min(1).max(65_535)).max(64))])),
     ])
+}
+
+fn log_level() -> Schema {
+    string_enum(&["Error", "Warn", "Info", "Debug"])
 }
 
 fn telemetry() -> Schema {
@@ -131,7 +136,7 @@ fn telemetry() -> Schema {
         optional("maxSeries", int32().min(1).max(100_000)),
     ]);
     object([
-        optional("logLevel", string_enum(&["Error", "Warn", "Info", "Debug"])),
+        optional("logLevel", log_level()),
         optional("tracing", tracing()),
         optional("accessLog", access_log()),
         optional("metrics", metrics),

@@ -239,6 +239,10 @@ pub struct DataPlaneParameters {
     /// The access log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_log: Option<AccessLog>,
+    /// Deprecated: use `telemetry.logLevel`, which wins if one object sets both.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "schema::log_level")]
+    pub log_level: Option<LogLevel>,
     /// How long open requests may take when a pod stops or a listener's port is removed, in seconds; 10 by
     /// default. The pod itself gets 5 seconds more.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -52,6 +52,11 @@ fn tidy(value: &mut Value) {
     }
 }
 
+/// Returns the schema of a log level without the description of its type, which would replace that of the field.
+pub(super) fn log_level(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({ "type": "string", "enum": ["Error", "Warn", "Info", "Debug"] })
+}
+
 /// Returns the schema of labels.
 pub(super) fn labels(_: &mut SchemaGenerator) -> Schema {
     json_schema!({

@@ -1,0 +1,46 @@
+configs:
+  shop/new-past-old:
+    logLevel:
+      data-plane: warn
+  shop/old-past-new:
+    logLevel:
+      data-plane: warn
+gatewayClasses:
+  new:
+    Accepted: "True/Accepted: The class is served by this controller"
+  old:
+    Accepted: "True/Accepted: The class is served by this controller"
+gateways:
+  shop/new-past-old:
+    addresses: ""
+    conditions:
+      Accepted: "False/InvalidParameters: `spec.telemetry.logLevel` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+  shop/old-past-new:
+    addresses: ""
+    conditions:
+      Accepted: "False/InvalidParameters: `spec.dataPlane.logLevel` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+notes:
+- "PosternParameters infra/new: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
+- "PosternParameters infra/old: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
