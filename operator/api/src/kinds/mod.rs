@@ -1,12 +1,14 @@
 //! Sets of objects of all kinds, generated from the table of kinds.
 
 mod descendant;
+mod invalid;
 mod table;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use descendant::{AnyDescendant, DescendantObject};
+pub use invalid::Invalid;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
@@ -30,6 +32,9 @@ macro_rules! objects {
         #[derive(Clone, Debug, Default)]
         pub struct ObjectSet {
             $($(#[doc = concat!("Every `", $kind, "`")] pub $field: Objects<types::$type>,)+)+
+            /// The objects that were left out because they are invalid, by kind and name. An entry has no meaning while the set has a
+            /// valid object of that name.
+            pub invalid: SharedMap<(&'static str, ObjectKey), Invalid>,
         }
 
         /// An object of a kind that we read.
@@ -112,13 +117,17 @@ macro_rules! objects {
             /// Removes an object.
             pub fn remove(&mut self, kind: &str, key: &ObjectKey) {
                 match kind {
-                    $($($kind => { self.$field.remove(key); })+)+
+                    $($($kind => {
+                        self.$field.remove(key);
+                        self.invalid.remove(&($kind, key.clone()));
+                    })+)+
                     _ => {}
                 }
             }
 
             /// Removes all objects of a kind.
             pub fn clear(&mut self, kind: &str) {
+                self.invalid.retain(|(other, _), _| *other != kind);
                 match kind {
                     $($($kind => self.$field = Objects::default(),)+)+
                     _ => {}

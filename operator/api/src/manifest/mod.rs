@@ -23,7 +23,7 @@ use schema::Finding;
 pub use schema::openapi;
 use tree::{Content, Node, Position};
 
-use crate::kinds::{AnyObject, KINDS, KindInfo, ObjectSet};
+use crate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
 
 /// The namespace of objects that name none, unless somebody who applies them chooses another.
 pub const DEFAULT_NAMESPACE: &str = "default";
@@ -87,7 +87,7 @@ pub fn load_into(sources: &[Source], namespace: &str) -> Loaded {
 pub fn validate(object: &serde_json::Value) -> Vec<FieldError> {
     match object::read(Node::from_value(object.clone(), Position::default()), DEFAULT_NAMESPACE) {
         Validated::Valid(..) | Validated::Ignored { .. } => Vec::new(),
-        Validated::Invalid(_, findings) => {
+        Validated::Invalid { findings, .. } => {
             let field_error = |Finding { path, message, hint, .. }| FieldError { path, message, hint };
             findings.into_iter().map(field_error).collect()
         }
@@ -125,7 +125,13 @@ impl Loading<'_> {
         match object::read(node, self.namespace) {
             Validated::Valid(info, object) => self.insert(origin, info, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
-            Validated::Invalid(label, findings) => {
+            Validated::Invalid { label, name, findings } => {
+                let place =
+                    Origin { line: findings.first().map_or(origin.line, |first| first.at.line), ..origin };
+                self.loaded
+                    .objects
+                    .invalid
+                    .extend(name.map(|name| (name, Invalid::InFile(place.to_string()))));
                 self.loaded.errors.extend(findings.into_iter().map(|finding| ManifestError {
                     source: source.into(),
                     line: finding.at.line,

@@ -1,5 +1,7 @@
 //! Reads one object: identifies its kind, validates it, sets defaults and parses it.
 
+use postern_config::ObjectKey;
+
 use super::defaults::set_defaults;
 use super::schema::metadata::metadata_of;
 use super::schema::{Finding, check};
@@ -11,8 +13,13 @@ use crate::types;
 /// The result of reading an object.
 pub(super) enum Validated {
     Valid(&'static KindInfo, AnyObject),
-    /// The object's label, such as `HTTPRoute shop/app`, and the errors.
-    Invalid(Option<String>, Vec<Finding>),
+    Invalid {
+        /// Such as `HTTPRoute shop/app`, as far as it is known.
+        label: Option<String>,
+        /// The kind and the name by which others would refer to it, if it has both.
+        name: Option<(&'static str, ObjectKey)>,
+        findings: Vec<Finding>,
+    },
     /// An object of a kind that is not read.
     Ignored {
         api_version: String,
@@ -25,19 +32,34 @@ pub(super) fn read(mut node: Node, namespace: &str) -> Validated {
     let (info, api_version) = match identify(&node) {
         Ok(Kind::Known(info)) => (info, node.text("apiVersion").unwrap_or_default().to_owned()),
         Ok(Kind::Ignored { api_version, kind }) => return Validated::Ignored { api_version, kind },
-        Err(finding) => return Validated::Invalid(label(&node), vec![finding]),
+        Err(finding) => return invalid(&node, namespace, vec![finding]),
     };
     let found = validate(&mut node, info, namespace);
     if !found.is_empty() {
-        return Validated::Invalid(label(&node), found);
+        return invalid(&node, namespace, found);
     }
     match typed(info, &node, &api_version) {
         Ok(mut object) => {
             set_defaults(&mut object);
             Validated::Valid(info, object)
         }
-        Err(finding) => Validated::Invalid(label(&node), vec![finding]),
+        Err(finding) => invalid(&node, namespace, vec![finding]),
     }
+}
+
+fn invalid(node: &Node, namespace: &str, findings: Vec<Finding>) -> Validated {
+    Validated::Invalid { label: label(node), name: name(node, namespace), findings }
+}
+
+/// Returns the kind and the name of an object whose version or spelling of the kind may be wrong.
+fn name(node: &Node, namespace: &str) -> Option<(&'static str, ObjectKey)> {
+    let (kind, metadata) = (node.text("kind")?, node.field("metadata")?);
+    let info = KINDS.iter().find(|info| info.kind.eq_ignore_ascii_case(kind))?;
+    let namespace = match info.scope {
+        Scope::Cluster => "",
+        Scope::Namespaced => metadata.text("namespace").filter(|it| !it.is_empty()).unwrap_or(namespace),
+    };
+    Some((info.kind, ObjectKey::new(namespace, metadata.text("name")?)))
 }
 
 /// Validates an object, and sets its namespace and defaults. Returns the errors in the order of the text.

@@ -22,7 +22,7 @@ use kube::Client;
 use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::{Invalid, KindInfo};
 use postern_translate::snapshot::{Absence, Scope, Settings};
 use reflector::{Event, Parsed, WatchEvent, reflect};
 pub use state::ClusterState;
@@ -300,7 +300,10 @@ impl Store {
                 }
                 self.state.recent.add(target.kind, &key);
             }
-            Parsed::Malformed(key) => self.remove(target, key),
+            Parsed::Malformed(key) => {
+                self.remove(target, key.clone());
+                self.state.objects.invalid.insert((target.kind, key), Invalid::InCluster);
+            }
         }
         true
     }

@@ -169,6 +169,25 @@ async fn malformed_object_stops_no_other() {
     running.until("the route is accepted", |it| parents(it).len() == 1).await;
 }
 
+#[tokio::test]
+async fn reference_to_a_malformed_object_says_that_it_is_invalid_until_it_is_deleted() {
+    let cluster = Cluster::default();
+    cluster.put(SHOP);
+    cluster.put(
+        "apiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\nmetadata: {name: odd, namespace: shop}\n\
+         spec: {parentRefs: [{name: web}], rules: [{backendRefs: [{name: odd, port: 80}]}]}",
+    );
+    cluster.put("apiVersion: v1\nkind: Service\nmetadata: {name: odd, namespace: shop}\nspec: {ports: 7}");
+    let running = start(&cluster);
+    let says =
+        |it: &Cluster, text: &str| it.get("httproutes", "shop", "odd")["status"].to_string().contains(text);
+    running
+        .until("the Service is invalid", |it| says(it, "`shop/odd` is invalid: see the operator's log"))
+        .await;
+    cluster.remove("services", "shop", "odd");
+    running.until("the Service is missing", |it| says(it, "`shop/odd` does not exist")).await;
+}
+
 #[tokio::test(start_paused = true)]
 async fn api_server_outage_loses_no_change() {
     let (cluster, running) = shop().await;

@@ -1,5 +1,6 @@
 //! Checks what follows from the objects, whether they are in files or in a cluster.
 
+use postern_config::ObjectKey;
 use postern_translate::api::{Condition, GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec};
 use postern_translate::workload::GATEWAY_LABEL;
 use postern_translate::{Conditions, Part};
@@ -45,7 +46,12 @@ fn classes(input: &Input) -> Check {
         let stray = objects.gateways.iter().filter(|(_, it)| !names(&it.spec.gateway_class_name));
         problems.extend(stray.map(|(key, gateway)| {
             let class = &gateway.spec.gateway_class_name;
-            let message = format!("its GatewayClass `{class}` does not exist: create it, or name another");
+            let why = objects.why_missing(
+                GatewayClassSpec::KIND,
+                &ObjectKey::new("", class),
+                "does not exist: create it, or name another",
+            );
+            let message = format!("its GatewayClass `{class}` {why}");
             Problem::new(format!("Gateway {key}"), message)
         }));
     }

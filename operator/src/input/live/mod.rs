@@ -18,7 +18,7 @@ use kube::{Client, ResourceExt};
 use postern_config::ObjectKey;
 use postern_controller::{WatchTarget, discover};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ReferenceGrantSpec};
-use postern_translate::kinds::{AnyObject, KINDS, KindInfo, ObjectSet};
+use postern_translate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
 use postern_translate::snapshot::{Absence, Channel, Claim, Infrastructure, Settings, Snapshot};
 
 use self::access::{Connection, unanswered};
@@ -157,7 +157,11 @@ impl Reading {
         self.references.append(&mut found);
         match AnyObject::parse(info.group, info.kind, &value) {
             Some(Ok(object)) => _ = self.objects.insert(object),
-            Some(Err(error)) => self.leave_out(info, &ObjectKey::new(namespace, name), &error.to_string()),
+            Some(Err(error)) => {
+                let key = ObjectKey::new(namespace, name);
+                self.leave_out(info, &key, &error.to_string());
+                self.objects.invalid.insert((info.kind, key), Invalid::InCluster);
+            }
             None => {}
         }
     }
@@ -171,6 +175,7 @@ impl Reading {
     /// Puts manifests into the place of the objects of their names. Those of kinds that the cluster does not have are refused, as
     /// `kubectl apply` is.
     fn apply(&mut self, manifests: &ObjectSet) {
+        self.objects.invalid.extend(manifests.invalid.iter().map(|(name, it)| (name.clone(), it.clone())));
         for (info, key) in manifests.names() {
             let Some(manifest) = manifests.get(info.kind, &key) else { continue };
             if self.absent_kinds.get(info.kind) == Some(&Absence::NotInstalled) {

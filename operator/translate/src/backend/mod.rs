@@ -102,7 +102,8 @@ fn service<'a>(
         ObjectKey::new(reference.namespace.as_deref().unwrap_or(from.namespace), reference.name.as_str());
     inputs.permit(from, SERVICE, &service)?;
     let spec = inputs.get::<Service>(&service).ok_or_else(|| {
-        Reason::BackendNotFound.because(format!("Service `{service}` does not exist: create it"))
+        let why = inputs.why_missing::<Service>(&service, "does not exist: create it");
+        Reason::BackendNotFound.because(format!("Service `{service}` {why}"))
     })?;
     // An external name may lead anywhere, also to where the author of the route may not go.
     if spec.as_ref().and_then(|spec| spec.type_.as_deref()) == Some("ExternalName") {
@@ -140,7 +141,8 @@ fn x_backend(
     }
     let spec = inputs.get::<XBackend>(&object).ok_or_else(|| {
         let why = inputs.absent_kinds.get(XBackendSpec::KIND).unwrap_or(&Absence::NotInstalled).why();
-        Reason::BackendNotFound.because(format!("XBackend `{object}` {why}"))
+        Reason::BackendNotFound
+            .because(format!("XBackend `{object}` {}", inputs.why_missing::<XBackend>(&object, why)))
     })?;
     if let Some(port) = reference.port {
         let message = format!(

@@ -143,8 +143,12 @@ pub(crate) fn parameters<'a>(
 ) -> Result<Option<Found<'a>>, Refusal> {
     let name = &gateway.gateway_class_name;
     if is_orphan(inputs, key, gateway) {
+        let why = inputs.why_missing::<GatewayClass>(
+            &ObjectKey::new("", name),
+            "does not exist: create it, or name another",
+        );
         return Err(Reason::Pending.because(format!(
-            "GatewayClass `{name}` does not exist: create it, or name another. Until then the data planes of this Gateway \
+            "GatewayClass `{name}` {why}. Until then the data planes of this Gateway \
              keep serving its listeners and routes, and their Deployment and Service stay as they are"
         )));
     }
@@ -186,9 +190,8 @@ fn missing_classes(inputs: &Inputs<'_>) -> Vec<Note> {
     };
     let note = |(key, gateway): (&ObjectKey, &Arc<Gateway>)| {
         let class = ObjectKey::new("", &*gateway.spec.gateway_class_name);
-        let (name, hint) = (&class.name, inputs.nearest::<GatewayClass>(&class));
-        let message =
-            format!("GatewayClass `{name}` does not exist, so no controller serves this Gateway{hint}");
+        let (name, (why, hint)) = (&class.name, inputs.missing::<GatewayClass>(&class));
+        let message = format!("GatewayClass `{name}` {why}, so no controller serves this Gateway{hint}");
         Note { kind: GatewaySpec::KIND, object: key.clone(), message }
     };
     inputs.all::<Gateway>().iter().filter(is_left_alone).map(note).collect()

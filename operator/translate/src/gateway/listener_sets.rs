@@ -96,9 +96,9 @@ fn find<'a>(
         return Err(format!("its parentRef names a {kind}, which cannot have ListenerSets: name a Gateway"));
     };
     inputs.get::<Gateway>(&gateway).map(|spec| (gateway.clone(), spec)).ok_or_else(|| {
-        let hint = inputs.nearest::<Gateway>(&gateway);
+        let (why, hint) = inputs.missing::<Gateway>(&gateway);
         format!(
-            "Gateway `{gateway}` of its parentRef does not exist, so no controller will write a status for it{hint}"
+            "Gateway `{gateway}` of its parentRef {why}, so no controller will write a status for it{hint}"
         )
     })
 }

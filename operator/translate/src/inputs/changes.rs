@@ -87,6 +87,7 @@ impl Changes {
     /// Adds what is different between two states of all objects. Parents are known later.
     fn compare(&mut self, states: [&ObjectSet; 2]) {
         self.compare_all(states);
+        states[0].invalid.changed_keys(&states[1].invalid).for_each(|(kind, key)| self.add(kind, key));
         let sets = self.objects.get(ListenerSetSpec::KIND).into_iter().flatten();
         let gateways = sets.flat_map(|key| {
             let states = states.map(|objects| objects.listener_sets.get(key));

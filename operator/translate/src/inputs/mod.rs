@@ -176,10 +176,21 @@ impl<'a> Inputs<'a> {
         others.take_while(move |(key, _)| key.namespace == from.namespace)
     }
 
-    /// Returns a hint at the object that a name without one was most likely meant for, or nothing.
-    pub(crate) fn nearest<K: Input>(&self, missing: &ObjectKey) -> String {
-        let others = self.in_namespace::<K>(&missing.namespace);
-        nearest(&missing.name, others.map(|(key, _)| key.name.as_str()))
+    /// Returns why there is no object of a name, as the predicate of a sentence: that it is invalid and where its error is, or else
+    /// `otherwise`.
+    pub(crate) fn why_missing<K: Input>(&self, key: &ObjectKey, otherwise: &str) -> String {
+        self.read(Subject::Object(K::KIND, key));
+        self.objects.why_missing(K::KIND, key, otherwise)
+    }
+
+    /// Returns the same in two parts, for a message that goes on between them: "is invalid" or "does not exist", and a hint that ends the
+    /// message. The hint says where the error is, or which object the name was most likely meant for, and may be empty.
+    pub(crate) fn missing<K: Input>(&self, key: &ObjectKey) -> (&'static str, String) {
+        let others = self.in_namespace::<K>(&key.namespace);
+        match self.objects.invalid.get(&(K::KIND, key.clone())) {
+            Some(invalid) => ("is invalid", format!(": {invalid}")),
+            None => ("does not exist", nearest(&key.name, others.map(|(key, _)| key.name.as_str()))),
+        }
     }
 
     /// Refuses a reference into another namespace unless a ReferenceGrant there permits it.

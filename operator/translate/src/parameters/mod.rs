@@ -204,8 +204,9 @@ fn find<'a>(inputs: &Inputs<'a>, namespace: &str, name: &str) -> Result<Found<'a
         ),
         Some(absence) => format!("{KIND} `{key}` {}", absence.why()),
         None => {
-            let hint = inputs.nearest::<Parameters>(&key);
-            format!("{KIND} `{key}` does not exist: create it, or correct `parametersRef`{hint}")
+            let (_, hint) = inputs.missing::<Parameters>(&key);
+            let otherwise = format!("does not exist: create it, or correct `parametersRef`{hint}");
+            format!("{KIND} `{key}` {}", inputs.why_missing::<Parameters>(&key, &otherwise))
         }
     }))
 }

@@ -77,10 +77,8 @@ pub(crate) fn unattached<P: Policy>(
             return Some(unsupported(reference, P::TARGETS));
         };
         sections(inputs, &target).is_none().then(|| {
-            let hint = nearest(inputs, &target);
-            Unattached::MissingTarget(format!(
-                "the target {target} does not exist, so it has no effect{hint}"
-            ))
+            let (why, hint) = missing(inputs, &target);
+            Unattached::MissingTarget(format!("the target {target} {why}, so it has no effect{hint}"))
         })
     };
     references.iter().filter_map(unattached).collect()
@@ -98,17 +96,17 @@ fn unsupported(reference: &PolicyTargetReference, supported: &[ObjectKind]) -> U
     ))
 }
 
-/// Returns a hint at the object that a missing target was most likely meant to be, or an empty string.
-fn nearest(inputs: &Inputs<'_>, Target { kind, key }: &Target) -> String {
+/// Returns why a target is not there, and a hint: see [`Inputs::missing`].
+fn missing(inputs: &Inputs<'_>, Target { kind, key }: &Target) -> (&'static str, String) {
     match kind {
-        ObjectKind::Gateway => inputs.nearest::<Gateway>(key),
-        ObjectKind::ListenerSet => inputs.nearest::<ListenerSet>(key),
-        ObjectKind::Route(RouteKind::Grpc) => inputs.nearest::<GrpcRoute>(key),
-        ObjectKind::Route(RouteKind::Http) => inputs.nearest::<HttpRoute>(key),
-        ObjectKind::Route(RouteKind::Tcp) => inputs.nearest::<TcpRoute>(key),
-        ObjectKind::Route(RouteKind::Tls) => inputs.nearest::<TlsRoute>(key),
-        ObjectKind::Route(RouteKind::Udp) => inputs.nearest::<UdpRoute>(key),
-        ObjectKind::Service => inputs.nearest::<Service>(key),
-        ObjectKind::XBackend => inputs.nearest::<XBackend>(key),
+        ObjectKind::Gateway => inputs.missing::<Gateway>(key),
+        ObjectKind::ListenerSet => inputs.missing::<ListenerSet>(key),
+        ObjectKind::Route(RouteKind::Grpc) => inputs.missing::<GrpcRoute>(key),
+        ObjectKind::Route(RouteKind::Http) => inputs.missing::<HttpRoute>(key),
+        ObjectKind::Route(RouteKind::Tcp) => inputs.missing::<TcpRoute>(key),
+        ObjectKind::Route(RouteKind::Tls) => inputs.missing::<TlsRoute>(key),
+        ObjectKind::Route(RouteKind::Udp) => inputs.missing::<UdpRoute>(key),
+        ObjectKind::Service => inputs.missing::<Service>(key),
+        ObjectKind::XBackend => inputs.missing::<XBackend>(key),
     }
 }

@@ -186,16 +186,14 @@ fn no_matching_parent(
 
 /// Notes a parentRef to an object that does not exist: no controller writes a status for it.
 fn missing(inputs: &Inputs<'_>, route: &AnyRoute<'_>, parent: &ParentKey) -> Option<Note> {
-    let hint = if parent.kind == GatewaySpec::KIND {
-        inputs.get::<Gateway>(&parent.key).is_none().then(|| inputs.nearest::<Gateway>(&parent.key))
+    let missing = if parent.kind == GatewaySpec::KIND {
+        inputs.get::<Gateway>(&parent.key).is_none().then(|| inputs.missing::<Gateway>(&parent.key))
     } else {
-        inputs.get::<ListenerSet>(&parent.key).is_none().then(|| inputs.nearest::<ListenerSet>(&parent.key))
+        inputs.get::<ListenerSet>(&parent.key).is_none().then(|| inputs.missing::<ListenerSet>(&parent.key))
     };
-    hint.map(|hint| Note {
+    missing.map(|(why, hint)| Note {
         kind: route.kind.as_str(),
         object: route.key.clone(),
-        message: format!(
-            "{parent} of a parentRef does not exist, so no controller will write a status for it{hint}"
-        ),
+        message: format!("{parent} of a parentRef {why}, so no controller will write a status for it{hint}"),
     })
 }

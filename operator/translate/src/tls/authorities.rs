@@ -96,7 +96,7 @@ fn follow(
     let problem = match parsed.as_deref() {
         Some(Ok(authority)) => return Ok((format!("{}/{key}", CONFIG_MAP.kind), authority.clone())),
         Some(Err(problem)) => problem,
-        None => "does not exist: create it",
+        None => &inputs.why_missing::<ConfigMap>(&key, "does not exist: create it"),
     };
     Err(Reason::InvalidCACertificateRef.because(format!("ConfigMap `{key}` {problem}")))
 }
@@ -120,14 +120,15 @@ fn trust_bundle(
     if namespace.is_some() {
         return refuse("is in no namespace: remove `namespace` from the reference");
     }
-    let parsed = inputs.parsed::<ClusterTrustBundle, _>(&ObjectKey::new("", name.as_str()), |bundle| {
+    let key = ObjectKey::new("", name.as_str());
+    let parsed = inputs.parsed::<ClusterTrustBundle, _>(&key, |bundle| {
         parse(&bundle.spec.trust_bundle, "spec.trustBundle", MAX_TRUST_BUNDLE)
     });
     match (parsed.as_deref(), absence) {
         (Some(Ok(authority)), _) => Ok((format!("{KIND}/{name}"), authority.clone())),
         (Some(Err(problem)), _) => refuse(problem),
         (None, Some(absence)) => refuse(absence.why()),
-        (None, None) => refuse("does not exist: create it"),
+        (None, None) => refuse(&inputs.why_missing::<ClusterTrustBundle>(&key, "does not exist: create it")),
     }
 }
 

@@ -6,6 +6,7 @@ mod golden;
 mod incremental;
 mod ingress;
 mod inputs;
+mod invalid_targets;
 mod laws;
 mod manifest;
 mod skew;

@@ -25,7 +25,8 @@ pub(super) fn gateway(inputs: &Inputs<'_>, class: &IngressClass) -> Result<Objec
     };
     let gateway = ObjectKey::new(namespace, gateway);
     if inputs.get::<Gateway>(&gateway).is_none() {
-        let message = format!("Gateway `{gateway}` of IngressClass `{name}` does not exist: create it");
+        let why = inputs.why_missing::<Gateway>(&gateway, "does not exist: create it");
+        let message = format!("Gateway `{gateway}` of IngressClass `{name}` {why}");
         return Err(Reason::InvalidParameters.because(message));
     }
     Ok(gateway)
