@@ -2,11 +2,13 @@
 
 #[cfg(target_os = "linux")]
 mod client_hello;
+mod external_hostname;
 mod layer4_changes;
 mod mutations;
 mod reload;
 mod renewal;
 mod sessions;
+mod traces;
 
 use tokio::sync::{Mutex, MutexGuard};
 

@@ -7,11 +7,12 @@ use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use postern_config::ACCESS_LOG_FIELDS;
 use postern_dataplane::AccessLogOutput;
 use postern_dataplane_support::blocking::collector::{Behavior, Collector, attribute};
+use postern_dataplane_support::blocking::traces::{echo, traced};
 use postern_dataplane_support::blocking::{Backend, Gateway, Log, TIMEOUT, config, h2c, rule};
 use prost::Message;
 use serde_json::{Value, json};
 
-use super::traces::{echo, hex, traced};
+use super::traces::hex;
 
 fn get(path: &str) -> String {
     format!(

@@ -6,35 +6,15 @@ use http::{HeaderMap, HeaderName, HeaderValue, Request, Response};
 use opentelemetry_proto::tonic::trace::v1::Span;
 use postern_dataplane::AccessLogOutput;
 use postern_dataplane_support::blocking::collector::{Behavior, Collector, attribute, has_failed};
+use postern_dataplane_support::blocking::traces::{echo, traced};
 use postern_dataplane_support::blocking::{
     Backend, Gateway, Log, TIMEOUT, config, filtered, h2c, h2c_rule, rule,
 };
-use serde_json::{Value, json};
+use serde_json::json;
 
 const GET: &str = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
 const SPAN: &str = "00f067aa0ba902b7";
-
-/// Adds traces to a configuration.
-pub fn traced(mut config: Value, collector: &Collector, settings: Value) -> Value {
-    config["backends"]["telemetry/collector:4317"] = json!({ "endpoints": [collector.address()] });
-    let mut tracing = json!({
-        "gateway": "shop/web", "collector": "telemetry/collector:4317",
-        "numerator": 1, "denominator": 1, "propagation": ["w3c"],
-    });
-    for (name, value) in settings.as_object().expect("settings") {
-        tracing[name] = value.clone();
-    }
-    config["tracing"] = json!({ "requests": tracing });
-    config
-}
-
-/// Starts a gateway that forwards everything to an echo backend, and traces it.
-pub fn echo(collector: &Collector, settings: Value) -> (Gateway, Backend) {
-    let backend = Backend::echo();
-    let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
-    (Gateway::with(|_| (), traced(config, collector, settings)), backend)
-}
 
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
@@ -274,31 +254,6 @@ fn sampling_rate_decides_if_parents_are_ignored() {
 /// Returns how many spans were lost.
 fn lost(gateway: &Gateway) -> u64 {
     gateway.counter("postern_spans_lost_total")
-}
-
-#[test]
-fn hung_or_absent_collector_costs_no_request_and_no_memory() {
-    let hung = Collector::start(Behavior::Hang);
-    let absent = Collector::start(Behavior::Take);
-    for collector in [&hung, &absent] {
-        let (mut gateway, backend) = echo(collector, json!({}));
-        if std::ptr::eq(collector, &absent) {
-            let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
-            let mut config = traced(config, collector, json!({}));
-            config["backends"]["telemetry/collector:4317"] = json!({ "endpoints": [] });
-            gateway.apply(config);
-        }
-        let mut client = gateway.client();
-        // The queue has an end, and what is beyond it is counted.
-        for _ in 0..20_000 {
-            client.send(GET);
-            assert_eq!(client.answer().status, 200);
-            if lost(&gateway) > 0 {
-                break;
-            }
-        }
-        assert!(lost(&gateway) > 0);
-    }
 }
 
 #[test]

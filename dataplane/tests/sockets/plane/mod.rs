@@ -7,7 +7,6 @@ mod client_hello;
 mod client_validation;
 mod disconnects;
 mod drain;
-mod external_hostname;
 mod file_descriptors;
 mod flow_control;
 mod layer4;

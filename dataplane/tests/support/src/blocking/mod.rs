@@ -6,6 +6,7 @@ pub mod collector;
 pub mod h2c;
 mod log;
 mod tls;
+pub mod traces;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
