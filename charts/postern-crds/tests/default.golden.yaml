@@ -1,6 +1,6 @@
 ---
 # Source: postern-crds/templates/posternparameters.yaml
-# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo test -p postern-translate --test translation crds`.
+# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo t --test translation crds`.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

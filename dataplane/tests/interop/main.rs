@@ -1,4 +1,4 @@
 //! Tests with clients of others. They need curl and openssl, so they run only when they are named:
-//! `cargo test --release --workspace --test interop`.
+//! `cargo t --test interop`.
 
 mod tls_clients;

@@ -73,7 +73,7 @@ fn invalid_object_is_reported_and_left_out() {
 #[test]
 fn unreadable_input_exits_with_3() {
     check("missing-file", "status -f no-such-file.yaml");
-    check("empty-folder", "status -f ../common");
+    check("empty-folder", "status -f ../support");
     check("not-yaml", "status -f broken.yaml");
 }
 

@@ -1,7 +1,7 @@
 //! Bytes that nobody should send, to every kind of port: seeds, and what becomes of them when bytes are lost, changed or doubled.
 //! None may lead to a panic, or to a connection that outlives its client.
 //!
-//! `MUTATIONS=1000000 cargo test --release --workspace --test soak mutations` tries that many. The same number always gives the same
+//! `MUTATIONS=1000000 cargo t --test soak mutations` tries that many. The same number always gives the same
 //! bytes, and a failure prints them: they become a seed.
 
 mod seeds;

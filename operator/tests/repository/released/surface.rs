@@ -14,10 +14,11 @@ use crate::files::{ROOT, files, read};
 /// Command lines whose JSON has the fields of their command.
 const JSON_EXAMPLES: &[&str] = &[
     "status -f shop.yaml",
-    "status -f layer4.yaml",
+    "status -f every-kind.yaml",
     "table -f shop.yaml",
     "table -f layer4.yaml",
     "route -f shop.yaml GET http://app.shop.test/canary",
+    "route -f shop.yaml GET http://app.shop.test/api/health",
     "route -f shop.yaml GET http://app.shop.test/old",
     "route -f shop.yaml GET http://app.shop.test/v1/users",
     "route -f layer4.yaml --sni a.db.example",

@@ -1,7 +1,7 @@
 //! Our verdict on objects against the API server's, by upstream's CRDs: examples, invalid examples and mutations of them.
 //!
 //! `crds/fetch` brings the CRDs: it needs `go`, and the network once. These tests therefore run only when they are named:
-//! `cargo test --release --workspace --features postern-translate-support/oracle --test oracle`. The tests of the chart's admission
+//! `cargo t --features postern-translate-support/oracle --test oracle`. The tests of the chart's admission
 //! policies are here because they need the same interpreter of CEL.
 
 #![expect(clippy::print_stdout, reason = "counts and messages are what one reads a test's output for")]

@@ -19,7 +19,7 @@ fn the_files_are_what_the_types_say() {
 
 fn compare(file: &str, crd: &Value) {
     let path = Path::new("../..").join(file);
-    let origin = "# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo test -p postern-translate --test translation crds`.\n";
+    let origin = "# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo t --test translation crds`.\n";
     let text = origin.to_owned() + &serde_saphyr::to_string(crd).expect("plain data");
     // Helm reads the chart's file as a template.
     assert!(!text.contains("{{"), "a description has braces that Helm would take for its own");
