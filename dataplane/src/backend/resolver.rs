@@ -235,7 +235,7 @@ impl Context {
                 (Err(error), _) | (_, Err(error)) => return Err(error),
             };
         addresses.retain(|address| {
-            let is_allowed = self.allows(*address);
+            let is_allowed = is_allowed(*address, self.allow_loopback);
             if !is_allowed {
                 tracing::warn!(%hostname, %address, "ignored an address that is not external");
             }
@@ -270,18 +270,18 @@ impl Context {
         let ttl = if addresses.is_empty() { NO_ADDRESS_TTL } else { ttl.max(MIN_TTL) };
         Ok((addresses, ttl))
     }
+}
 
-    /// Returns whether an address may be used. Whoever controls the DNS of a hostname must not reach what trusts this machine or
-    /// its link, such as a cloud's metadata service.
-    fn allows(&self, address: IpAddr) -> bool {
-        let address = address.to_canonical();
-        let is_link_local = match address {
-            IpAddr::V4(v4) => v4.is_link_local() || v4.is_broadcast(),
-            IpAddr::V6(v6) => v6.is_unicast_link_local(),
-        };
-        let is_external = !is_link_local && !address.is_unspecified() && !address.is_multicast();
-        is_external && (self.allow_loopback || !address.is_loopback())
-    }
+/// Returns whether an address may be used. Whoever controls the DNS of a hostname must not reach what trusts this machine or
+/// its link, such as a cloud's metadata service.
+fn is_allowed(address: IpAddr, allow_loopback: bool) -> bool {
+    let address = address.to_canonical();
+    let is_link_local = match address {
+        IpAddr::V4(v4) => v4.is_link_local() || v4.is_broadcast(),
+        IpAddr::V6(v6) => v6.is_unicast_link_local(),
+    };
+    let is_external = !is_link_local && !address.is_unspecified() && !address.is_multicast();
+    is_external && (allow_loopback || !address.is_loopback())
 }
 
 /// Returns whether the machine has a route to an address. Connecting a UDP socket sends nothing.
@@ -291,4 +291,30 @@ fn has_route(address: IpAddr) -> bool {
         IpAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
     };
     UdpSocket::bind((any, 0)).and_then(|socket| socket.connect((address, 53))).is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// This test opens no socket, so that a broken guard cannot send anything to these addresses.
+    #[test]
+    fn link_local_and_other_special_addresses_are_never_allowed() {
+        let allowed = |text: &str| [false, true].map(|it| is_allowed(text.parse().expect("an address"), it));
+        for text in [
+            "169.254.169.254",
+            "::ffff:169.254.169.254",
+            "fe80::1",
+            "0.0.0.0",
+            "::",
+            "224.0.0.1",
+            "255.255.255.255",
+        ] {
+            assert_eq!(allowed(text), [false, false], "{text}");
+        }
+        assert_eq!(
+            ["127.0.0.1", "::1", "192.0.2.1"].map(allowed),
+            [[false, true], [false, true], [true, true]]
+        );
+    }
 }

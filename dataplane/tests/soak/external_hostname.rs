@@ -120,10 +120,12 @@ async fn external_hostname_keeps_its_addresses_while_dns_fails_and_loses_them_wi
     assert_eq!(get(applied.open[&80.into()]).await, (StatusCode::OK, "api /".into()));
 }
 
+/// Link-local addresses pass through the same check, and a unit test of the resolver has them: no test may be able to reach a
+/// cloud's metadata service.
 #[tokio::test]
 async fn external_hostname_does_not_lead_to_loopback_or_link_local_addresses() {
     let origin = Origin::http1("admin").await;
-    let dns = DnsServer::start(&[Ipv4Addr::LOCALHOST, Ipv4Addr::new(169, 254, 169, 254)]).await;
+    let dns = DnsServer::start(&[Ipv4Addr::LOCALHOST]).await;
     let (_plane, applied) = serve(dns.settings(false), config(origin.address.port()).build()).await;
     assert_eq!(get(applied.open[&80.into()]).await.0, StatusCode::SERVICE_UNAVAILABLE);
 }

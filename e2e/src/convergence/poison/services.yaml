@@ -17,7 +17,7 @@ spec: { ports: [{ name: a, port: 80, protocol: UDP }, { name: b, port: 80, proto
 apiVersion: v1
 kind: Service
 metadata: { name: name }
-spec: { type: ExternalName, externalName: 169.254.169.254.nip.io, ports: [{ port: 80 }] }
+spec: { type: ExternalName, externalName: external.invalid, ports: [{ port: 80 }] }
 ---
 apiVersion: v1
 kind: Service
