@@ -146,7 +146,15 @@ fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     const OTHERS: [&str; 6] = ["autoscaling", "disruption", "locked", "replicas", "service", "telemetry"];
     let Infrastructure { image, image_pull_policy, image_pull_secrets, channel, .. } = infrastructure;
     let class = class.and_then(Value::as_object).into_iter().flatten();
-    let of_pods: BTreeMap<_, _> = class.filter(|(field, _)| !OTHERS.contains(&field.as_str())).collect();
+    let of_pods = class.filter(|(field, _)| !OTHERS.contains(&field.as_str()));
+    let mut of_pods: BTreeMap<_, _> = of_pods.map(|(field, value)| (field.as_str(), value.clone())).collect();
+    // The deprecated `dataPlane.logLevel` belongs to `telemetry`.
+    if let Some(Value::Object(fields)) = of_pods.get_mut("dataPlane")
+        && fields.remove("logLevel").is_some()
+        && fields.is_empty()
+    {
+        of_pods.remove("dataPlane");
+    }
     let all = json!([image, image_pull_policy, image_pull_secrets, channel, of_pods]);
     format!("{:016x}", hash(&all.to_string()))
 }
@@ -280,6 +288,12 @@ mod tests {
         assert_eq!(revision("a:1", scaled), before);
         let traced = json!({ "pod": { "labels": { "tier": "edge" } }, "telemetry": { "tracing": {} } });
         assert_eq!(revision("a:1", traced), before);
+        let of_data_plane = |fields: Value| revision("a:1", json!({ "dataPlane": fields }));
+        assert_eq!(of_data_plane(json!({ "logLevel": "Debug" })), revision("a:1", json!({})));
+        assert_eq!(
+            of_data_plane(json!({ "logLevel": "Debug", "workers": 2 })),
+            of_data_plane(json!({ "workers": 2 }))
+        );
     }
 
     #[test]
