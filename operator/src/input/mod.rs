@@ -60,10 +60,13 @@ impl Input {
         match chosen {
             Some(chosen) if found.is_empty() => {
                 let place = if self.is_live() { "cluster" } else { "input" };
-                let fact = match self.snapshot.objects.gateways.get(chosen) {
-                    Some(_) => format!("Gateway `{chosen}` belongs to another controller"),
-                    None => format!("no Gateway `{chosen}` in the {place}"),
-                };
+                let objects = &self.snapshot.objects;
+                let fact =
+                    match (objects.gateways.get(chosen), objects.invalid.get(&("Gateway", chosen.clone()))) {
+                        (Some(_), _) => format!("Gateway `{chosen}` belongs to another controller"),
+                        (None, Some(invalid)) => format!("Gateway `{chosen}` is invalid: {invalid}"),
+                        (None, None) => format!("no Gateway `{chosen}` in the {place}"),
+                    };
                 let message = Message::new(fact);
                 let keys: Vec<_> = self.translation.plans.keys().map(|key| format!("`{key}`")).collect();
                 let hint = if keys.is_empty() {

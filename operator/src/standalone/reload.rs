@@ -120,9 +120,11 @@ impl Reloader {
             if !endpoints.apply_to(objects) {
                 let port = endpoints.port.map(|port| format!(":{port}")).unwrap_or_default();
                 let service = &endpoints.service;
-                lines.push(output::as_warning(format!(
-                    "--backend {service}{port}: no such Service or port in the files"
-                )));
+                let why = match objects.invalid.get(&("Service", service.clone())) {
+                    Some(invalid) => format!("the Service is invalid: {invalid}"),
+                    None => "no such Service or port in the files".into(),
+                };
+                lines.push(output::as_warning(format!("--backend {service}{port}: {why}")));
             }
         }
         let Some(dev) = &mut self.dev else {

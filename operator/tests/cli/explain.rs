@@ -260,6 +260,13 @@ fn usage_errors_exit_with_2() {
 }
 
 #[test]
+fn chosen_gateway_that_is_invalid_is_not_called_missing() {
+    let gateway = "{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: g}, spec: {listeners: 7}}";
+    let said = transcript("table", &run("table -f - default/g", gateway));
+    assert!(said.contains("Gateway `default/g` is invalid: correct the error at"), "{said}");
+}
+
+#[test]
 fn help_exits_with_0() {
     check("help", "--help");
     check("help-serve", "serve --help");

@@ -230,6 +230,16 @@ fn reload_keeps_a_folder_that_is_missing_for_a_moment() {
 }
 
 #[test]
+fn backend_for_an_invalid_service_does_not_call_it_missing() {
+    let folder = Folder::with_shop("invalid-service");
+    let service = "{apiVersion: v1, kind: Service, metadata: {name: odd, namespace: shop}, spec: {ports: 7}}";
+    fs::write(folder.0.join("odd.yaml"), service).expect("writable");
+    let arguments = ["-f", ".", "--backend", "shop/odd=http://127.0.0.1:1"];
+    let mut server = Server::start_in(&folder.0, arguments.iter().chain(&ANY_PORT));
+    server.says("--backend shop/odd: the Service is invalid: correct the error at");
+}
+
+#[test]
 fn sigterm_ends_serve_while_it_waits_for_standard_input() {
     let mut command = postern();
     command.args(["serve", "-f", "-"]).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
