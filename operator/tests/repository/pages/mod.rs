@@ -198,7 +198,7 @@ fn tests_in_backticks_exist() {
         for (number, code) in inline_code(&page.text) {
             let Some((file, test)) = code.split_once("::") else { continue };
             let is_test = test == "*" || test.contains('_');
-            let names = ["", "/mod", "/tests"].map(|part| format!("{file}{part}.rs"));
+            let names = ["", "/main", "/mod", "/tests"].map(|part| format!("{file}{part}.rs"));
             let wanted = if test == "*" { "test]".to_owned() } else { format!("fn {test}(") };
             let is_found = sources
                 .iter()

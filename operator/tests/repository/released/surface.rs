@@ -15,6 +15,7 @@ use crate::files::{ROOT, files, read};
 const JSON_EXAMPLES: &[&str] = &[
     "status -f shop.yaml",
     "status -f every-kind.yaml",
+    "status -f layer4.yaml",
     "table -f shop.yaml",
     "table -f layer4.yaml",
     "route -f shop.yaml GET http://app.shop.test/canary",
