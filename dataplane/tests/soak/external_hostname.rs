@@ -98,7 +98,8 @@ async fn get(address: SocketAddr) -> (StatusCode, String) {
 async fn external_hostname_is_resolved_before_the_first_request_and_again_after_its_ttl() {
     let first = Origin::http1("first").await;
     let port = first.address.port();
-    let second = Ipv4Addr::new(127, 0, 0, 2);
+    // No other test connects from this address, so none of its ports is in TIME-WAIT.
+    let second = Ipv4Addr::new(127, 253, 253, 2);
     let _second = Origin::http1_at("second", (second, port).into()).await;
     let dns = DnsServer::start(&[Ipv4Addr::LOCALHOST]).await;
     let (_plane, applied) = serve(dns.settings(true), config(port).build()).await;
