@@ -26,6 +26,8 @@ mod tls;
 pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_good};
 pub use self::filters::{Preview, PreviewRequest, PreviewResponse, preview};
 pub use self::net::own_cgroups;
-pub use self::settings::{AccessLogOutput, Binds, Dns, Limits, ProxyProtocolPorts, Settings};
+pub use self::settings::{
+    AccessLogOutput, Binds, ClientAddress, Dns, ForwardedCertificate, Limits, ProxyProtocolPorts, Settings,
+};
 pub use self::telemetry::log_level::{LogHandle, log_filter};
 pub use self::tls::{check_certificate, install_crypto};

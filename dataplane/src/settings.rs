@@ -4,10 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::io::Write;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::num::NonZeroU8;
 use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
 
+use http::HeaderName;
 use ipnet::IpNet;
 use postern_config::Port;
 use rlimit::Resource;
@@ -25,6 +27,18 @@ pub struct Settings {
     pub trusted_proxies: Vec<IpNet>,
     /// The listener ports that require the PROXY protocol.
     pub proxy_protocol: ProxyProtocolPorts,
+    /// Whether those ports also accept connections without a PROXY protocol header. Only trusted proxies may send one.
+    pub proxy_protocol_optional: bool,
+    /// Where the client address in logs, traces and authorization requests comes from.
+    pub client_address: ClientAddress,
+    /// The header that carries a request ID to backends and back to the client; `None` if requests get no ID.
+    pub request_id: Option<HeaderName>,
+    /// What backends are told about a verified client certificate (RFC 9440).
+    pub client_certificate: ForwardedCertificate,
+    /// Whether header names keep their case between HTTP/1 clients and HTTP/1 backends.
+    pub preserve_header_case: bool,
+    /// Whether gRPC-Web calls on GRPCRoutes are translated to gRPC.
+    pub grpc_web: bool,
     /// Limits on clients and backends.
     pub limits: Limits,
     /// The destination of the access log.
@@ -70,6 +84,30 @@ pub enum ProxyProtocolPorts {
     All,
     /// These ports.
     Only(BTreeSet<u16>),
+}
+
+/// Where the address of the client comes from when there are proxies in front of the Gateway.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub enum ClientAddress {
+    /// The peer of the connection, or the address in its PROXY protocol header.
+    #[default]
+    Connection,
+    /// The last address in `X-Forwarded-For` that is not that of a trusted proxy.
+    TrustedProxies,
+    /// The address in `X-Forwarded-For` that this many proxies in front of the Gateway lead to: 1 is the last one.
+    Hops(NonZeroU8),
+}
+
+/// The headers of RFC 9440 that backends get for a verified client certificate.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub enum ForwardedCertificate {
+    /// No header.
+    #[default]
+    None,
+    /// `Client-Cert`.
+    Leaf,
+    /// `Client-Cert` and `Client-Cert-Chain`.
+    Chain,
 }
 
 /// How the hostnames of backends outside of the cluster are resolved.
@@ -179,6 +217,12 @@ impl Default for Settings {
             route_header: false,
             trusted_proxies: Vec::new(),
             proxy_protocol: ProxyProtocolPorts::default(),
+            proxy_protocol_optional: false,
+            client_address: ClientAddress::default(),
+            request_id: None,
+            client_certificate: ForwardedCertificate::default(),
+            preserve_header_case: false,
+            grpc_web: false,
             limits: Limits::default(),
             access_log: AccessLogOutput::default(),
             drain: Duration::from_secs(30),
