@@ -145,6 +145,14 @@ pub struct Limits {
     pub udp_idle: Duration,
     /// Concurrent HTTP/2 streams per client connection.
     pub streams: u32,
+    /// Bytes of request bodies that one client connection may have in memory: half of them for filters, and a quarter each for
+    /// retries and mirrors. A single body that a filter needs always fits.
+    pub buffered_per_connection: usize,
+    /// The same for all connections. `None` stands for 256 MiB, or a quarter of the memory limit of `Settings::cgroups` if that is
+    /// less.
+    pub buffered_total: Option<usize>,
+    /// How long a body that a filter needs may wait for room in those budgets. After that, the request gets 503.
+    pub buffer_wait: Duration,
     /// Requests per connection before it is closed, varied by a tenth so that clients do not reconnect all at
     /// once. Makes long-lived clients discover new replicas.
     pub requests: u32,
@@ -250,6 +258,9 @@ impl Default for Limits {
             udp_sessions: connections / 4,
             udp_idle: Duration::from_secs(60),
             streams: 100,
+            buffered_per_connection: 32 * 1024 * 1024,
+            buffered_total: None,
+            buffer_wait: Duration::from_secs(10),
             requests: 10_000,
             connect: Duration::from_secs(5),
             callout: Duration::from_secs(10),

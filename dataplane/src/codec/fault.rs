@@ -31,6 +31,8 @@ pub(crate) enum Fault {
     NoRoute,
     /// 413: the body is larger than a filter of the rule allows.
     BodyTooLarge,
+    /// 503: the budget for buffered bodies has no room for one that a filter needs.
+    BufferFull,
     /// 503: there is no decision of the authorization service of the rule.
     Authorization(String),
     /// 500: a filter of the listener is invalid.
@@ -88,6 +90,7 @@ impl Fault {
                 StatusCode::INTERNAL_SERVER_ERROR
             }
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
+            Self::BufferFull => StatusCode::SERVICE_UNAVAILABLE,
             // BackendTrafficPolicySpec.retryConstraint: "After the retry budget has been exceeded, additional retries to the
             // backend MUST return a 503 response to the client."
             Self::NoEndpoint | Self::RetryBudget | Self::Authorization(_) => StatusCode::SERVICE_UNAVAILABLE,
@@ -120,6 +123,7 @@ impl Fault {
             // otherwise been routed to an invalid backend."
             Self::InvalidBackend | Self::NoEndpoint | Self::Misdirected | Self::RetryBudget => UNAVAILABLE,
             Self::Overload | Self::ConnectionLimit | Self::Authorization(_) => UNAVAILABLE,
+            Self::BufferFull => UNAVAILABLE,
             Self::Connect(_) | Self::Tls(_) => UNAVAILABLE,
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => UNAVAILABLE,
             // "gRPC over HTTP2", section "Errors".
@@ -144,6 +148,7 @@ impl Fault {
             Self::Loop => "loop",
             Self::NoRoute => "no_route",
             Self::BodyTooLarge => "body_too_large",
+            Self::BufferFull => "buffer_full",
             Self::Authorization(_) => "auth_failed",
             Self::InvalidListener => "listener_not_served",
             Self::InvalidRule | Self::InvalidBackend => "rule_not_served",
@@ -203,6 +208,7 @@ impl fmt::Display for Fault {
             Self::Loop => "the request comes back to this gateway again and again",
             Self::NoRoute => "no route for this request",
             Self::BodyTooLarge => "the request body is too large",
+            Self::BufferFull => "the gateway has no room for the request body",
             Self::Authorization(_) => "the request could not be authorized",
             Self::InvalidListener => "the listener for this request is not valid",
             Self::InvalidRule | Self::InvalidBackend => "the route for this request is not valid",

@@ -22,7 +22,7 @@ use http::{Extensions, HeaderMap};
 use postern_config::{BackendKey, Filter, Scheme};
 
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, preview};
-pub(crate) use self::request_mirror::MirrorTarget;
+pub(crate) use self::request_mirror::MirrorCopy;
 use crate::backend::{Backend, BackendIndex, Caller};
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
@@ -33,7 +33,7 @@ use crate::net::Inbound;
 use crate::telemetry::traces::request::RequestTrace;
 
 /// A compiled filter. What it does not implement, it leaves unchanged.
-trait HttpFilter: Debug + Send + Sync {
+pub(crate) trait HttpFilter: Debug + Send + Sync {
     /// Changes a request on its way to the backend, or responds to it. After a response, no further filter and
     /// no backend sees the request.
     fn request(&self, _request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
@@ -69,7 +69,7 @@ trait HttpFilter: Debug + Send + Sync {
     }
 
     /// Returns the size in bytes of the largest request body that the filter has to see as a whole, or 0 if it needs none.
-    /// Those of a backendRef get none: they run when its backend is chosen.
+    /// The body is read, within the budget for bodies, just before [`HttpFilter::request_async`]. So the filter has to wait.
     fn max_body(&self) -> usize {
         0
     }
@@ -87,8 +87,8 @@ pub(crate) struct FilteredRequest<'a> {
     pub(crate) scheme: Scheme,
     /// The port of the listener.
     pub(crate) port: u16,
-    /// Where copies of the request go.
-    pub(crate) mirrors: Vec<MirrorTarget>,
+    /// The copies that mirrors have taken so far.
+    pub(crate) mirrors: Vec<MirrorCopy>,
     /// What a filter needs to know of the request when it changes the response.
     pub(crate) extensions: &'a mut Extensions,
 }
@@ -114,7 +114,7 @@ pub(crate) struct FilterContext<'a> {
     pub(crate) caller: Caller<'a>,
     /// The forwarding headers of the client's connection.
     pub(crate) forwarding: &'a Forwarding,
-    /// The whole body, if [`HttpFilter::max_body`] of a filter asks for it.
+    /// The whole body, once a filter is reached whose [`HttpFilter::max_body`] asks for it.
     pub(crate) body: Bytes,
     /// The trace that the request belongs to.
     pub(crate) trace: &'a RequestTrace,
@@ -142,7 +142,6 @@ pub(crate) struct Filters {
     wait: bool,
     change_responses: bool,
     change_forwarding: bool,
-    max_body: usize,
 }
 
 /// The filters that a request has passed, and that its response passes on the way back.
@@ -184,7 +183,6 @@ impl Filters {
             wait: filters.iter().any(|filter| filter.waits()),
             change_responses: filters.iter().any(|filter| filter.changes_responses()),
             change_forwarding: filters.iter().any(|filter| filter.changes_forwarding()),
-            max_body: filters.iter().map(|filter| filter.max_body()).max().unwrap_or(0),
             filters,
         }
     }
@@ -194,35 +192,31 @@ impl Filters {
         self.wait
     }
 
-    /// Returns the size in bytes of the largest request body that they have to see as a whole, or 0 if they need none.
-    pub(crate) fn max_body(&self) -> usize {
-        self.max_body
-    }
-
-    /// Applies the filters to a request, up to the first one that responds.
-    pub(crate) async fn request(
+    /// Prepares a request for the filters, and returns them in their order.
+    #[inline]
+    pub(crate) fn begin(
         &self,
         request: &mut FilteredRequest<'_>,
-        context: &FilterContext<'_>,
-    ) -> Result<Option<LocalReply>, Fault> {
+        forwarding: &Forwarding,
+    ) -> &[Box<dyn HttpFilter>] {
         if self.change_forwarding
-            && let Some(forwarding) = request.rewrites.forwarding(context.forwarding)
+            && let Some(forwarding) = request.rewrites.forwarding(forwarding)
         {
             forwarding.insert_into(request.head);
             request.rewrites.has_forwarding = true;
         }
-        for filter in &self.filters {
-            if let Some(reply) = filter.request(request) {
-                return Ok(Some(reply));
-            }
-            if self.wait
-                && let Some(waiting) = filter.request_async(request, context)
-                && let Some(reply) = waiting.await?
-            {
-                return Ok(Some(reply));
-            }
-        }
-        Ok(None)
+        &self.filters
+    }
+
+    /// Applies the filters to a request, up to the first one that responds. None of them may wait.
+    #[inline]
+    pub(crate) fn request(
+        &self,
+        request: &mut FilteredRequest<'_>,
+        forwarding: &Forwarding,
+    ) -> Option<LocalReply> {
+        debug_assert!(!self.wait, "a guard would be skipped");
+        self.begin(request, forwarding).iter().find_map(|filter| filter.request(request))
     }
 
     /// Applies the filters to a request that nobody has sent, without those that would have to wait.

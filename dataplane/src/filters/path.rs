@@ -3,6 +3,17 @@
 use postern_config::PathModifier;
 
 use super::FilteredRequest;
+use crate::codec::target;
+
+/// Returns the path as the client wrote it, with the query as earlier filters have left it.
+pub(super) fn unmodified(request: &FilteredRequest<'_>) -> String {
+    let sent = target::path_and_query(request.head);
+    let path = sent.split_once('?').map_or(sent, |(path, _)| path);
+    match request.rewrites.path_and_query(request.head).split_once('?') {
+        Some((_, query)) => format!("{path}?{query}"),
+        None => path.to_owned(),
+    }
+}
 
 /// Returns the path and query of a request, with the path changed by `modifier`.
 pub(super) fn modified(request: &FilteredRequest<'_>, modifier: &PathModifier) -> String {

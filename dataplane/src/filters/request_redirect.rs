@@ -45,7 +45,7 @@ impl HttpFilter for Redirect {
         }
         let path = match &self.path {
             Some(modifier) => path::modified(request, modifier),
-            None => target::path_and_query(request.head).to_owned(),
+            None => path::unmodified(request),
         };
         let scheme_text = scheme.as_str();
         let url = match port == scheme.port() {

@@ -24,6 +24,10 @@ impl HttpFilter for Rewrite {
         }
         if let Some(path) = &self.path {
             request.rewrites.path_and_query = Some(path::modified(request, path));
+            if matches!(path, PathModifier::ReplaceFullPath(_)) {
+                // Nothing is left of what followed the matched prefix, for a backendRef that replaces the prefix again.
+                request.after_prefix = request.after_prefix.map(|_| 0);
+            }
         }
         None
     }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use crate::backend::{Caller, OwnConnections};
 use crate::codec::forwarding::Forwarding;
 use crate::filters::FilterContext;
-use crate::net::{Drain, Inbound, Step};
+use crate::net::{Drain, Inbound, Owner, Step};
 use crate::settings::Limits;
 use crate::state::{Shared, State};
 use crate::telemetry::report::CommonFields;
@@ -48,6 +48,11 @@ impl ConnectionContext {
         self.shared.is_leaving.load(Ordering::Relaxed)
             || self.shared.overload.stops(Step::KeepAlive)
             || self.drain.has_started()
+    }
+
+    /// Returns whose budget the bodies of the requests count against.
+    pub(super) fn owner(&self) -> Owner {
+        Owner { peer: self.inbound.client, port: self.inbound.port }
     }
 
     /// Returns what it takes to connect to endpoints for this client.

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU8, Ordering::Relaxed};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use super::budget::BodyBudget;
 use super::limits::Connections;
 use super::log_limit::LogLimit;
 
@@ -19,9 +20,9 @@ pub(crate) struct Overload(AtomicU8);
 pub(crate) enum Step {
     /// To keep connections for further requests.
     KeepAlive = 1,
-    /// To serve requests.
+    /// To serve requests, and to wait for backends that have stopped reading an upload.
     Requests = 2,
-    /// To accept connections.
+    /// To accept connections, and to keep the largest request bodies.
     Connections = 3,
 }
 
@@ -32,12 +33,17 @@ const INTERVAL: Duration = Duration::from_millis(250);
 
 impl Overload {
     /// Starts a thread that watches these control groups, and ends after this is dropped.
-    pub(crate) fn watch(groups: Vec<PathBuf>, connections: &Arc<Connections>) -> io::Result<Arc<Self>> {
+    pub(crate) fn watch(
+        groups: Vec<PathBuf>,
+        connections: &Arc<Connections>,
+        bodies: &Arc<BodyBudget>,
+    ) -> io::Result<Arc<Self>> {
         let overload = Arc::new(Self::default());
         if !groups.is_empty() {
             let (watched, connections) = (Arc::downgrade(&overload), Arc::clone(connections));
+            let bodies = Arc::clone(bodies);
             let thread = std::thread::Builder::new().name("postern-memory".into());
-            thread.spawn(move || update(&watched, &groups, &connections))?;
+            thread.spawn(move || update(&watched, &groups, &connections, &bodies))?;
         }
         Ok(overload)
     }
@@ -53,7 +59,7 @@ impl Overload {
     }
 }
 
-fn update(overload: &Weak<Overload>, groups: &[PathBuf], connections: &Connections) {
+fn update(overload: &Weak<Overload>, groups: &[PathBuf], connections: &Connections, bodies: &BodyBudget) {
     let log_limit = LogLimit::default();
     loop {
         std::thread::sleep(INTERVAL);
@@ -68,6 +74,9 @@ fn update(overload: &Weak<Overload>, groups: &[PathBuf], connections: &Connectio
                 step,
                 "memory is running out: keep-alive, requests, connections are refused"
             );
+        }
+        if overload.stops(Step::Connections) {
+            bodies.shed();
         }
     }
 }
@@ -101,17 +110,20 @@ const VERSIONS: [Version; 2] = [
 ];
 
 impl Version {
+    /// Returns the memory limit of a group in bytes, if it has one.
+    fn limit(&self, group: &Path) -> Option<u64> {
+        // No limit is `max` in version 2, and almost 2^63 in version 1.
+        read_bytes(&group.join(self.limit)).filter(|limit| *limit < 1 << 62)
+    }
+
     /// Returns how much of its memory limit a group uses, without what the kernel can take back; `None` if it has no limit.
     fn used_percent(&self, group: &Path) -> Option<u64> {
-        let read = |file: &str| fs::read_to_string(group.join(file)).ok();
-        let bytes = |file: &str| read(file)?.trim().parse::<u64>().ok();
-        // No limit is `max` in version 2, and almost 2^63 in version 1.
-        let limit = bytes(self.limit).filter(|limit| *limit < 1 << 62)?;
-        let stat = read("memory.stat")?;
+        let limit = self.limit(group)?;
+        let stat = fs::read_to_string(group.join("memory.stat")).ok()?;
         let fields = stat.lines().filter_map(|line| line.split_once(' '));
         let reclaimable = fields.filter(|(name, _)| self.reclaimable.contains(name));
         let reclaimable: u64 = reclaimable.filter_map(|(_, bytes)| bytes.parse::<u64>().ok()).sum();
-        let used = bytes(self.used)?.saturating_sub(reclaimable);
+        let used = read_bytes(&group.join(self.used))?.saturating_sub(reclaimable);
         Some(used.saturating_mul(100) / limit.max(1))
     }
 
@@ -125,6 +137,15 @@ impl Version {
             own.iter().flat_map(|own| own.ancestors()).take_while(|group| group.starts_with(self.root));
         with_parents.filter(|group| group.join(self.limit).exists()).map(Path::to_owned).collect()
     }
+}
+
+fn read_bytes(file: &Path) -> Option<u64> {
+    fs::read_to_string(file).ok()?.trim().parse().ok()
+}
+
+/// Returns the lowest memory limit of these control groups in bytes, if any has one.
+pub(crate) fn memory_limit(groups: &[PathBuf]) -> Option<u64> {
+    groups.iter().filter_map(|group| VERSIONS.iter().find_map(|version| version.limit(group))).min()
 }
 
 fn used_percent(group: &Path) -> Option<u64> {

@@ -8,7 +8,7 @@ use arc_swap::ArcSwap;
 
 use super::State;
 use crate::backend::{ConnectionLimit, Dialer};
-use crate::net::{Connections, Overload};
+use crate::net::{BodyBudget, Connections, Overload, memory_limit};
 use crate::settings::Settings;
 use crate::telemetry::access_log::AccessLog;
 use crate::telemetry::metrics::Metrics;
@@ -26,6 +26,7 @@ pub(crate) struct Shared {
     pub(crate) udp_sessions: Arc<Connections>,
     pub(crate) dialer: Dialer,
     pub(crate) overload: Arc<Overload>,
+    pub(crate) bodies: Arc<BodyBudget>,
     /// Whether clients are told to reconnect, because the plane is about to shut down.
     pub(crate) is_leaving: AtomicBool,
 }
@@ -37,9 +38,10 @@ impl Shared {
         let connections = Connections::new(limits.connections, limits.connections_per_client);
         let udp_sessions = Connections::new(limits.udp_sessions, limits.connections_per_client);
         let endpoint_connections = ConnectionLimit::new(limits.upstream_connections);
-        let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections)?;
+        let bodies = BodyBudget::new(limits, memory_limit(&settings.cgroups));
+        let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections, &bodies)?;
         let open = [&connections, &udp_sessions, endpoint_connections.open()].map(Arc::clone);
-        let metrics = Metrics::new(Arc::clone(&overload), open);
+        let metrics = Metrics::new(Arc::clone(&overload), Arc::clone(&bodies), open);
         let access_log = AccessLog::start(std::mem::take(&mut settings.access_log), metrics.clone())?;
         let counts = metrics.clone();
         let spans = SpanQueue::new(move |count| counts.spans_lost(count));
@@ -56,6 +58,7 @@ impl Shared {
             udp_sessions,
             dialer,
             overload,
+            bodies,
             is_leaving,
         }))
     }

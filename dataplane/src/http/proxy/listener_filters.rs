@@ -3,11 +3,10 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use postern_config::routing;
-use tokio::time::Instant;
 
 use super::record::RequestRecord;
+use super::waiting_filters::WaitingFilters;
 use crate::codec::RequestHeader;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
@@ -46,21 +45,11 @@ pub(super) async fn run(
     let PassedFilters { listener: Some(filters), extensions, .. } = passed else {
         return Ok(ControlFlow::Continue(rewrites));
     };
-    let body = match filters.max_body() {
-        0 => Bytes::new(),
-        limit => record.upload.read_ahead(downstream, limit, deadlines).await?,
-    };
-    let filter_context = context.for_filters(state, body, &record.trace);
-    // Filters get a copy of the head, because watching the client takes all of its session.
     let mut head = Box::new(downstream.request().clone());
     let mut request = FilteredRequest::new(&mut head, rewrites, None, &context.inbound, extensions);
-    let reply = tokio::select! {
-        biased;
-        reply = filters.request(&mut request, &filter_context) => reply?,
-        () = downstream.closed() => return Err(Fault::ClientGone),
-    };
+    let mut waiting = WaitingFilters::new(downstream, context, state, deadlines, record);
+    let reply = waiting.run(filters, &mut request).await?;
     let rewrites = request.rewrites;
     *downstream.request_mut() = *head;
-    deadlines.pause(Instant::now());
     Ok(reply.map_or_else(|| ControlFlow::Continue(rewrites), ControlFlow::Break))
 }

@@ -4,6 +4,7 @@
 //! [`crate::backend::upstream::Upstream`].
 
 mod exchange;
+mod kept_body;
 mod listener_filters;
 mod mirror;
 mod record;
@@ -12,12 +13,12 @@ mod rule_filters;
 mod tunnel;
 mod upload;
 mod upstream_call;
+mod waiting_filters;
 
 use std::ops::ControlFlow;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use http::Extensions;
 use postern_config::routing;
 use postern_config::{AppProtocol, Timeouts};
@@ -27,6 +28,7 @@ use self::exchange::ResponseOptions;
 use self::record::RequestRecord;
 use self::upload::Upload;
 use self::upstream_call::UpstreamCall;
+use self::waiting_filters::WaitingFilters;
 use super::context::ConnectionContext;
 use crate::codec::deadlines::{Deadlines, Expired, IdleTimeout};
 use crate::codec::downstream::Downstream;
@@ -69,7 +71,8 @@ pub(super) async fn serve(
     let began = Instant::now();
     let _active = context.shared.metrics.active();
     deadlines.start(began, None, IdleTimeout::with_min_bytes(context.limits()));
-    let mut record = RequestRecord { upload: Upload::new(downstream.has_body()), ..RequestRecord::default() };
+    let mut record =
+        RequestRecord { upload: Upload::new(downstream.has_body(), context), ..RequestRecord::default() };
     record.progress.is_grpc = is_grpc(&downstream.request().headers);
     let mut filters = PassedFilters::default();
     let routed = route(downstream, context, deadlines, timer.as_mut(), &mut filters, &mut record).await;
@@ -202,30 +205,21 @@ async fn forward<'a>(
     let (headers, scheme) = (&downstream.request().headers, context.inbound.scheme());
     let session = backend_ref.and_then(|chosen| state.session(chosen, headers, scheme));
     filters.rule = Some(&rule.filters);
-    let state = if rule.filters.wait() { without_slot(state) } else { state };
-    let body = match rule.filters.max_body() {
-        0 => Bytes::new(),
-        // Boxed: few rules need it, and its future would enlarge that of every connection.
-        limit => Box::pin(record.upload.read_ahead(downstream, limit, deadlines)).await?,
-    };
-    let filter_context = context.for_filters(&state, body, &record.trace);
+    let waits = rule.filters.wait() || backend_ref.is_some_and(|chosen| chosen.filters.wait());
+    let state = if waits { without_slot(state) } else { state };
     let PassedFilters { backend_ref: passed, extensions, .. } = &mut *filters;
-    let filtered = if rule.filters.wait() {
-        // Filters get a copy of the head, because watching the client takes all of its session.
+    let filtered = if waits {
         let mut head = Box::new(downstream.request().clone());
         let request = matched.filtered_request(&mut head, context, extensions);
-        let filtered = tokio::select! {
-            biased;
-            filtered = Box::pin(rule_filters::run(rule, backend_ref, request, &filter_context, passed)) => filtered?,
-            () = downstream.closed() => return Err(Fault::ClientGone),
-        };
+        let waiting = WaitingFilters::new(downstream, context, &state, deadlines, record);
+        // Boxed: few rules need it, and its future would enlarge that of every connection.
+        let filtered =
+            Box::pin(rule_filters::run_waiting(rule, backend_ref, request, waiting, passed)).await?;
         *downstream.request_mut() = *head;
-        // The backend has the whole idle timeout, however long a decision has taken.
-        deadlines.pause(Instant::now());
         filtered
     } else {
         let request = matched.filtered_request(downstream.request_mut(), context, extensions);
-        rule_filters::run(rule, backend_ref, request, &filter_context, passed).await?
+        rule_filters::run(rule, backend_ref, request, &context.forwarding, passed)?
     };
     let (backend_ref, rewrites, mirrors) = match filtered {
         ControlFlow::Continue(filtered) => filtered,
@@ -236,8 +230,9 @@ async fn forward<'a>(
         state::Target::Invalid(fault) => return Err(invalid(Fault::InvalidBackend, fault)),
     };
     let backend = Arc::clone(state.backend(backend_index));
-    let copies = mirror::start(&mirrors, &rewrites, downstream, &state, context, &record.trace);
-    record.upload.copy_to(copies);
+    if !mirrors.is_empty() {
+        record.upload.copy_to(mirror::start(mirrors, downstream.framing(), &state, context, &record.trace));
+    }
     if backend_ref.protocol == AppProtocol::H2c && downstream.is_grpc_call() {
         // The messages of a stream may be as far apart as its application likes.
         deadlines.set_idle(Instant::now(), context.limits().tunnel_idle);

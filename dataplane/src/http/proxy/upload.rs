@@ -2,27 +2,28 @@
 
 use std::future::poll_fn;
 use std::pin::pin;
+use std::sync::Arc;
 use std::task::Poll;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 
+use super::kept_body::KeptBody;
 use super::mirror::MirrorBody;
-use crate::codec::body::{BodyError, BodyWriter, Framing};
+use crate::codec::body::{BodyError, BodyWriter};
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
+use crate::http::context::ConnectionContext;
 
 /// The body of a request. It outlives an attempt, so that a retry can send it again.
 #[derive(Default)]
 pub(super) struct Upload {
     /// The writer of the current attempt; `None` once the endpoint accepts no more data.
     writer: Option<BodyWriter>,
-    /// What has been read so far, for a retry; `None` once it exceeds [`MAX_REPLAY`].
-    replay: Option<BytesMut>,
+    /// What is kept of it for filters and retries; `None` for a request without a body.
+    kept: Option<KeptBody>,
     /// Whether the client has sent all of it.
     is_read: bool,
-    /// All of it, if it is read before there is an endpoint; empty until it is complete.
-    read_ahead: Option<Bytes>,
     /// Whether all of it has been sent to the endpoint.
     is_sent: bool,
     /// Whether the response has begun.
@@ -33,52 +34,45 @@ pub(super) struct Upload {
     mirrors: Vec<MirrorBody>,
 }
 
-/// The largest part of a request body that is kept for a retry, in bytes.
-const MAX_REPLAY: usize = 64 * 1024;
-
 impl Upload {
     /// Creates the state of a body that has not been read, or of a request without one.
-    pub(super) fn new(has_body: bool) -> Self {
-        let replay = has_body.then(BytesMut::new);
-        Self { replay, is_read: !has_body, is_sent: !has_body, ..Self::default() }
+    pub(super) fn new(has_body: bool, context: &Arc<ConnectionContext>) -> Self {
+        let kept = has_body.then(|| KeptBody::new(context));
+        Self { kept, is_read: !has_body, is_sent: !has_body, ..Self::default() }
     }
 
     /// Reads and returns the whole body before there is an endpoint, for a filter that decides by it. Every endpoint that is
-    /// tried gets it later. Rejects a body of more than `limit` bytes, unless it was read for another filter before.
+    /// tried gets it later. Rejects a body of more than `limit` bytes, unless it was read for another filter before, and
+    /// one that the budget for bodies has no room for. The caller has to watch [`Self::revoked`] while it uses the body.
     pub(super) async fn read_ahead(
         &mut self,
         downstream: &mut Downstream,
         limit: usize,
         deadlines: &Deadlines,
     ) -> Result<Bytes, Fault> {
+        let Some(kept) = &mut self.kept else { return Ok(Bytes::new()) };
         if self.is_read {
-            return Ok(self.read_ahead.clone().unwrap_or_default());
+            return kept.replay().ok_or(Fault::BufferFull);
         }
-        if matches!(downstream.framing(), Framing::Length(length) if length > limit as u64) {
-            return Err(Fault::BodyTooLarge);
-        }
-        downstream.send_continue().await?;
-        self.read_ahead = Some(Bytes::new());
-        let mut body = BytesMut::new();
-        while let Some(chunk) = downstream.read_body().await? {
-            deadlines.record_bytes(chunk.len() as u64);
-            self.bytes += chunk.len() as u64;
-            if self.bytes > limit as u64 {
-                return Err(Fault::BodyTooLarge);
-            }
-            body.extend_from_slice(&chunk);
-        }
-        deadlines.record_activity();
+        let body = kept.read_whole(downstream, limit, deadlines, &mut self.bytes).await?;
         self.is_read = true;
-        Ok(self.read_ahead.insert(body.freeze()).clone())
+        Ok(body)
+    }
+
+    /// Resolves when other requests have got the room of a body that was read ahead. The request has to end then.
+    pub(super) async fn revoked(&self) -> Fault {
+        match &self.kept {
+            Some(kept) => kept.revoked().await,
+            None => std::future::pending().await,
+        }
     }
 
     /// Sends copies of the body to mirrors.
     pub(super) fn copy_to(&mut self, mirrors: Vec<MirrorBody>) {
-        self.mirrors = mirrors;
-        if let Some(body) = &self.read_ahead {
-            self.mirrors.retain(|mirror| mirror.write(body));
-            self.mirrors.drain(..).for_each(MirrorBody::finish);
+        if !self.is_read {
+            self.mirrors = mirrors;
+        } else if let Some(body) = self.kept.as_ref().and_then(KeptBody::replay) {
+            mirrors.into_iter().for_each(|mirror| mirror.write_whole(&body));
         }
     }
 
@@ -94,10 +88,8 @@ impl Upload {
             return writer.flush(deadlines).await;
         }
         self.is_sent = false;
-        if let Some(body) = &self.read_ahead {
-            writer.write(body.clone())?;
-        } else if let Some(replay) = self.replay.as_ref().filter(|replay| !replay.is_empty()) {
-            writer.write(replay.clone().freeze())?;
+        if let Some(body) = self.kept.as_ref().and_then(KeptBody::replay) {
+            writer.write(body)?;
         }
         if self.is_read {
             writer.finish(None)?;
@@ -123,18 +115,22 @@ impl Upload {
 
     /// Records that the response has begun, so that the request cannot be sent again.
     pub(super) fn answered(&mut self) {
-        (self.replay, self.read_ahead, self.is_answered) = (None, None, true);
+        self.is_answered = true;
+        if let Some(kept) = &mut self.kept {
+            kept.drop_copy();
+        }
     }
 
     /// Returns whether the client has to act next, because the endpoint has taken all that was read.
     pub(super) fn awaits_client(&self, downstream: &Downstream) -> bool {
-        let is_taken = self.writer.as_ref().map_or(self.read_ahead.is_some(), BodyWriter::is_flushed);
+        let is_arriving = self.kept.as_ref().is_some_and(KeptBody::is_arriving);
+        let is_taken = self.writer.as_ref().map_or(is_arriving, BodyWriter::is_flushed);
         !self.is_read && is_taken && is_due(self.bytes, downstream)
     }
 
     /// Returns whether another attempt can send the whole body.
     pub(super) fn is_replayable(&self) -> bool {
-        self.bytes == 0 || self.replay.is_some() || self.read_ahead.is_some()
+        self.bytes == 0 || self.kept.as_ref().is_some_and(KeptBody::is_replayable)
     }
 
     /// Reads the body and sends it, until all of it has left. Cancel safe: calling it again continues.
@@ -147,14 +143,16 @@ impl Upload {
         deadlines: &Deadlines,
     ) -> Result<(), Fault> {
         loop {
-            let Some(writer) = &mut self.writer else {
-                return std::future::pending().await;
+            let (Some(writer), Some(kept)) = (&mut self.writer, &mut self.kept) else {
+                return Err(self.revoked().await);
             };
             if self.is_read || writer.is_full() {
                 let flushed = tokio::select! {
                     biased;
                     flushed = writer.flush(deadlines) => flushed,
                     () = downstream.closed() => return Err(Fault::ClientGone),
+                    // Boxed, and only once the endpoint makes the body wait: the timer would enlarge the future of every request.
+                    fault = async { Box::pin(kept.evicted()).await } => return Err(fault),
                 };
                 if flushed.is_err() {
                     self.writer = None;
@@ -163,6 +161,7 @@ impl Upload {
                 if self.is_read {
                     deadlines.record_activity();
                     self.is_sent = true;
+                    kept.sent();
                     return Ok(());
                 }
             }
@@ -197,6 +196,10 @@ impl Upload {
             if taken.is_err() {
                 self.writer = None;
             }
+            if self.mirrors.iter().any(MirrorBody::is_behind) {
+                // Mirrors share this thread, and cannot send while a fast client and a fast backend keep this task busy.
+                tokio::task::yield_now().await;
+            }
         }
     }
 
@@ -209,11 +212,9 @@ impl Upload {
             return writer.finish(None).map(Ok).map_err(|_| Fault::ClientGone);
         };
         self.bytes += chunk.len() as u64;
-        self.mirrors.retain(|mirror| mirror.write(&chunk));
-        match &mut self.replay {
-            Some(replay) if replay.len() + chunk.len() <= MAX_REPLAY => replay.extend_from_slice(&chunk),
-            Some(_) => self.replay = None,
-            None => {}
+        self.mirrors.retain_mut(|mirror| mirror.write(&chunk));
+        if let Some(kept) = &mut self.kept {
+            kept.append(&chunk);
         }
         match writer.write(chunk) {
             Ok(()) => Ok(Ok(())),

@@ -77,8 +77,20 @@ impl Metrics {
         total.tally.encode_connections(&mut out);
         drop(total);
         self.encode_plain(&mut out);
+        self.encode_bodies(&mut out);
         self.encode_process(&mut out);
         out.finish()
+    }
+
+    fn encode_bodies(&self, out: &mut Exposition) {
+        let all = self.0.bodies.usage();
+        let all = || all.iter().map(|usage| (vec![("purpose", usage.purpose.to_owned())], usage));
+        let bytes = all().map(|(labels, it)| (labels, it.bytes as f64));
+        let help = "Memory that is reserved for request bodies";
+        out.numbers(Kind::Gauge, "postern_buffered_body_bytes", help, bytes);
+        let refused = all().map(|(labels, it)| (labels, it.refused as f64));
+        let help = "Request bodies that got no room in the budget, or lost it";
+        out.numbers(Kind::Counter, "postern_buffered_bodies_refused", help, refused);
     }
 
     fn encode_process(&self, out: &mut Exposition) {

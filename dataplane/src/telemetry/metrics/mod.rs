@@ -25,7 +25,7 @@ pub(crate) use self::exposition::Format;
 use self::histogram::Histogram;
 use self::tally::Tally;
 use super::report::{ConnectionReport, Report};
-use crate::net::{Connections, Overload};
+use crate::net::{BodyBudget, Connections, Overload};
 
 /// All metrics of a plane.
 #[derive(Clone)]
@@ -33,6 +33,7 @@ pub(crate) struct Metrics(Arc<Counts>);
 
 struct Counts {
     overload: Arc<Overload>,
+    bodies: Arc<BodyBudget>,
     connections: Arc<Connections>,
     udp_sessions: Arc<Connections>,
     endpoint_connections: Arc<Connections>,
@@ -122,10 +123,11 @@ pub(crate) struct Active(());
 
 impl Metrics {
     /// Counts for a data plane with these connections: of clients, of UDP sessions and to endpoints.
-    pub(crate) fn new(overload: Arc<Overload>, open: [Arc<Connections>; 3]) -> Self {
+    pub(crate) fn new(overload: Arc<Overload>, bodies: Arc<BodyBudget>, open: [Arc<Connections>; 3]) -> Self {
         let [connections, udp_sessions, endpoint_connections] = open;
         Self(Arc::new(Counts {
             overload,
+            bodies,
             connections,
             udp_sessions,
             endpoint_connections,
@@ -229,7 +231,7 @@ impl Metrics {
         self.0.endpoint_handshakes_failed.fetch_add(1, Relaxed);
     }
 
-    /// Counts copies of requests that were not sent, so that the requests themselves are not slowed down.
+    /// Counts copies of requests that were not sent, or not to their end.
     pub(crate) fn mirrors_skipped(&self, count: usize) {
         if count > 0 {
             self.0.mirrors_skipped.fetch_add(count as u64, Relaxed);

@@ -141,6 +141,18 @@ fn grpc_service_gets_attributes_and_changes_the_request() {
 }
 
 #[test]
+fn redirect_has_the_query_that_an_earlier_grpc_service_has_left() {
+    let (address, _runtime) = service();
+    let filters = json!([
+        { "type": "externalAuth", "backend": "shop/auth:80", "protocol": "h2c", "service": { "type": "grpc" } },
+        { "type": "requestRedirect", "hostname": "b", "statusCode": 302 },
+    ]);
+    let gateway = Gateway::start(&[filtered("/", "shop/auth:80", filters)], &[("shop/auth:80", address)]);
+    let answer = gateway.ask("GET /allow?token=1&b=c HTTP/1.1\r\nHost: a\r\n\r\n");
+    assert_eq!(answer.header("location"), Some("http://b/allow?b=c&user=alice"));
+}
+
+#[test]
 fn grpc_service_decides() {
     let (gateway, backend, _runtime) = guarded_by_grpc();
     for (path, status, body) in [

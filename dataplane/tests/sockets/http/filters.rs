@@ -185,10 +185,10 @@ fn request_mirror_sends_copies_whose_responses_are_ignored() {
         }
     });
     let filters = json!([
-        mirror_to("shop/copy:80", 100),
-        mirror_to("shop/web:80", 0),
         { "type": "requestHeaderModifier", "set": [{ "name": "x-set", "value": "1" }] },
         { "type": "urlRewrite", "path": { "type": "replaceFullPath", "value": "/new" } },
+        mirror_to("shop/copy:80", 100),
+        mirror_to("shop/web:80", 0),
     ]);
     let gateway = Gateway::start(
         &[filtered("/", "shop/web:80", filters)],

@@ -1,0 +1,199 @@
+//! What is kept of a request body in memory, within the budget: all of it for a filter, or its beginning for a retry.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use tokio::time::{Instant, sleep};
+
+use crate::codec::body::Framing;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::http::context::ConnectionContext;
+use crate::net::{Claim, STALL, Step, UNCOUNTED};
+
+/// The part of a body that can be sent again.
+pub(super) struct KeptBody {
+    context: Arc<ConnectionContext>,
+    content: Content,
+    /// The claim of a body that a filter needed, until an endpoint has taken all of it.
+    required: Option<Claim>,
+    /// The claim of a copy that only a retry needs.
+    optional: Option<Claim>,
+}
+
+enum Content {
+    /// What has been passed on so far.
+    Beginning(Vec<u8>),
+    /// It is being read for a filter.
+    Arriving,
+    /// It was read for a filter.
+    Whole(Bytes),
+    /// It cannot be sent again.
+    Dropped,
+}
+
+/// The largest part of a request body that is kept for a retry, in bytes.
+const MAX_REPLAY: usize = 64 * 1024;
+
+impl KeptBody {
+    pub(super) fn new(context: &Arc<ConnectionContext>) -> Self {
+        let (context, content) = (Arc::clone(context), Content::Beginning(Vec::new()));
+        Self { context, content, required: None, optional: None }
+    }
+
+    /// Reads and keeps the whole body, and adds its bytes to `count` as they arrive. Fails if it has more than `limit` bytes, or
+    /// the budget has no room for it.
+    pub(super) async fn read_whole(
+        &mut self,
+        downstream: &mut Downstream,
+        limit: usize,
+        deadlines: &Deadlines,
+        count: &mut u64,
+    ) -> Result<Bytes, Fault> {
+        let most = match downstream.framing() {
+            Framing::Length(length) => usize::try_from(length).unwrap_or(usize::MAX),
+            _ => limit,
+        };
+        if most > limit {
+            return Err(Fault::BodyTooLarge);
+        }
+        downstream.send_continue().await?;
+        self.content = Content::Arriving;
+        let (mut body, mut reported) = (Vec::new(), 0);
+        loop {
+            let chunk = tokio::select! {
+                biased;
+                fault = self.revoked() => return Err(fault),
+                chunk = downstream.read_body() => chunk?,
+            };
+            let Some(chunk) = chunk else { break };
+            deadlines.record_bytes(chunk.len() as u64);
+            *count += chunk.len() as u64;
+            let length = body.len() + chunk.len();
+            if length > limit {
+                return Err(Fault::BodyTooLarge);
+            }
+            if length - reported > UNCOUNTED {
+                match &self.required {
+                    Some(claim) => claim.record_progress(),
+                    None => self.required = Some(self.await_room(most, downstream, deadlines).await?),
+                }
+                reported = length;
+            }
+            if length > body.capacity() {
+                // Doubles, as a vector does, but not beyond what is claimed.
+                body.reserve_exact((2 * body.len()).min(most).max(length) - body.len());
+            }
+            body.extend_from_slice(&chunk);
+        }
+        deadlines.record_activity();
+        body.shrink_to_fit();
+        if let Some(claim) = &self.required {
+            claim.record_end();
+            claim.shrink(most.saturating_sub(body.len()));
+        }
+        let body = Bytes::from(body);
+        self.content = Content::Whole(body.clone());
+        Ok(body)
+    }
+
+    /// Waits until the budget has `size` bytes for this body. Meanwhile, flow control stops the client.
+    async fn await_room(
+        &self,
+        size: usize,
+        downstream: &mut Downstream,
+        deadlines: &Deadlines,
+    ) -> Result<Claim, Fault> {
+        // The client is not idle: it is the gateway that does not read.
+        deadlines.pause(Instant::now() + self.context.limits().buffer_wait);
+        let claim = tokio::select! {
+            biased;
+            claim = self.context.shared.bodies.for_filter(self.context.owner(), size) => claim,
+            () = downstream.closed() => return Err(Fault::ClientGone),
+        };
+        deadlines.pause(Instant::now());
+        claim.ok_or(Fault::BufferFull)
+    }
+
+    /// Keeps a chunk that is passed on. Gives up the copy if it grows beyond [`MAX_REPLAY`], or the budget has no room for it.
+    pub(super) fn append(&mut self, chunk: &[u8]) {
+        let Content::Beginning(copy) = &mut self.content else { return };
+        let length = copy.len() + chunk.len();
+        if length > MAX_REPLAY {
+            return self.drop_copy();
+        }
+        if length > UNCOUNTED && self.optional.is_none() {
+            self.optional = self.context.shared.bodies.for_retry(self.context.owner(), MAX_REPLAY);
+            if self.optional.is_none() {
+                return self.drop_copy();
+            }
+            copy.reserve_exact(MAX_REPLAY - copy.len());
+        }
+        copy.extend_from_slice(chunk);
+    }
+
+    /// Records that an endpoint has taken all of the body. From here on, only a retry needs it, so that a backend that takes
+    /// minutes to respond keeps no other request waiting for room.
+    pub(super) fn sent(&mut self) {
+        if self.required.take().is_some()
+            && let Content::Whole(body) = &self.content
+        {
+            self.optional = self.context.shared.bodies.for_retry(self.context.owner(), body.len());
+            if self.optional.is_none() {
+                self.drop_copy();
+            }
+        }
+    }
+
+    /// Gives up what a retry would need. A body that is still being sent keeps its claim.
+    pub(super) fn drop_copy(&mut self) {
+        (self.content, self.optional) = (Content::Dropped, None);
+    }
+
+    /// Returns all that was read so far; `None` if it was not kept.
+    pub(super) fn replay(&self) -> Option<Bytes> {
+        match &self.content {
+            Content::Beginning(copy) => Some(Bytes::copy_from_slice(copy)),
+            Content::Whole(body) => Some(body.clone()),
+            Content::Arriving | Content::Dropped => None,
+        }
+    }
+
+    /// Returns whether [`Self::replay`] has anything to return.
+    pub(super) fn is_replayable(&self) -> bool {
+        matches!(self.content, Content::Beginning(_) | Content::Whole(_))
+    }
+
+    /// Returns whether the body is being read for a filter.
+    pub(super) fn is_arriving(&self) -> bool {
+        matches!(self.content, Content::Arriving)
+    }
+
+    /// Resolves when other requests have got the room of a body that was read for a filter. The request has to end then.
+    pub(super) async fn revoked(&self) -> Fault {
+        match &self.required {
+            Some(claim) => claim.revoked().await,
+            None => std::future::pending().await,
+        }
+        Fault::BufferFull
+    }
+
+    /// Resolves when a body that waits for its endpoint has to give up its memory: its claim is revoked, or it has stood still
+    /// for [`STALL`] while other requests are refused for lack of memory. It then fills socket buffers and a flow-control window.
+    pub(super) async fn evicted(&self) -> Fault {
+        let overloaded = async {
+            loop {
+                sleep(STALL).await;
+                if self.context.shared.overload.stops(Step::Requests) {
+                    return Fault::Overload;
+                }
+            }
+        };
+        tokio::select! {
+            biased;
+            fault = self.revoked() => fault,
+            fault = overloaded => fault,
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! Request mirroring: copies of requests go to a second backend, whose responses are ignored.
+
+mod queue;
+
+use std::cell::Cell;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+
+use http::StatusCode;
+use postern_config::AppProtocol;
+use tokio::time::{Instant, sleep};
+
+pub(super) use self::queue::MirrorBody;
+use self::queue::Queue;
+use crate::backend::upstream::Upstream;
+use crate::backend::{self, Backend, InFlight};
+use crate::codec::RequestHeader;
+use crate::codec::body::{BodyWriter, Framing};
+use crate::codec::deadlines::Deadlines;
+use crate::codec::fault::Fault;
+use crate::codec::headers::RequestHead;
+use crate::filters::MirrorCopy;
+use crate::http::context::ConnectionContext;
+use crate::state::State;
+use crate::telemetry::traces::TraceHeaders;
+use crate::telemetry::traces::request::{ClientSpan, RequestTrace};
+
+/// A copy of a request, ready to be sent.
+struct MirroredRequest {
+    /// With the forwarding headers.
+    head: RequestHeader,
+    host: String,
+    path_and_query: String,
+    framing: Framing,
+    backend: Arc<Backend>,
+    slot: Slot,
+    protocol: AppProtocol,
+    /// The client whose request is copied.
+    context: Arc<ConnectionContext>,
+    span: ClientSpan,
+    trace: Option<TraceHeaders>,
+    /// Body bytes sent so far.
+    sent: AtomicUsize,
+    /// Whether all of the request has been sent.
+    is_sent: AtomicBool,
+}
+
+/// Mirrored requests under way, for each worker. Those beyond are not sent.
+const MAX_IN_FLIGHT: usize = 128;
+/// By how many bytes a response may be longer than the request body, while that is still being sent.
+const MAX_EXCESS: usize = 64 * 1024;
+
+/// Starts to send copies of a request in the background. Returns the queues for its body, if it has one.
+pub(super) fn start(
+    copies: Vec<MirrorCopy>,
+    framing: Framing,
+    state: &State,
+    context: &Arc<ConnectionContext>,
+    trace: &RequestTrace,
+) -> Vec<MirrorBody> {
+    let start = |MirrorCopy { backend, protocol, mut head, rewrites }| {
+        let backend = state.backend(backend);
+        let Some(slot) = Slot::take(backend) else {
+            context.shared.metrics.mirrors_skipped(1);
+            return None;
+        };
+        if let Some(forwarding) = rewrites.forwarding(&context.forwarding) {
+            forwarding.insert_into(&mut head);
+        }
+        let path = rewrites.path_and_query.as_deref();
+        let (span, trace) = trace.client_span(&head, path, backend.callee(&slot.0));
+        let request = MirroredRequest {
+            host: rewrites.host(&head).to_owned(),
+            path_and_query: rewrites.path_and_query(&head).to_owned(),
+            span,
+            trace,
+            head,
+            framing,
+            backend: Arc::clone(backend),
+            slot,
+            protocol,
+            context: Arc::clone(context),
+            sent: AtomicUsize::new(0),
+            is_sent: AtomicBool::new(false),
+        };
+        request.start()
+    };
+    copies.into_iter().filter_map(start).collect()
+}
+
+thread_local! {
+    static IN_FLIGHT: Cell<usize> = const { Cell::new(0) };
+}
+
+/// Counts a mirrored request as long as it lives, and has the endpoint that gets it.
+struct Slot(InFlight);
+
+impl Slot {
+    /// Returns `None` if too many mirrored requests are under way, or the endpoint has just refused a connection, or costs too many: that
+    /// for each request would slow down the others.
+    fn take(backend: &Backend) -> Option<Self> {
+        let count = IN_FLIGHT.get();
+        if count >= MAX_IN_FLIGHT {
+            return None;
+        }
+        let endpoint =
+            backend.choose(&[]).filter(|it| !it.has_just_failed() && !it.is_cut_off_too_often())?;
+        IN_FLIGHT.set(count + 1);
+        Some(Self(endpoint))
+    }
+}
+
+impl Drop for Slot {
+    fn drop(&mut self) {
+        IN_FLIGHT.set(IN_FLIGHT.get() - 1);
+    }
+}
+
+impl MirroredRequest {
+    /// Sends the request in the background. Returns the queue for its body, if it has one.
+    fn start(self) -> Option<MirrorBody> {
+        let open = |length| queue::open(self.context.shared.bodies.for_mirror(self.context.owner()), length);
+        let (body, queue) = match self.framing {
+            Framing::None => None,
+            Framing::Length(length) => Some(open(Some(length))),
+            Framing::Chunked | Framing::UntilClose => Some(open(None)),
+        }
+        .unzip();
+        tokio::spawn(self.run(queue));
+        body
+    }
+
+    async fn run(mut self, queue: Option<Arc<Queue>>) {
+        let outcome = match queue {
+            None => self.exchange(None).await,
+            Some(queue) => tokio::select! {
+                biased;
+                () = queue.overflowed() => Err(Fault::BufferFull),
+                () = queue.aborted() => Err(Fault::ClientGone),
+                outcome = self.exchange(Some(&queue)) => outcome,
+            },
+        };
+        self.context.shared.metrics.mirrors_skipped(usize::from(!self.is_sent.load(Relaxed)));
+        self.span.answered(outcome.as_ref().copied().map_err(Fault::reason));
+        self.span.end(outcome.as_ref().map_err(Fault::reason));
+        if let Err(fault) = outcome {
+            let (backend, reason) = (&*self.backend.name, fault.reason());
+            tracing::debug!(backend, reason, cause = fault.cause(), "mirrored request failed");
+        }
+    }
+
+    /// Sends the request. Returns the status of the response, once all of it was read.
+    async fn exchange(&self, queue: Option<&Queue>) -> Result<StatusCode, Fault> {
+        let connection =
+            backend::connect(&self.backend, &self.slot.0, self.protocol, false, self.context.caller())
+                .await?;
+        let head =
+            RequestHead::new(&self.head, &self.host, &self.path_and_query, self.framing, self.trace.as_ref());
+        let (mut upstream, writer) = Upstream::start(connection, &head)?;
+        let mut sending = pin!(self.send(writer, queue));
+        {
+            let mut head = pin!(upstream.read_final_head());
+            tokio::select! {
+                biased;
+                sent = &mut sending => {
+                    sent?;
+                    self.unless_idle(&Deadlines::new(), head).await?;
+                }
+                head = &mut head => head?,
+            }
+        }
+        if !self.is_sent.load(Relaxed) {
+            self.read_while(&mut upstream, sending).await?;
+        }
+        let status = upstream.head().status;
+        let discarded = self.unless_idle(&Deadlines::new(), upstream.discard(self.context.limits())).await;
+        if discarded.is_err() {
+            self.slot.0.record_cutoff();
+        }
+        discarded.map(|()| status)
+    }
+
+    /// Sends the head and all of the body. Waiting for the body has no limit here, since it ends with the client's request.
+    async fn send(&self, mut writer: BodyWriter, queue: Option<&Queue>) -> Result<(), Fault> {
+        self.flush(&mut writer).await?;
+        if let Some(queue) = queue {
+            while let Some(block) = queue.next().await {
+                self.sent.fetch_add(block.data.len(), Relaxed);
+                writer.write(block.data).map_err(|_| closed())?;
+                self.flush(&mut writer).await?;
+                queue.sent(block.cost);
+            }
+            writer.finish(None).map_err(|_| closed())?;
+            self.flush(&mut writer).await?;
+        }
+        self.is_sent.store(true, Relaxed);
+        Ok(())
+    }
+
+    /// Drops the body of an early response until the request is sent. A mirror that answers each part of a stream would
+    /// otherwise stop reading.
+    async fn read_while(
+        &self,
+        upstream: &mut Upstream,
+        mut sending: Pin<&mut impl Future<Output = Result<(), Fault>>>,
+    ) -> Result<(), Fault> {
+        let mut received = 0;
+        while !upstream.is_done()? {
+            let chunk = tokio::select! {
+                biased;
+                sent = &mut sending => return sent,
+                chunk = upstream.read_body() => chunk?,
+            };
+            let Some(chunk) = chunk else { break };
+            received += chunk.len();
+            if received > self.sent.load(Relaxed) + MAX_EXCESS {
+                self.slot.0.record_cutoff();
+                return Err(Fault::Upstream("the response is too large to be discarded".into()));
+            }
+        }
+        sending.await
+    }
+
+    async fn flush(&self, writer: &mut BodyWriter) -> Result<(), Fault> {
+        let deadlines = Deadlines::new();
+        self.unless_idle(&deadlines, async { writer.flush(&deadlines).await.map_err(|_| closed()) }).await
+    }
+
+    /// Waits for a step that the mirror has to take. Fails once it has recorded no progress in `deadlines` for the idle timeout.
+    async fn unless_idle<T>(
+        &self,
+        deadlines: &Deadlines,
+        step: impl Future<Output = Result<T, Fault>>,
+    ) -> Result<T, Fault> {
+        let expired = async {
+            let idle = self.context.limits().idle;
+            deadlines.start(Instant::now(), None, idle);
+            deadlines.expired(pin!(sleep(idle))).await
+        };
+        tokio::select! {
+            biased;
+            done = step => done,
+            _ = expired => Err(Fault::Idle),
+        }
+    }
+}
+
+fn closed() -> Fault {
+    Fault::Upstream("closed while the request was sent".into())
+}

@@ -1,0 +1,157 @@
+//! The budget for request bodies that are kept in memory, per connection and per process.
+//!
+//! Whoever keeps a body holds a [`Claim`] for its bytes. Each purpose has a share of its own, so that optional copies never make a
+//! request wait (decision 53).
+
+mod share;
+
+use std::future::poll_fn;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::time::{Instant, timeout};
+
+pub(crate) use self::share::{Owner, STALL};
+use self::share::{PATIENCE, Share, Signal, Status};
+use crate::settings::Limits;
+
+/// The memory that all requests of a data plane may use for their bodies.
+#[derive(Debug)]
+pub(crate) struct BodyBudget {
+    filters: Arc<Mutex<Share>>,
+    retries: Arc<Mutex<Share>>,
+    mirrors: Arc<Mutex<Share>>,
+    wait: Duration,
+}
+
+/// Bytes of the budget, which are returned when this is dropped.
+#[derive(Debug)]
+pub(crate) struct Claim {
+    share: Arc<Mutex<Share>>,
+    id: u64,
+    signal: Arc<Signal>,
+}
+
+/// What the bodies of one purpose use, for metrics.
+pub(crate) struct Usage {
+    pub(crate) purpose: &'static str,
+    pub(crate) bytes: usize,
+    /// How many claims were refused or revoked so far.
+    pub(crate) refused: u64,
+}
+
+/// The first bytes of a body need no claim. They cost less than a request's other buffers, so small bodies never wait, and a
+/// client cannot reserve memory without sending any.
+pub(crate) const UNCOUNTED: usize = 16 * 1024;
+
+/// The budget of a process in bytes, unless the user has set one or the container has little memory.
+const DEFAULT_TOTAL: usize = 256 * 1024 * 1024;
+
+impl BodyBudget {
+    /// Creates the budget. `memory_limit` is that of the container in bytes, if it has one.
+    pub(crate) fn new(limits: &Limits, memory_limit: Option<u64>) -> Arc<Self> {
+        let quarter = memory_limit.and_then(|limit| usize::try_from(limit / 4).ok());
+        let total = limits.buffered_total.unwrap_or(quarter.unwrap_or(DEFAULT_TOTAL).min(DEFAULT_TOTAL));
+        let share = |divisor| {
+            Arc::new(Mutex::new(Share::new(limits.buffered_per_connection / divisor, total / divisor)))
+        };
+        Arc::new(Self { filters: share(2), retries: share(4), mirrors: share(4), wait: limits.buffer_wait })
+    }
+
+    /// Claims `size` bytes for a body that a filter has to see as a whole, and waits for them if necessary. Returns `None` if there
+    /// is no room within `Limits::buffer_wait`, or too many others wait.
+    ///
+    /// The size is the most that the body can have: a request that held some bytes while it waited for more could deadlock with
+    /// others. A body that is alone fits, whatever its size. The holder has to watch [`Claim::revoked`].
+    pub(crate) async fn for_filter(&self, owner: Owner, size: usize) -> Option<Claim> {
+        let began = Instant::now();
+        let claim = Claim::new(&self.filters, |share| Some(share.enqueue(owner, size, began)))?;
+        loop {
+            let decided = poll_fn(|cx| claim.signal.poll_until(cx, |status| status != Status::Waiting));
+            match timeout(PATIENCE, decided).await {
+                Ok(status) => return (status == Status::Granted).then_some(claim),
+                Err(_) if began.elapsed() >= self.wait => claim.share().refuse(claim.id),
+                Err(_) => claim.share().make_room(Instant::now()),
+            }
+        }
+    }
+
+    /// Claims `size` bytes for a copy that a retry would send. Returns `None` at once if there is no room. It is never revoked.
+    pub(crate) fn for_retry(&self, owner: Owner, size: usize) -> Option<Claim> {
+        Claim::new(&self.retries, |share| share.try_take(owner, size, Instant::now()))
+    }
+
+    /// Opens an empty claim for the queue of a mirror, which grows and shrinks with it. The holder has to watch [`Claim::revoked`].
+    pub(crate) fn for_mirror(&self, owner: Owner) -> Claim {
+        let (id, signal) = lock(&self.mirrors).open(owner, 0, Instant::now());
+        Claim { share: Arc::clone(&self.mirrors), id, signal }
+    }
+
+    /// Frees memory that is about to run out: revokes the largest claims, until half of the bytes are returned, and refuses
+    /// all that wait.
+    pub(crate) fn shed(&self) {
+        lock(&self.filters).shed();
+        lock(&self.mirrors).shed();
+    }
+
+    /// Returns what is in use, by purpose.
+    pub(crate) fn usage(&self) -> [Usage; 3] {
+        [("filter", &self.filters), ("mirror", &self.mirrors), ("retry", &self.retries)].map(
+            |(purpose, share)| {
+                let share = lock(share);
+                Usage { purpose, bytes: share.held(), refused: share.refused() }
+            },
+        )
+    }
+}
+
+impl Claim {
+    fn new(
+        share: &Arc<Mutex<Share>>,
+        open: impl FnOnce(&mut Share) -> Option<(u64, Arc<Signal>)>,
+    ) -> Option<Self> {
+        let (id, signal) = open(&mut lock(share))?;
+        Some(Self { share: Arc::clone(share), id, signal })
+    }
+
+    fn share(&self) -> MutexGuard<'_, Share> {
+        lock(&self.share)
+    }
+
+    /// Adds bytes to the claim of a queue. Without room, the queues that have not moved for the longest time are revoked. Returns
+    /// `false` if this is one of them.
+    pub(crate) fn grow(&self, bytes: usize) -> bool {
+        self.share().grow(self.id, bytes, Instant::now())
+    }
+
+    /// Returns bytes that are no longer needed, which counts as progress.
+    pub(crate) fn shrink(&self, bytes: usize) {
+        self.share().shrink(self.id, bytes, Instant::now());
+    }
+
+    /// Records that another [`UNCOUNTED`] bytes of the body have arrived. A body without progress for [`STALL`] loses its
+    /// claim to requests that wait.
+    pub(crate) fn record_progress(&self) {
+        self.share().set_progress(self.id, Some(Instant::now()));
+    }
+
+    /// Records that all of the body has arrived, so that it can no longer stall.
+    pub(crate) fn record_end(&self) {
+        self.share().set_progress(self.id, None);
+    }
+
+    /// Resolves when the bytes were given to others. The holder then has to drop the body at once. Only one task may wait.
+    pub(crate) async fn revoked(&self) {
+        poll_fn(|cx| self.signal.poll_until(cx, |status| status == Status::Revoked)).await;
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        self.share().release(self.id);
+    }
+}
+
+fn lock(share: &Mutex<Share>) -> MutexGuard<'_, Share> {
+    share.lock().unwrap_or_else(PoisonError::into_inner)
+}

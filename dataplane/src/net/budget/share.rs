@@ -1,0 +1,385 @@
+//! One share of the budget for bodies: who holds how much, who gets room next, and who has to give it up.
+
+use std::cmp::Reverse;
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU8, Ordering};
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use foldhash::fast::RandomState;
+use futures::task::AtomicWaker;
+use tokio::time::Instant;
+
+use crate::net::limits::client_key;
+
+/// The connection that a body arrives on.
+#[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
+pub(crate) struct Owner {
+    /// The address and port of the client.
+    pub(crate) peer: SocketAddr,
+    /// The listener port.
+    pub(crate) port: u16,
+}
+
+/// The accounts of one purpose. All sizes are in bytes.
+#[derive(Debug)]
+pub(super) struct Share {
+    per_connection: usize,
+    total: usize,
+    held: usize,
+    by_client: Sums<IpAddr>,
+    by_connection: Sums<Owner>,
+    granted: HashMap<u64, Entry, RandomState>,
+    waiting: Vec<Entry>,
+    next_id: u64,
+    refused: u64,
+    /// When [`Self::make_room`] has run last.
+    searched: Option<Instant>,
+}
+
+#[derive(Debug)]
+struct Entry {
+    id: u64,
+    owner: Owner,
+    size: usize,
+    signal: Arc<Signal>,
+    /// When it began to wait, or was granted.
+    since: Instant,
+    /// When its body has moved last; `None` if it is complete.
+    progress: Option<Instant>,
+}
+
+/// Bytes by holder. Those who hold nothing have no entry.
+#[derive(Debug)]
+struct Sums<K>(HashMap<K, usize, RandomState>);
+
+/// Tells the holder of a claim what has become of it, without the lock of the share.
+#[derive(Debug, Default)]
+pub(super) struct Signal {
+    status: AtomicU8,
+    waker: AtomicWaker,
+}
+
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(super) enum Status {
+    Waiting,
+    Granted,
+    /// Also stands for a claim that was refused while it waited.
+    Revoked,
+}
+
+/// How long a request waits for room to become free by itself, before others have to make room for it.
+pub(super) const PATIENCE: Duration = Duration::from_millis(100);
+/// How long a body may stand still while others need its memory.
+pub(crate) const STALL: Duration = Duration::from_secs(2);
+/// How long a claim is safe from being revoked for its size. Most requests end within that time.
+const TENURE: Duration = Duration::from_secs(1);
+/// What a request may hold while it waits: the flow-control window of an HTTP/2 stream. Together, those that wait may hold as
+/// much as the share has.
+const COST_OF_WAITING: usize = 256 * 1024;
+/// How many requests may wait however small the share is: more than the streams of one connection, by default.
+const MIN_WAITING: usize = 128;
+/// For how many requests room is made at once. Each takes a look at all claims, under the lock.
+const MAX_SEARCHES: usize = 8;
+
+impl Owner {
+    fn client(&self) -> IpAddr {
+        client_key(self.peer.ip())
+    }
+}
+
+impl Share {
+    pub(super) fn new(per_connection: usize, total: usize) -> Self {
+        Self {
+            per_connection,
+            total,
+            held: 0,
+            by_client: Sums(HashMap::default()),
+            by_connection: Sums(HashMap::default()),
+            granted: HashMap::default(),
+            waiting: Vec::new(),
+            next_id: 0,
+            refused: 0,
+            searched: None,
+        }
+    }
+
+    pub(super) fn held(&self) -> usize {
+        self.held
+    }
+
+    pub(super) fn refused(&self) -> u64 {
+        self.refused
+    }
+
+    /// Grants a claim, whatever the limits say.
+    pub(super) fn open(&mut self, owner: Owner, size: usize, now: Instant) -> (u64, Arc<Signal>) {
+        let entry = self.entry(owner, size, now);
+        let handle = (entry.id, Arc::clone(&entry.signal));
+        self.grant(entry, now);
+        handle
+    }
+
+    /// Grants a claim if there is room. A client gets no more once it holds as much as is free, which leaves room for others.
+    pub(super) fn try_take(&mut self, owner: Owner, size: usize, now: Instant) -> Option<(u64, Arc<Signal>)> {
+        let free = self.total.saturating_sub(self.held);
+        let fits = size <= free
+            && self.by_client.get(&owner.client()) < free
+            && self.by_connection.get(&owner) + size <= self.per_connection;
+        self.refused += u64::from(!fits);
+        fits.then(|| self.open(owner, size, now))
+    }
+
+    /// Has a claim wait for its turn, which may be at once. If too many wait, the one whose turn is last is refused.
+    pub(super) fn enqueue(&mut self, owner: Owner, size: usize, now: Instant) -> (u64, Arc<Signal>) {
+        let entry = self.entry(owner, size, now);
+        let handle = (entry.id, Arc::clone(&entry.signal));
+        self.waiting.push(entry);
+        self.admit();
+        if self.waiting.len() > MIN_WAITING.max(self.total / COST_OF_WAITING)
+            && let Some(last) = self.waiting.iter().max_by_key(|entry| self.turn(entry))
+        {
+            self.refuse(last.id);
+        }
+        handle
+    }
+
+    /// Refuses a claim, if it still waits.
+    pub(super) fn refuse(&mut self, id: u64) {
+        if let Some(entry) = self.remove_waiting(id) {
+            self.refused += 1;
+            entry.signal.set(Status::Revoked);
+            self.admit();
+        }
+    }
+
+    /// Ends a claim whose holder is done with it.
+    pub(super) fn release(&mut self, id: u64) {
+        if self.remove_granted(id).is_some() || self.remove_waiting(id).is_some() {
+            self.admit();
+        }
+    }
+
+    /// See [`super::Claim::grow`].
+    pub(super) fn grow(&mut self, id: u64, bytes: usize, now: Instant) -> bool {
+        loop {
+            let Some(entry) = self.granted.get_mut(&id) else { return false };
+            let (owner, size) = (entry.owner, entry.size + bytes);
+            let is_connection_full = self.by_connection.get(&owner) + bytes > self.per_connection;
+            if !is_connection_full && self.held + bytes <= self.total {
+                if entry.size == 0 {
+                    entry.progress = Some(now);
+                }
+                entry.size = size;
+                self.add(owner, bytes);
+                return true;
+            }
+            let could_fit = size <= self.per_connection.min(self.total);
+            let rivals = self.granted.values().filter(|it| could_fit && it.size > 0);
+            let rivals = rivals.filter(|it| !is_connection_full || it.owner == owner);
+            let slowest = rivals.min_by_key(|it| (it.progress, it.id)).map_or(id, |it| it.id);
+            self.revoke(slowest);
+        }
+    }
+
+    /// See [`super::Claim::shrink`].
+    pub(super) fn shrink(&mut self, id: u64, bytes: usize, now: Instant) {
+        let Some(entry) = self.granted.get_mut(&id) else { return };
+        let (owner, bytes) = (entry.owner, bytes.min(entry.size));
+        entry.size -= bytes;
+        entry.progress = entry.progress.map(|_| now);
+        self.subtract(owner, bytes);
+        self.admit();
+    }
+
+    pub(super) fn set_progress(&mut self, id: u64, progress: Option<Instant>) {
+        if let Some(entry) = self.granted.get_mut(&id) {
+            entry.progress = progress;
+        }
+    }
+
+    /// Revokes claims for those that have waited for [`PATIENCE`]. Every request that waits calls this now and then.
+    pub(super) fn make_room(&mut self, now: Instant) {
+        if self.searched.is_some_and(|at| now.duration_since(at) < PATIENCE / 2) {
+            return;
+        }
+        self.searched = Some(now);
+        self.make_room_in_connections(now);
+        for _ in 0..MAX_SEARCHES {
+            let next = self.next().filter(|next| now.duration_since(next.since) >= PATIENCE);
+            let Some(&Entry { owner, size, .. }) = next else { return };
+            if !self.make_room_in_process(owner, size, now) {
+                return;
+            }
+            self.admit();
+        }
+    }
+
+    /// Revokes a stalled claim of each connection that is full. Behind a proxy, its streams are those of different clients.
+    fn make_room_in_connections(&mut self, now: Instant) {
+        let blocked = self.waiting.iter().filter(|entry| !self.fits_connection(entry));
+        let mut full: HashMap<Owner, Option<u64>, RandomState> = blocked.map(|it| (it.owner, None)).collect();
+        for entry in self.granted.values().filter(|entry| entry.is_stalled(now)) {
+            full.entry(entry.owner).and_modify(|stalled| *stalled = Some(entry.id));
+        }
+        full.into_values().flatten().for_each(|id| self.revoke(id));
+        self.admit();
+    }
+
+    /// Revokes claims that have stalled, and then those of whoever holds most, until `size` bytes fit. Returns whether they do.
+    fn make_room_in_process(&mut self, owner: Owner, size: usize, now: Instant) -> bool {
+        let yields =
+            |share: &Self, it: &Entry| it.is_stalled(now) || share.holds_far_more(it, owner, size, now);
+        let rank = |it: &Entry| (it.is_stalled(now), self.holdings(it.owner), it.size, it.id);
+        let mut ranked: Vec<_> = self.granted.values().filter(|it| yields(self, it)).map(rank).collect();
+        ranked.sort_unstable();
+        while !self.fits_process(size) {
+            let Some((.., id)) = ranked.pop() else { return false };
+            if self.granted.get(&id).is_some_and(|it| yields(self, it)) {
+                self.revoke(id);
+            }
+        }
+        true
+    }
+
+    /// Returns whether the holder of a claim has at least twice as much as `other` would have with `size` more bytes. Equals
+    /// must not displace each other, or none would ever finish. Within one client, its connections are compared.
+    fn holds_far_more(&self, entry: &Entry, other: Owner, size: usize, now: Instant) -> bool {
+        let (holder, rival) = (self.holdings(entry.owner), self.holdings(other));
+        let (held, wanted) =
+            if entry.owner.client() == other.client() { (holder.1, rival.1) } else { (holder.0, rival.0) };
+        now.duration_since(entry.since) >= TENURE && held / 2 >= wanted + size
+    }
+
+    /// See [`super::BodyBudget::shed`].
+    pub(super) fn shed(&mut self) {
+        for entry in std::mem::take(&mut self.waiting) {
+            self.refused += 1;
+            entry.signal.set(Status::Revoked);
+        }
+        let mut largest: Vec<_> = self.granted.values().map(|it| (Reverse(it.size), it.id)).collect();
+        largest.sort_unstable();
+        let half = self.held / 2;
+        for (_, id) in largest {
+            if self.held > half {
+                self.revoke(id);
+            }
+        }
+    }
+
+    /// Grants the claims that wait, in turn, as long as they fit.
+    fn admit(&mut self) {
+        while let Some(id) = self.next().filter(|next| self.fits_process(next.size)).map(|next| next.id)
+            && let Some(entry) = self.remove_waiting(id)
+        {
+            self.grant(entry, Instant::now());
+        }
+    }
+
+    /// Returns the claim whose turn it is, of those that their connections have room for.
+    fn next(&self) -> Option<&Entry> {
+        self.waiting.iter().filter(|entry| self.fits_connection(entry)).min_by_key(|entry| self.turn(entry))
+    }
+
+    /// Returns the order of claims that wait: first the client that would hold least, then the connection, then the oldest.
+    fn turn(&self, entry: &Entry) -> (usize, usize, u64) {
+        let (client, connection) = self.holdings(entry.owner);
+        (client + entry.size, connection + entry.size, entry.id)
+    }
+
+    /// Returns what the client holds, and what its connection does.
+    fn holdings(&self, owner: Owner) -> (usize, usize) {
+        (self.by_client.get(&owner.client()), self.by_connection.get(&owner))
+    }
+
+    fn fits_connection(&self, entry: &Entry) -> bool {
+        let held = self.by_connection.get(&entry.owner);
+        held == 0 || held + entry.size <= self.per_connection
+    }
+
+    fn fits_process(&self, size: usize) -> bool {
+        self.held == 0 || self.held + size <= self.total
+    }
+
+    fn entry(&mut self, owner: Owner, size: usize, now: Instant) -> Entry {
+        self.next_id += 1;
+        Entry { id: self.next_id, owner, size, signal: Arc::default(), since: now, progress: None }
+    }
+
+    fn grant(&mut self, entry: Entry, now: Instant) {
+        self.add(entry.owner, entry.size);
+        entry.signal.set(Status::Granted);
+        self.granted.insert(entry.id, Entry { since: now, progress: Some(now), ..entry });
+    }
+
+    /// Takes the bytes of a claim back. They count as free at once, since its holder drops them as soon as it runs.
+    fn revoke(&mut self, id: u64) {
+        if let Some(entry) = self.remove_granted(id) {
+            self.refused += 1;
+            entry.signal.set(Status::Revoked);
+        }
+    }
+
+    fn remove_granted(&mut self, id: u64) -> Option<Entry> {
+        let entry = self.granted.remove(&id)?;
+        self.subtract(entry.owner, entry.size);
+        Some(entry)
+    }
+
+    fn remove_waiting(&mut self, id: u64) -> Option<Entry> {
+        let index = self.waiting.iter().position(|entry| entry.id == id)?;
+        Some(self.waiting.swap_remove(index))
+    }
+
+    fn add(&mut self, owner: Owner, bytes: usize) {
+        self.held += bytes;
+        self.by_client.change(owner.client(), |sum| sum + bytes);
+        self.by_connection.change(owner, |sum| sum + bytes);
+    }
+
+    fn subtract(&mut self, owner: Owner, bytes: usize) {
+        self.held -= bytes;
+        self.by_client.change(owner.client(), |sum| sum - bytes);
+        self.by_connection.change(owner, |sum| sum - bytes);
+    }
+}
+
+impl Entry {
+    fn is_stalled(&self, now: Instant) -> bool {
+        self.progress.is_some_and(|at| now.duration_since(at) >= STALL)
+    }
+}
+
+impl<K: Eq + Hash> Sums<K> {
+    fn get(&self, key: &K) -> usize {
+        self.0.get(key).copied().unwrap_or(0)
+    }
+
+    fn change(&mut self, key: K, change: impl FnOnce(usize) -> usize) {
+        match change(self.get(&key)) {
+            0 => self.0.remove(&key),
+            sum => self.0.insert(key, sum),
+        };
+    }
+}
+
+impl Signal {
+    fn set(&self, status: Status) {
+        self.status.store(status as u8, Ordering::Release);
+        self.waker.wake();
+    }
+
+    /// Ready with the status once it is one that `is_awaited` accepts.
+    pub(super) fn poll_until(&self, cx: &Context<'_>, is_awaited: impl Fn(Status) -> bool) -> Poll<Status> {
+        self.waker.register(cx.waker());
+        let status = match self.status.load(Ordering::Acquire) {
+            0 => Status::Waiting,
+            1 => Status::Granted,
+            _ => Status::Revoked,
+        };
+        if is_awaited(status) { Poll::Ready(status) } else { Poll::Pending }
+    }
+}

@@ -1,0 +1,181 @@
+//! Request bodies that are kept in memory have a budget per connection and per process.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+use std::time::Duration;
+
+use futures::future::join_all;
+use http::Request;
+use postern_dataplane::Settings;
+use postern_dataplane_support::blocking::{Backend, Client, Gateway, TIMEOUT, config, filtered, h2c, rule};
+use postern_dataplane_support::{ControlGroup, client, within};
+use serde_json::json;
+
+use super::{KIB, MIB, OK, answering, auth, await_value, buffered, head, post};
+
+const REFUSED: &str = "postern_buffered_bodies_refused_total{purpose=\"filter\"}";
+
+/// Starts a gateway that sends bodies of up to 1 MiB to an authorization service, and then to `backend`.
+fn guarded(backend: &Backend, change: impl FnOnce(&mut Settings)) -> Gateway {
+    let rules = [filtered("/", "shop/web:80", json!([auth("shop/auth:80", MIB)]))];
+    let backends = [("shop/web:80", backend.address()), ("shop/auth:80", answering(OK).address())];
+    Gateway::with(change, config(&rules, &backends))
+}
+
+/// Leaves filters so many bytes in the whole process.
+fn room(bytes: usize) -> impl FnOnce(&mut Settings) {
+    move |settings| settings.limits.buffered_total = Some(2 * bytes)
+}
+
+/// Sends all of a body but its last byte.
+fn unfinished(gateway: &Gateway, length: usize) -> Client {
+    let mut client = gateway.client();
+    client.send(head(length) + &"x".repeat(length - 1));
+    client
+}
+
+#[test]
+fn bodies_beyond_the_budget_of_a_connection_wait_for_their_turn() {
+    let backend = answering(OK);
+    let gateway = guarded(&backend, |settings| settings.limits.buffered_per_connection = 4 * MIB);
+    let body = "x".repeat(300 * KIB);
+    gateway.runtime().block_on(async {
+        let sender = h2c::connect(gateway.address(80)).await;
+        // Without a length, each needs room for the largest body that the filter allows.
+        let upload = |_| h2c::ask(&sender, Request::post("http://a/").body(&*body).expect("a request"));
+        for reply in join_all((0..12).map(upload)).await {
+            assert_eq!(reply.expect("a response").head.status, 200);
+        }
+    });
+    assert!(backend.received().iter().all(|request| request.body == body.as_bytes()));
+    await_value(&gateway, &buffered("filter"), 0);
+}
+
+#[test]
+fn unfinished_uploads_of_one_connection_keep_no_more_than_its_budget() {
+    let gateway = guarded(&answering(OK), |settings| {
+        settings.limits.buffered_per_connection = 4 * MIB;
+        settings.limits.buffer_wait = Duration::from_millis(500);
+    });
+    let (mut responses, sent) = (Vec::new(), Arc::new(AtomicUsize::new(0)));
+    gateway.runtime().block_on(async {
+        let sender = h2c::connect(gateway.address(80)).await;
+        for _ in 0..10 {
+            let request = Request::post("http://a/").body(()).expect("a request");
+            let mut sender = sender.clone().ready().await.expect("a connection");
+            let (response, mut body) = sender.send_request(request, false).expect("a stream");
+            body.send_data(vec![b'x'; 900 * KIB].into(), false).expect("a stream");
+            responses.push((response, body));
+        }
+        for (response, _body) in responses.drain(2..) {
+            assert_eq!(within("a refusal", response).await.expect("a response").status(), 503);
+        }
+        assert_eq!(gateway.counter(&buffered("filter")), 2 * MIB as u64);
+        // Another connection is not affected.
+        let mut sender = h2c::connect(gateway.address(80)).await;
+        let request = Request::post("http://a/").body(()).expect("a request");
+        let (response, body) = sender.send_request(request, false).expect("a stream");
+        client::upload(body, MIB, sent).await;
+        assert_eq!(within("a response", response).await.expect("a response").status(), 200);
+    });
+    assert_eq!(gateway.counter(REFUSED), 8);
+    assert!(gateway.metrics().contains("error_type=\"buffer_full\""));
+}
+
+#[test]
+fn body_of_the_maximum_size_fits_any_budget() {
+    let backend = answering(OK);
+    let gateway = guarded(&backend, |settings| {
+        (settings.limits.buffered_per_connection, settings.limits.buffered_total) = (1, Some(1));
+    });
+    assert_eq!(gateway.ask(&post(MIB)).status, 200);
+    assert_eq!(backend.received()[0].body.len(), MIB);
+}
+
+#[test]
+fn stalled_upload_loses_its_room_to_a_request_that_waits() {
+    let gateway = guarded(&answering(OK), room(MIB));
+    let mut stalled = unfinished(&gateway, MIB);
+    await_value(&gateway, &buffered("filter"), MIB);
+    assert_eq!(gateway.ask(&post(10 * KIB)).status, 200);
+    assert_eq!(gateway.counter(REFUSED), 0, "a small body needs no room");
+    assert_eq!(gateway.ask(&post(MIB)).status, 200);
+    let answer = stalled.answer();
+    assert_eq!((answer.status, &*answer.body), (503, "the gateway has no room for the request body\n"));
+}
+
+#[test]
+fn request_that_waits_for_its_response_leaves_its_room_to_others() {
+    let backend = Backend::start(|mut peer| {
+        peer.request();
+        if peer.number == 1 {
+            std::thread::sleep(TIMEOUT);
+        }
+        peer.send(OK);
+    });
+    let gateway = guarded(&backend, room(MIB));
+    let mut slow = gateway.client();
+    slow.send(post(MIB));
+    backend.await_received(1);
+    await_value(&gateway, &buffered("filter"), 0);
+    assert_eq!((gateway.ask(&post(MIB)).status, gateway.counter(REFUSED)), (200, 0));
+}
+
+#[test]
+fn copy_for_a_retry_is_given_up_without_room() {
+    for (total, length, status) in [(MIB, 60 * KIB, 200), (KIB, 60 * KIB, 503), (KIB, 10 * KIB, 200)] {
+        let count = AtomicUsize::new(0);
+        let backend = Backend::start(move |mut peer| {
+            while peer.request().is_some() {
+                let is_first = count.fetch_add(1, SeqCst) == 0;
+                peer.send(if is_first { "HTTP/1.1 503 Busy\r\ncontent-length: 0\r\n\r\n" } else { OK });
+            }
+        });
+        let mut rule = rule("/", "shop/web:80");
+        rule["action"]["retry"] = json!({ "attempts": 1, "codes": [503] });
+        let limit = |settings: &mut Settings| settings.limits.buffered_total = Some(total);
+        let gateway = Gateway::with(limit, config(&[rule], &[("shop/web:80", backend.address())]));
+        assert_eq!(gateway.ask(&post(length)).status, status, "{length} of {total} bytes");
+        assert!(backend.received().iter().all(|request| request.body.len() == length));
+        await_value(&gateway, &buffered("retry"), 0);
+    }
+}
+
+#[test]
+fn last_step_of_overload_ends_the_requests_that_hold_most() {
+    let group = ControlGroup::new(1000 * MIB as u64);
+    let gateway = guarded(&answering(OK), |settings| settings.cgroups = vec![group.path().to_owned()]);
+    let (mut large, mut tiny) = (unfinished(&gateway, MIB), unfinished(&gateway, KIB));
+    await_value(&gateway, &buffered("filter"), MIB);
+    group.set_memory(920 * MIB as u64, 0);
+    await_value(&gateway, "postern_overload_step", 2);
+    assert_eq!(gateway.counter(REFUSED), 0);
+    group.set_memory(970 * MIB as u64, 0);
+    assert_eq!(large.answer().status, 503);
+    tiny.send("x");
+    assert_eq!(tiny.answer().status, 200);
+}
+
+#[test]
+fn upload_that_its_backend_does_not_read_ends_when_memory_runs_out() {
+    let backend = Backend::start(|mut peer| {
+        peer.head();
+        std::thread::sleep(4 * TIMEOUT);
+    });
+    backend.accept_little();
+    let group = ControlGroup::new(1000 * MIB as u64);
+    let watch = |settings: &mut Settings| settings.cgroups = vec![group.path().to_owned()];
+    let gateway =
+        Gateway::with(watch, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
+    gateway.runtime().block_on(async {
+        let mut sender = h2c::connect(gateway.address(80)).await;
+        let request = Request::post("http://a/").body(()).expect("a request");
+        let (response, body) = sender.send_request(request, false).expect("a stream");
+        let sent = Arc::new(AtomicUsize::new(0));
+        tokio::spawn(client::upload(body, 100 * MIB, Arc::clone(&sent)));
+        postern_dataplane_support::stops(&sent).await;
+        group.set_memory(920 * MIB as u64, 0);
+        let reply = h2c::read(within("the end", response).await.expect("a response")).await.expect("a body");
+        assert_eq!((reply.head.status.as_u16(), &*reply.body), (503, &b"the gateway is overloaded\n"[..]));
+    });
+}
