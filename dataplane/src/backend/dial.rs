@@ -229,6 +229,7 @@ async fn dial(
 async fn open(address: SocketAddr, defers_ack: bool) -> io::Result<TcpStream> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
     socket.set_nodelay(true)?;
+    crate::net::limit_unsent(&socket2::SockRef::from(&socket));
     if defers_ack {
         #[cfg(target_os = "linux")]
         socket2::SockRef::from(&socket).set_tcp_quickack(false)?;

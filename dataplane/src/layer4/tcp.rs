@@ -1,12 +1,13 @@
 //! The life of a TCP connection that is forwarded as it is: route, endpoint, bytes both ways, report.
 
+use std::convert::Infallible;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::route::{Fault, Record, choose};
 use crate::backend::{self, Backend, Connects, DialError, InFlight, ProxyHeader};
-use crate::net::{Conn, TlsSession, copy, idle};
+use crate::net::{Cause, Conn, Relay, TlsSession};
 use crate::state::Shared;
 use crate::telemetry::report::ConnectionReport;
 
@@ -39,8 +40,9 @@ pub(crate) async fn serve(shared: Arc<Shared>, connection: Connection) {
     let began = Instant::now();
     let mut record = Record::default();
     let fault = forward(&shared, &connection, &mut record).await.err();
-    if fault.is_some() {
-        // Neither side may take what it has got for everything.
+    // After a reset by one side, the relay has decided how the other connection ends.
+    if fault.is_some_and(|fault| !matches!(fault, Fault::Reset)) {
+        // The client must not take what it has got for everything.
         connection.conn.reset_on_close();
     }
     shared.report_connection(&ConnectionReport {
@@ -65,31 +67,31 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
     let server_name = connection.server_name().unwrap_or_default();
     let backend = choose(&shared.state.load(), &connection.listener, server_name, record)?;
     let (_in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
-    let client = &connection.conn;
+    let idle = shared.settings.limits.tunnel_idle;
+    let relay = Relay { client: &connection.conn, endpoint: &endpoint, idle, resets_endpoint: true };
     let outcome = tokio::select! {
         biased;
-        copied = async { tokio::try_join!(copy(client, &endpoint), copy(&endpoint, client)) } => {
-            copied.map(drop).map_err(|_| Fault::Reset)
-        }
-        () = watch(client, &endpoint, shared.settings.limits.tunnel_idle) => Err(Fault::Idle),
+        outcome = relay.run() => outcome,
+        never = watch(&endpoint) => match never {},
     };
     record.sent = endpoint.bytes_read();
-    if outcome.is_err() {
-        endpoint.reset_on_close();
-    }
-    outcome
+    outcome.map_err(|broken| match broken.cause {
+        Cause::Client | Cause::Endpoint(_) => Fault::Reset,
+        Cause::Idle => {
+            endpoint.reset_on_close();
+            Fault::Idle
+        }
+    })
 }
 
-/// Looks after a connection whose first bytes have been forwarded, if there were any. Returns when it has been idle for `limit`.
-async fn watch(client: &Conn, endpoint: &Conn, limit: Duration) {
+/// Looks after a connection to an endpoint whose first bytes have been forwarded, if there were any.
+async fn watch(endpoint: &Conn) -> Infallible {
     // The endpoint may be the one to speak first.
     endpoint.acknowledge();
-    let later = async {
-        // Many connections end sooner, and need not pay five system calls.
-        tokio::time::sleep(limit.min(Duration::from_secs(1))).await;
-        endpoint.watch_endpoint();
-    };
-    tokio::join!(later, idle(client, endpoint, limit));
+    // Many connections end sooner, and need not pay five system calls.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    endpoint.watch_endpoint();
+    std::future::pending().await
 }
 
 /// Connects to an endpoint. Tries others if it refuses.

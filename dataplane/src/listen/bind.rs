@@ -10,7 +10,7 @@ use postern_config::{Port, Transport};
 use socket2::{Domain, Protocol, SockRef, Socket, Type};
 
 use super::worker::Workers;
-use crate::net::{Drainer, notice_vanished};
+use crate::net::{Drainer, limit_unsent, notice_vanished};
 use crate::settings::Binds;
 
 /// The open ports.
@@ -119,6 +119,7 @@ fn listen_tcp(address: SocketAddr, workers: usize) -> io::Result<(SocketAddr, Ve
     socket.set_tcp_nodelay(true)?;
     // Tunnels and gRPC streams may be silent for long, and nothing else notices that their client has vanished.
     notice_vanished(&SockRef::from(&socket), Duration::from_secs(60), Duration::from_secs(10))?;
+    limit_unsent(&SockRef::from(&socket));
     socket.bind(&address.into())?;
     socket.listen(ACCEPT_BACKLOG)?;
     let clones = (0..workers).map(|_| socket.try_clone()).collect::<io::Result<_>>()?;

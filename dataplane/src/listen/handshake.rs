@@ -102,13 +102,15 @@ pub(super) async fn accept(
             return Err(HandshakeError::UnrecognizedName);
         }
     };
-    let stream = match start.into_stream(termination.config).into_fallible().await {
+    start.io.ignore_failed_writes(true);
+    let mut stream = match start.into_stream(termination.config).into_fallible().await {
         Ok(stream) => stream,
         Err((error, socket)) => {
             refuse(socket, &[]).await;
             return Err(error.into());
         }
     };
+    stream.get_mut().0.ignore_failed_writes(false);
     let tls = session(&stream, server_name, termination.validation.as_ref())?;
     Ok(match termination.carries {
         Carries::Http => Handshake::Http(stream, tls),

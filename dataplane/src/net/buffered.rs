@@ -89,7 +89,10 @@ impl Buffered {
             // An idle connection keeps no buffer.
             *into = BytesMut::new();
         }
-        let read = ready!(read)?;
+        let read = match ready!(read) {
+            Ok(read) => read,
+            Err(error) => self.end_or(error).map(|()| 0)?,
+        };
         self.bytes_read += read as u64;
         Poll::Ready(Ok(read > 0))
     }
@@ -102,13 +105,34 @@ impl Buffered {
     ) -> Poll<io::Result<()>> {
         if self.unread.is_empty() {
             let before = buffer.filled().len();
-            ready!(each!(&mut self.transport, stream => Pin::new(stream).poll_read(cx, buffer)))?;
+            let read = each!(&mut self.transport, stream => Pin::new(stream).poll_read(cx, buffer));
+            if let Err(error) = ready!(read) {
+                self.end_or(error)?;
+            }
             self.bytes_read += (buffer.filled().len() - before) as u64;
         } else {
             let count = self.unread.len().min(buffer.remaining());
             buffer.put_slice(&self.unread.split_to(count));
         }
         Poll::Ready(Ok(()))
+    }
+
+    /// Takes a TLS connection that is closed without close_notify for one that has ended, and returns any other error. Many
+    /// programs close like that, and nginx and HAProxy accept it.
+    #[cold]
+    fn end_or(&self, error: io::Error) -> io::Result<()> {
+        match error.kind() {
+            io::ErrorKind::UnexpectedEof if self.socket().is_reset() => {
+                Err(io::ErrorKind::ConnectionReset.into())
+            }
+            io::ErrorKind::UnexpectedEof => Ok(()),
+            _ => Err(error),
+        }
+    }
+
+    /// Returns whether the end of the stream was a reset that a write has noticed first. With TLS, reads say so themselves.
+    pub(super) fn has_ended_by_reset(&self) -> bool {
+        matches!(&self.transport, Transport::Tcp(socket) if socket.is_reset())
     }
 
     /// Returns whether the kernel has taken everything. An empty write buffer is not enough: TLS has a buffer of its own.

@@ -15,13 +15,13 @@ mod write_buffer;
 
 pub(crate) use self::abuse_limit::AbuseLimit;
 pub(crate) use self::budget::{BodyBudget, Claim, Owner, STALL, UNCOUNTED};
-pub(crate) use self::copy::{CopyError, copy, idle};
+pub(crate) use self::copy::{Cause, Relay};
 pub(crate) use self::drain::{Drain, Drainer};
 pub(crate) use self::inbound::{ClientCertificate, Inbound, TlsSession};
 pub(crate) use self::limits::{ClientPermit, Connections, Permit, Refused};
 pub(crate) use self::log_limit::LogLimit;
 pub use self::overload::own_cgroups;
 pub(crate) use self::overload::{Overload, Step, memory_limit};
-pub(crate) use self::socket::{Socket, notice_vanished};
+pub(crate) use self::socket::{Socket, limit_unsent, notice_vanished};
 pub(crate) use self::stream::Conn;
 pub(crate) use self::write_buffer::WriteBuffer;

@@ -16,6 +16,11 @@ pub(crate) struct Socket {
     reader: Reader,
     /// While it is being read.
     hello: Option<Box<Hello>>,
+    /// Whether a write has learned that the peer has reset the connection without closing it first. The kernel reports that only
+    /// once, so reads end as if the peer had closed.
+    is_reset: bool,
+    /// Whether writes that fail count as done.
+    ignores_failed_writes: bool,
 }
 
 /// How the peer reads, which decides whether the socket can have a user timeout.
@@ -41,7 +46,18 @@ struct Hello {
 /// complete. Those of browsers have two thousand.
 const MAX_HELLO: usize = 16 * 1024;
 /// What fits into the receive buffer of any peer, though it reads nothing, in bytes.
-const MAX_UNREAD: u64 = 16 * 1024;
+pub(super) const MAX_UNREAD: u64 = 16 * 1024;
+/// How many bytes may wait in a socket before they are sent, beside those that are under way.
+#[cfg(target_os = "linux")]
+const MAX_UNSENT: u32 = 128 * 1024;
+
+/// Limits the bytes that wait in a socket for a slow receiver. The kernel would take 4 MiB, which count as memory of the pod, and
+/// would ask for more so seldom that a steady reader looks idle. The sockets that a listening socket accepts inherit the limit.
+pub(crate) fn limit_unsent(socket: &SockRef<'_>) {
+    // Some sandboxes lack the option, and connections work without it.
+    #[cfg(target_os = "linux")]
+    let _ = socket.set_tcp_notsent_lowat(MAX_UNSENT);
+}
 
 /// Has the kernel close a connection when its peer vanishes, as with a node that loses power: after `idle` without a sign of
 /// life, and three probes at this interval. The sockets that a listening socket accepts inherit it.
@@ -61,7 +77,8 @@ impl Socket {
     /// The user timeout would also close the connection of a peer that is alive but has had no room for more for so long. It ends
     /// as soon as that could be the case.
     pub(crate) fn new(tcp: TcpStream) -> Self {
-        Self { tcp, sent: 0, reader: Reader::Answered(0), hello: None }
+        let reader = Reader::Answered(0);
+        Self { tcp, sent: 0, reader, hello: None, is_reset: false, ignores_failed_writes: false }
     }
 
     /// Wraps a socket whose peer always reads, as HTTP/2 does: its streams have flow control of their own.
@@ -88,6 +105,28 @@ impl Socket {
         if self.reader == Reader::Slow {
             self.end_user_timeout();
         }
+    }
+
+    /// Says whether writes that fail count as done. A TLS handshake ends with session tickets, and a client that is gone by then may
+    /// have sent data that is still to be read.
+    pub(crate) fn ignore_failed_writes(&mut self, ignores: bool) {
+        self.ignores_failed_writes = ignores;
+    }
+
+    /// Returns whether a write has learned that the peer has reset the connection without closing it first.
+    pub(super) fn is_reset(&self) -> bool {
+        self.is_reset
+    }
+
+    /// Returns a second handle of the socket, which becomes writable when the kernel has sent all that was written. The first one
+    /// cannot tell, since the runtime remembers that it was writable.
+    ///
+    /// Fails if there is no file descriptor left.
+    pub(super) fn until_transmitted(&self) -> io::Result<TcpStream> {
+        let socket = SockRef::from(&self.tcp).try_clone()?;
+        #[cfg(target_os = "linux")]
+        socket.set_tcp_notsent_lowat(1)?;
+        TcpStream::from_std(socket.into())
     }
 
     pub(crate) fn into_tcp(self) -> TcpStream {
@@ -120,6 +159,14 @@ impl Socket {
         written
     }
 
+    /// Returns the result of a write of `size` bytes that has failed.
+    #[cold]
+    fn failed(&mut self, error: io::Error, size: usize) -> Poll<io::Result<usize>> {
+        // A reset that follows the peer's FIN is reported as a broken pipe.
+        self.is_reset |= error.kind() != io::ErrorKind::BrokenPipe;
+        Poll::Ready(if self.ignores_failed_writes { Ok(size) } else { Err(error) })
+    }
+
     fn end_user_timeout(&self) {
         // A socket that is closed already needs no option.
         #[cfg(target_os = "linux")]
@@ -133,7 +180,7 @@ impl AsyncRead for Socket {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let Self { tcp, sent, reader, hello } = &mut *self;
+        let Self { tcp, sent, reader, hello, .. } = &mut *self;
         let Some(hello) = hello else {
             let read = Pin::new(tcp).poll_read(cx, buffer);
             if let (Poll::Ready(_), Reader::Answered(before)) = (&read, reader) {
@@ -161,8 +208,10 @@ impl AsyncWrite for Socket {
         if let Some(withheld) = self.withheld(bytes.len()) {
             return withheld;
         }
-        let written = Pin::new(&mut self.tcp).poll_write(cx, bytes);
-        self.count(written)
+        match Pin::new(&mut self.tcp).poll_write(cx, bytes) {
+            Poll::Ready(Err(error)) => self.failed(error, bytes.len()),
+            written => self.count(written),
+        }
     }
 
     fn poll_write_vectored(
@@ -174,11 +223,14 @@ impl AsyncWrite for Socket {
         if let [bytes] = slices {
             return self.poll_write(cx, bytes);
         }
-        if let Some(withheld) = self.withheld(slices.iter().map(|slice| slice.len()).sum()) {
+        let size = slices.iter().map(|slice| slice.len()).sum();
+        if let Some(withheld) = self.withheld(size) {
             return withheld;
         }
-        let written = Pin::new(&mut self.tcp).poll_write_vectored(cx, slices);
-        self.count(written)
+        match Pin::new(&mut self.tcp).poll_write_vectored(cx, slices) {
+            Poll::Ready(Err(error)) => self.failed(error, size),
+            written => self.count(written),
+        }
     }
 
     fn is_write_vectored(&self) -> bool {

@@ -218,6 +218,21 @@ impl Conn {
         poll_fn(|cx| self.io().poll_shutdown(cx)).await
     }
 
+    /// Returns whether the end of the stream that a read has found was a reset by the peer.
+    pub(super) fn has_ended_by_reset(&self) -> bool {
+        self.io().has_ended_by_reset()
+    }
+
+    /// Waits until the kernel has sent all that it has taken, or the connection is gone. Returns at once if the sending side is
+    /// closed. Makes later writes slow.
+    pub(super) async fn transmitted(&self) {
+        let watched = self.io().socket().until_transmitted();
+        // Without a file descriptor, there is no way to tell.
+        if let Ok(watched) = watched {
+            let _ = watched.writable().await;
+        }
+    }
+
     /// Holds back the end of what is written until the connection is closed, for 200 ms at most, so that one packet has both.
     pub(crate) fn cork(&self) {
         // Without the option, it takes one more packet.

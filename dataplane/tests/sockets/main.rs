@@ -2,6 +2,7 @@
 
 mod auth;
 mod bodies;
+mod forwarding;
 mod generated;
 mod http;
 mod last_good;

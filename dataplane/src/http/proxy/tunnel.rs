@@ -12,7 +12,7 @@ use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
-use crate::net::{Conn, CopyError, copy, idle};
+use crate::net::{Cause, Conn, Relay};
 
 /// Turns the exchange into a tunnel. The timeouts of the request end with its response, the 101; a tunnel has only
 /// an idle timeout.
@@ -52,24 +52,11 @@ pub(super) async fn run(
 /// Copies until both sides have closed, neither sends anything, or one of them fails. Once the backend has closed, the response
 /// is complete, whatever becomes of the client.
 async fn copy_both_ways(client: &Conn, endpoint: &Conn, idle_limit: Duration) -> Result<(), Fault> {
-    let mut is_complete = false;
-    let received = async {
-        copy(endpoint, client).await.map_err(|error| match error {
-            CopyError::Read(error) => Fault::Upstream(error.to_string()),
-            CopyError::Write(_) => Fault::ClientGone,
-        })?;
-        is_complete = true;
-        Ok(())
-    };
-    let sent = async {
-        copy(client, endpoint).await.map_err(|error| match error {
-            CopyError::Read(_) => Fault::ClientGone,
-            CopyError::Write(error) => Fault::Upstream(error.to_string()),
-        })
-    };
-    let ended = tokio::select! {
-        ended = async { tokio::try_join!(received, sent) } => ended.map(drop),
-        () = idle(client, endpoint, idle_limit) => Err(Fault::Idle),
-    };
-    if is_complete { Ok(()) } else { ended }
+    let relay = Relay { client, endpoint, idle: idle_limit, resets_endpoint: false };
+    relay.run().await.or_else(|broken| match broken.cause {
+        _ if broken.is_endpoint_done => Ok(()),
+        Cause::Client => Err(Fault::ClientGone),
+        Cause::Endpoint(error) => Err(Fault::Upstream(error)),
+        Cause::Idle => Err(Fault::Idle),
+    })
 }

@@ -1,0 +1,3 @@
+//! What happens to bytes and datagrams on their way through: their delivery, TLS around them, and who accepts them.
+
+mod closing;
