@@ -11,6 +11,7 @@ use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
+use x509_parser::prelude::{FromDer, X509Certificate};
 
 /// What is loaded for the current configuration. Keeps what did not change.
 pub(crate) struct Credentials {
@@ -144,8 +145,15 @@ fn load(certificate: &Certificate, provider: &CryptoProvider) -> Result<Certifie
     }
     let key = PrivateKeyDer::from_pem_slice(certificate.key.expose().as_bytes())
         .map_err(|error| format!("the private key is not PEM: {error}"))?;
-    CertifiedKey::from_der(chain, key, provider)
-        .map_err(|error| format!("the certificate does not load: {error}"))
+    let key = provider.key_provider.load_private_key(key).map_err(|_| {
+        "the private key is of a kind that is not supported: use RSA of 2048 bits or more, P-256, P-384 or Ed25519"
+    })?;
+    // rustls would compare the keys, but refuses certificates of X.509 version 1. It is for clients to judge those.
+    let (_, leaf) = X509Certificate::from_der(&chain[0]).map_err(|_| "the certificate is malformed")?;
+    if key.public_key().is_some_and(|public| public.as_ref() != leaf.public_key().raw) {
+        return Err("the private key is not that of the certificate".into());
+    }
+    Ok(CertifiedKey::new(chain, key))
 }
 
 /// Returns the roots of an authority. A bundle may contain certificates that cannot be used beside others that can.

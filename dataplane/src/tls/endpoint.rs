@@ -16,6 +16,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use super::credentials::{Credentials, Loaded, join_authorities};
+use super::endpoint_failure;
 use super::endpoint_verifier::EndpointVerifier;
 use crate::net::{LogLimit, Socket};
 
@@ -103,7 +104,7 @@ impl EndpointTls {
             Some(AppProtocol::H2c) => http2,
         };
         let stream = connector.connect(server_name.clone(), socket).await;
-        let stream = stream.map_err(|error| error.to_string())?;
+        let stream = stream.map_err(|error| endpoint_failure::cause(&error))?;
         // A server without ALPN ignores the offer, and would answer in HTTP/1.
         if protocol == Some(AppProtocol::H2c) && stream.get_ref().1.alpn_protocol() != Some(HTTP2) {
             return Err("the endpoint does not choose HTTP/2 by ALPN".into());
@@ -169,6 +170,8 @@ impl References {
                 [] => vec![SubjectAltName::Hostname(hostname.clone())],
                 names => names.to_vec(),
             },
+            // Public CAs have to issue subject alternative names.
+            accepts_common_name: subject_alt_names.is_empty() && !settings.authorities.is_empty(),
             algorithms: credentials.provider.signature_verification_algorithms,
         };
         let config = ClientConfig::builder_with_provider(Arc::clone(&credentials.provider))

@@ -5,11 +5,16 @@ use std::sync::Arc;
 use postern_config::{Hostname, SubjectAltName};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
-use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{
+    WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature,
+    verify_tls13_signature_with_raw_key,
+};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, DigitallySignedStruct, Error, OtherError, RootCertStore, SignatureScheme};
+use rustls::{DigitallySignedStruct, Error, OtherError, RootCertStore, SignatureScheme};
 use webpki::EndEntityCert;
+
+use super::endpoint_leaf::{Leaf, has_name_constraints};
 
 /// Accepts a certificate that one of the authorities has issued for one of the names.
 #[derive(Debug)]
@@ -17,6 +22,8 @@ pub(super) struct EndpointVerifier {
     pub(super) roots: Arc<RootCertStore>,
     /// The names, any of which is enough. rustls verifies the server name only, and no URIs.
     pub(super) names: Vec<SubjectAltName>,
+    /// Whether a certificate without subject alternative names may have the hostname as its common name.
+    pub(super) accepts_common_name: bool,
     pub(super) algorithms: WebPkiSupportedAlgorithms,
 }
 
@@ -28,6 +35,30 @@ struct WrongName {
     presented: String,
 }
 
+impl EndpointVerifier {
+    /// Fails unless the certificate is valid and trusted, for whatever name.
+    fn verify_chain(
+        &self,
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<(), Error> {
+        let verified = ParsedCertificate::try_from(end_entity).and_then(|parsed| {
+            verify_server_cert_signed_by_trust_anchor(
+                &parsed,
+                &self.roots,
+                intermediates,
+                now,
+                self.algorithms.all,
+            )
+        });
+        verified.or_else(|error| {
+            let leaf = Leaf::parse(end_entity).filter(|leaf| leaf.is_trusted(&self.roots, &self.algorithms));
+            Ok(leaf.ok_or(error)?.check_use(now)?)
+        })
+    }
+}
+
 impl ServerCertVerifier for EndpointVerifier {
     fn verify_server_cert(
         &self,
@@ -37,21 +68,28 @@ impl ServerCertVerifier for EndpointVerifier {
         _: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let parsed = ParsedCertificate::try_from(end_entity)?;
-        verify_server_cert_signed_by_trust_anchor(
-            &parsed,
-            &self.roots,
-            intermediates,
-            now,
-            self.algorithms.all,
-        )?;
-        let certificate = EndEntityCert::try_from(end_entity).map_err(|_| CertificateError::BadEncoding)?;
-        if self.names.iter().any(|name| has_name(&certificate, name)) {
+        self.verify_chain(end_entity, intermediates, now)?;
+        // Only a certificate of version 1 has come this far without being parsed.
+        let certificate = EndEntityCert::try_from(end_entity).ok();
+        if certificate.as_ref().is_some_and(|it| self.names.iter().any(|name| has_name(it, name))) {
             return Ok(ServerCertVerified::assertion());
         }
-        let presented: Vec<_> = certificate.valid_dns_names().chain(certificate.valid_uri_names()).collect();
+        let leaf = Leaf::parse(end_entity);
+        let common_name = leaf.as_ref().and_then(Leaf::only_name);
+        if self.accepts_common_name
+            && common_name.is_some_and(|common_name| self.names.iter().any(|name| covers(common_name, name)))
+            && !has_name_constraints(&self.roots, intermediates)
+        {
+            return Ok(ServerCertVerified::assertion());
+        }
+        let presented = certificate.iter().flat_map(|it| it.valid_dns_names().chain(it.valid_uri_names()));
+        let presented = match (presented.collect::<Vec<_>>().join(", "), common_name) {
+            (names, _) if !names.is_empty() => names,
+            (_, Some(name)) => format!("the common name {name:?} alone: add a subject alternative name"),
+            (_, None) => "no DNS name or URI".into(),
+        };
         let expected: Vec<_> = self.names.iter().map(ToString::to_string).collect();
-        let wrong = WrongName { expected: expected.join(" or "), presented: presented.join(", ") };
+        let wrong = WrongName { expected: expected.join(" or "), presented };
         Err(OtherError(Arc::new(wrong)).into())
     }
 
@@ -61,7 +99,11 @@ impl ServerCertVerifier for EndpointVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls12_signature(message, certificate, signature, &self.algorithms)
+        verify_tls12_signature(message, certificate, signature, &self.algorithms).or_else(|error| {
+            let leaf = Leaf::parse(certificate).filter(Leaf::is_version_1).ok_or(error)?;
+            leaf.verify_handshake(message, (signature.scheme, signature.signature()), &self.algorithms)?;
+            Ok(HandshakeSignatureValid::assertion())
+        })
     }
 
     fn verify_tls13_signature(
@@ -70,7 +112,10 @@ impl ServerCertVerifier for EndpointVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, certificate, signature, &self.algorithms)
+        verify_tls13_signature(message, certificate, signature, &self.algorithms).or_else(|error| {
+            let leaf = Leaf::parse(certificate).filter(Leaf::is_version_1).ok_or(error)?;
+            verify_tls13_signature_with_raw_key(message, &leaf.key(), signature, &self.algorithms)
+        })
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -88,5 +133,14 @@ fn has_name(certificate: &EndEntityCert<'_>, name: &SubjectAltName) -> bool {
             certificate.valid_dns_names().any(|presented| presented.eq_ignore_ascii_case(&wildcard))
         }
         SubjectAltName::Uri(uri) => certificate.valid_uri_names().any(|presented| presented == uri),
+    }
+}
+
+/// Returns whether a common name is a hostname, or a wildcard for its first label.
+fn covers(common_name: &str, name: &SubjectAltName) -> bool {
+    let SubjectAltName::Hostname(Hostname::Exact(name)) = name else { return false };
+    match (common_name.strip_prefix("*."), name.split_once('.')) {
+        (Some(domain), Some((_, parent))) => domain.contains('.') && domain.eq_ignore_ascii_case(parent),
+        _ => common_name.eq_ignore_ascii_case(name),
     }
 }

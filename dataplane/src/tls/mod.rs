@@ -3,6 +3,8 @@
 mod client_auth;
 mod credentials;
 mod endpoint;
+pub(crate) mod endpoint_failure;
+mod endpoint_leaf;
 mod endpoint_verifier;
 mod server;
 pub(crate) mod sni;

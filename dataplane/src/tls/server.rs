@@ -154,7 +154,7 @@ impl ServerConfigs {
         let config = config.ok()?.with_client_cert_verifier(verifier);
         let mut config = config.with_cert_resolver(Arc::new(selector));
         if carries == Carries::Http {
-            config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+            config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec(), b"http/1.0".to_vec()];
         }
         config.ignore_client_order = true;
         // Each connection brings a new one, also when it is resumed.

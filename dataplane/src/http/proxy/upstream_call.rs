@@ -189,9 +189,10 @@ impl UpstreamCall<'_> {
             true => Fault::Stale("closed while the request was sent".into()),
             false => Fault::Upstream("closed while the request was sent".into()),
         })?;
-        let received = receive_head(downstream, &mut upstream, &mut record.upload, self.deadlines).await;
-        match &received {
+        let mut received = receive_head(downstream, &mut upstream, &mut record.upload, self.deadlines).await;
+        match &mut received {
             Err(Fault::Tls(cause)) => {
+                *cause = crate::tls::endpoint_failure::reworded(std::mem::take(cause));
                 let error = DialError::Tls(cause.clone());
                 backend::record_failure(&self.backend, endpoint, &error, &self.context.shared.dialer);
             }

@@ -1,3 +1,4 @@
 //! What happens to bytes and datagrams on their way through: their delivery, TLS around them, and who accepts them.
 
+mod certificates;
 mod closing;

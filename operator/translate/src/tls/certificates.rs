@@ -10,7 +10,6 @@ use postern_config::{Certificate, CertificateKey, ObjectKey, PrivateKey};
 use rustls::crypto::ring::sign::any_supported_type;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use rustls::sign::CertifiedKey;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::inputs::grants::{Referrer, SECRET};
@@ -144,14 +143,14 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
         .map_err(|_| "holds no PEM private key in tls.key".to_owned())?;
     let signing = any_supported_type(&parsed_key)
         .map_err(|_| "holds a private key of a kind that is not supported: use RSA of 2048 bits or more, ECDSA or Ed25519".to_owned())?;
-    CertifiedKey::new(certificates, signing).keys_match().map_err(|e| match e {
-        rustls::Error::InconsistentKeys(_) => {
-            "holds a key that is not the certificate's: tls.key and tls.crt must belong together".to_owned()
-        }
-        other => format!("holds no usable certificate in tls.crt: {other}"),
-    })?;
+    // rustls would compare the keys, but refuses certificates of X.509 version 1. It is for clients to judge those.
     let (_, x509) = X509Certificate::from_der(&leaf)
-        .map_err(|e| format!("holds no usable certificate in tls.crt: {e}"))?;
+        .map_err(|_| "holds no usable certificate in tls.crt: it is malformed".to_owned())?;
+    if signing.public_key().is_some_and(|public| public.as_ref() != x509.public_key().raw) {
+        return Err(
+            "holds a key that is not the certificate's: tls.key and tls.crt must belong together".into()
+        );
+    }
     // A time that is later than can be written stands for never.
     let until = Timestamp::from_second(x509.validity().not_after.timestamp()).unwrap_or(Timestamp::MAX);
     Ok(Pair { certificate: Arc::new(Certificate { chain, key: PrivateKey::new(key) }), until })

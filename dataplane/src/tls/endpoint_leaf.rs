@@ -1,0 +1,117 @@
+//! Certificates of endpoints that OpenSSL accepts and webpki does not, as the shortest `openssl` commands make them.
+//!
+//! `openssl req -x509` marks a certificate as a CA, and `openssl x509 -req` makes one of X.509 version 1, whose only name is its
+//! common name. No chain is built here: such a certificate has to be trusted itself, or to be issued directly by a trusted CA.
+
+use std::time::Duration;
+
+use rustls::crypto::WebPkiSupportedAlgorithms;
+use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer, TrustAnchor, UnixTime};
+use rustls::{CertificateError, Error, RootCertStore, SignatureScheme};
+use webpki::{EndEntityCert, RawPublicKeyEntity};
+use x509_parser::oid_registry::{OID_X509_EXT_NAME_CONSTRAINTS, OID_X509_EXT_SUBJECT_ALT_NAME};
+use x509_parser::prelude::{ASN1Time, FromDer, X509Certificate, X509Version};
+
+/// The certificate of an endpoint.
+pub(super) struct Leaf<'a> {
+    der: &'a CertificateDer<'a>,
+    x509: X509Certificate<'a>,
+}
+
+impl<'a> Leaf<'a> {
+    /// Returns `None` if the certificate is malformed, or has a critical extension that is not understood.
+    pub(super) fn parse(der: &'a CertificateDer<'a>) -> Option<Self> {
+        let (rest, x509) = X509Certificate::from_der(der).ok()?;
+        let is_version_1 = x509.version() == X509Version::V1 && x509.extensions().is_empty();
+        let is_understood = is_version_1 || EndEntityCert::try_from(der).is_ok();
+        (rest.is_empty() && is_understood).then_some(Self { der, x509 })
+    }
+
+    /// Returns whether the certificate is one of the `roots`, or is signed by one. Roots with name constraints do not count, since
+    /// those are not checked here.
+    pub(super) fn is_trusted(&self, roots: &RootCertStore, algorithms: &WebPkiSupportedAlgorithms) -> bool {
+        let Ok(own) = webpki::anchor_from_trusted_cert(self.der) else { return false };
+        let is_itself = |root: &TrustAnchor<'_>| {
+            root.subject == own.subject && root.subject_public_key_info == own.subject_public_key_info
+        };
+        let is_issuer = |root: &TrustAnchor<'_>| {
+            // A trust anchor has the content of its name, without tag and length.
+            let issuer = x509_parser::asn1_rs::Any::from_der(self.x509.issuer().as_raw());
+            issuer.is_ok_and(|(_, issuer)| issuer.data == root.subject.as_ref())
+                && self.is_signed_by(&webpki::spki_for_anchor(root), algorithms)
+        };
+        let mut roots = roots.roots.iter().filter(|root| root.name_constraints.is_none());
+        roots.any(|root| is_itself(root) || is_issuer(root))
+    }
+
+    fn is_signed_by(
+        &self,
+        key: &SubjectPublicKeyInfoDer<'_>,
+        algorithms: &WebPkiSupportedAlgorithms,
+    ) -> bool {
+        let (signed, signature) = (self.x509.tbs_certificate.as_ref(), &self.x509.signature_value.data);
+        RawPublicKeyEntity::try_from(key).is_ok_and(|key| {
+            algorithms.all.iter().any(|algorithm| key.verify_signature(*algorithm, signed, signature).is_ok())
+        })
+    }
+
+    /// Fails unless the certificate is valid at this time, and may be used by a server.
+    pub(super) fn check_use(&self, time: UnixTime) -> Result<(), CertificateError> {
+        let unix = |date: ASN1Time| {
+            UnixTime::since_unix_epoch(Duration::from_secs(date.timestamp().try_into().unwrap_or(0)))
+        };
+        let (not_before, not_after) =
+            (unix(self.x509.validity().not_before), unix(self.x509.validity().not_after));
+        if time < not_before {
+            return Err(CertificateError::NotValidYetContext { time, not_before });
+        }
+        if time > not_after {
+            return Err(CertificateError::ExpiredContext { time, not_after });
+        }
+        match self.x509.extended_key_usage() {
+            Ok(None) => Ok(()),
+            Ok(Some(usage)) if usage.value.server_auth => Ok(()),
+            Ok(Some(_)) => Err(CertificateError::InvalidPurpose),
+            Err(_) => Err(CertificateError::BadEncoding),
+        }
+    }
+
+    /// Returns the common name, if the certificate has no subject alternative names at all.
+    pub(super) fn only_name(&self) -> Option<&str> {
+        let has_names = self.x509.extensions().iter().any(|it| it.oid == OID_X509_EXT_SUBJECT_ALT_NAME);
+        self.x509.subject().iter_common_name().last().filter(|_| !has_names)?.as_str().ok()
+    }
+
+    /// Verifies the endpoint's signature of a handshake with the key of the certificate.
+    pub(super) fn verify_handshake(
+        &self,
+        message: &[u8],
+        (scheme, signature): (SignatureScheme, &[u8]),
+        algorithms: &WebPkiSupportedAlgorithms,
+    ) -> Result<(), Error> {
+        let key = self.key();
+        let key = RawPublicKeyEntity::try_from(&key).map_err(|_| CertificateError::BadEncoding)?;
+        let of_scheme = algorithms.mapping.iter().filter(|(it, _)| *it == scheme).flat_map(|(_, all)| *all);
+        let is_valid = of_scheme.into_iter().any(|it| key.verify_signature(*it, message, signature).is_ok());
+        if is_valid { Ok(()) } else { Err(CertificateError::BadSignature.into()) }
+    }
+
+    /// Returns the public key.
+    pub(super) fn key(&self) -> SubjectPublicKeyInfoDer<'a> {
+        self.x509.tbs_certificate.subject_pki.raw.into()
+    }
+
+    /// Returns whether the certificate is of X.509 version 1, which webpki does not parse.
+    pub(super) fn is_version_1(&self) -> bool {
+        self.x509.version() == X509Version::V1
+    }
+}
+
+/// Returns whether any of these CAs may issue certificates for some names only. webpki does not apply that to common names.
+pub(super) fn has_name_constraints(roots: &RootCertStore, intermediates: &[CertificateDer<'_>]) -> bool {
+    let is_free = |der: &CertificateDer<'_>| {
+        X509Certificate::from_der(der)
+            .is_ok_and(|(_, x509)| x509.extensions().iter().all(|it| it.oid != OID_X509_EXT_NAME_CONSTRAINTS))
+    };
+    roots.roots.iter().any(|root| root.name_constraints.is_some()) || !intermediates.iter().all(is_free)
+}
