@@ -126,7 +126,7 @@ pub(crate) async fn connect(
             check_load(endpoint, dialer)?;
             let began = Instant::now();
             // Boxed: dialing is rare, and its future would enlarge that of every connection.
-            let dialed = Box::pin(dial(key.address, Some(protocol), tls, proxy_header, dialer)).await;
+            let dialed = Box::pin(dial(key.address, protocol, tls, proxy_header, dialer)).await;
             dialed.map(|conn| {
                 let connect_time = Some(began.elapsed());
                 Connection::Http1 { conn, key, connect_time, requests_left: u32::MAX }
@@ -142,29 +142,9 @@ pub(crate) async fn connect(
 
 /// Fails if an endpoint has so many exchanges, each with a connection of its own, that a slow endpoint could use up what others
 /// need.
-fn check_load(endpoint: &Endpoint, dialer: &Dialer) -> Result<(), DialError> {
+pub(super) fn check_load(endpoint: &Endpoint, dialer: &Dialer) -> Result<(), DialError> {
     let is_overloaded = endpoint.is_overloaded(dialer.limits.upstream_connections_per_endpoint);
     if is_overloaded { Err(DialError::Limit) } else { Ok(()) }
-}
-
-/// Connects to an endpoint of a backend for something else than HTTP. `is_tls` says that the client speaks TLS with the
-/// endpoint, whatever the backend asks for.
-///
-/// The endpoint learns of the connection with its first bytes, or by [`Conn::acknowledge`]. It is not watched yet:
-/// see [`Conn::watch_endpoint`].
-///
-/// Records a failure.
-pub(crate) async fn connect_layer4(
-    backend: &Backend,
-    endpoint: &Endpoint,
-    is_tls: bool,
-    proxy_header: Option<ProxyHeader>,
-    dialer: &Dialer,
-) -> Result<Conn, DialError> {
-    check_load(endpoint, dialer)?;
-    let tls = backend.tls.as_deref().filter(|_| !is_tls);
-    let dialed = dial(endpoint.address, None, tls, proxy_header, dialer).await;
-    dialed.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
 }
 
 /// Connects to an endpoint of a backend for a client that speaks HTTP by itself.
@@ -176,7 +156,7 @@ pub(crate) async fn connect_unpooled(
     protocol: AppProtocol,
     dialer: &Dialer,
 ) -> Result<Conn, DialError> {
-    let dialed = dial(endpoint.address, Some(protocol), backend.tls.as_deref(), None, dialer).await;
+    let dialed = dial(endpoint.address, protocol, backend.tls.as_deref(), None, dialer).await;
     dialed.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
 }
 
@@ -196,22 +176,22 @@ pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &Dia
     }
 }
 
-/// Connects to an endpoint, over TLS if its backend asks for it. `protocol` is `None` for anything but HTTP.
+/// Connects to an endpoint, over TLS if its backend asks for it.
 async fn dial(
     address: SocketAddr,
-    protocol: Option<AppProtocol>,
+    protocol: AppProtocol,
     tls: Option<&EndpointTls>,
     proxy_header: Option<ProxyHeader>,
     dialer: &Dialer,
 ) -> Result<Conn, DialError> {
     let (limits, permit) = (&dialer.limits, dialer.connections.admit().await?);
-    let opened = timeout(limits.connect, open(address, protocol.is_none() && tls.is_none())).await;
+    let opened = timeout(limits.connect, open(address, false)).await;
     let mut tcp = opened.map_err(|_| DialError::Timeout)??;
     if let Some(header) = proxy_header {
         // In cleartext also before TLS. The buffer of a new socket has room for it.
         tcp.write_all(&header.encode()).await?;
     }
-    let socket = if protocol == Some(AppProtocol::H2c) { Socket::of_reader(tcp) } else { Socket::new(tcp) };
+    let socket = if protocol == AppProtocol::H2c { Socket::of_reader(tcp) } else { Socket::new(tcp) };
     let conn = match tls {
         None => Conn::to_endpoint(socket, permit),
         Some(tls) => {
@@ -219,14 +199,12 @@ async fn dial(
             Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, permit)
         }
     };
-    if protocol.is_some() {
-        conn.watch_endpoint();
-    }
+    conn.watch_endpoint();
     Ok(conn)
 }
 
 /// Opens a TCP connection. `defers_ack` lets the last packet of the handshake wait for the first bytes, which saves a packet.
-async fn open(address: SocketAddr, defers_ack: bool) -> io::Result<TcpStream> {
+pub(super) async fn open(address: SocketAddr, defers_ack: bool) -> io::Result<TcpStream> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
     socket.set_nodelay(true)?;
     crate::net::limit_unsent(&socket2::SockRef::from(&socket));
@@ -284,7 +262,7 @@ async fn dial_http2(
     dialer: &Dialer,
 ) -> Result<ConnectionRef, DialError> {
     let limits = &dialer.limits;
-    let conn = dial(key.address, Some(key.protocol), tls, key.proxy_header, dialer).await?;
+    let conn = dial(key.address, key.protocol, tls, key.proxy_header, dialer).await?;
     let shaken = timeout(limits.connect, handshake(conn, limits.upstream_streams)).await;
     let shaken = shaken.map_err(|_| DialError::Timeout)?;
     let conn = shaken.map_err(|error| DialError::Http2(error.to_string()))?;

@@ -4,6 +4,7 @@ mod balance;
 mod connection_limit;
 mod connects;
 mod dial;
+mod dial_layer4;
 mod keep_alive;
 pub(crate) mod persistence;
 mod pool;
@@ -17,8 +18,9 @@ pub(crate) use self::balance::{Backend, BackendIndex, Endpoint, InFlight, Weight
 pub(crate) use self::connection_limit::ConnectionLimit;
 pub(crate) use self::connects::Connects;
 pub(crate) use self::dial::{
-    Caller, Connection, DialError, Dialer, connect, connect_layer4, connect_unpooled, record_failure,
+    Caller, Connection, DialError, Dialer, connect, connect_unpooled, record_failure,
 };
+pub(crate) use self::dial_layer4::{Opening, connect_layer4};
 pub(crate) use self::pool::{OwnConnections, clear, close_unused, sweep};
 pub(crate) use self::proxy_protocol::ProxyHeader;
 pub(crate) use self::resend::Resends;

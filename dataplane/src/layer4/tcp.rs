@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::route::{Fault, Record, choose};
-use crate::backend::{self, Backend, Connects, DialError, InFlight, ProxyHeader};
+use crate::backend::{self, Backend, Connects, DialError, InFlight, Opening, ProxyHeader};
 use crate::net::{Cause, Conn, Relay, TlsSession};
 use crate::state::Shared;
 use crate::telemetry::report::ConnectionReport;
@@ -23,6 +23,8 @@ pub(crate) struct Connection {
     /// The listener that took it.
     pub(crate) listener: Arc<str>,
     pub(crate) tls: Tls,
+    /// How TLS with the endpoint begins, if there is any.
+    pub(crate) opening: Opening,
 }
 
 /// Who terminates the TLS of a connection.
@@ -33,6 +35,8 @@ pub(crate) enum Tls {
     Terminated(TlsSession),
     /// The endpoint. The client has asked for this server name.
     Passthrough(Option<Box<str>>),
+    /// Nobody: a client of PostgreSQL cancels a query in cleartext. It is routed as if it had asked for this server name.
+    Cancel { server_name: Box<str>, is_passthrough: bool },
 }
 
 /// Forwards a connection until both sides have closed it.
@@ -64,7 +68,10 @@ pub(crate) async fn serve(shared: Arc<Shared>, connection: Connection) {
 }
 
 async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) -> Result<(), Fault> {
-    let server_name = connection.server_name().unwrap_or_default();
+    let server_name = match &connection.tls {
+        Tls::Cancel { server_name, .. } => server_name,
+        _ => connection.server_name().unwrap_or_default(),
+    };
     let backend = choose(&shared.state.load(), &connection.listener, server_name, record)?;
     let (_in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
     let idle = shared.settings.limits.tunnel_idle;
@@ -101,7 +108,9 @@ async fn connect(
     backend: &Backend,
     record: &mut Record,
 ) -> Result<(InFlight, Conn), Fault> {
-    let is_passthrough = matches!(connection.tls, Tls::Passthrough(_));
+    let is_passthrough =
+        matches!(connection.tls, Tls::Passthrough(_) | Tls::Cancel { is_passthrough: true, .. });
+    let (opening, dialer) = (&connection.opening, &shared.dialer);
     let proxy_header = ProxyHeader::new(backend, connection.client, connection.local);
     let mut connects = Connects::new(backend);
     loop {
@@ -109,7 +118,7 @@ async fn connect(
         let endpoint = connects.choose(backend).ok_or(Fault::NoEndpoint)?;
         record.endpoint = Some(endpoint.address);
         let began = Instant::now();
-        match backend::connect_layer4(backend, &endpoint, is_passthrough, proxy_header, &shared.dialer).await
+        match backend::connect_layer4(backend, &endpoint, is_passthrough, opening, proxy_header, dialer).await
         {
             Ok(conn) => {
                 record.connect = Some(began.elapsed());
@@ -127,7 +136,7 @@ impl Connection {
     /// Returns the server name that the client has asked for, in lower case.
     fn server_name(&self) -> Option<&str> {
         match &self.tls {
-            Tls::None => None,
+            Tls::None | Tls::Cancel { .. } => None,
             Tls::Terminated(tls) => tls.server_name.as_deref(),
             Tls::Passthrough(server_name) => server_name.as_deref(),
         }
@@ -136,7 +145,7 @@ impl Connection {
     fn tls_version(&self) -> Option<&'static str> {
         match &self.tls {
             Tls::Terminated(tls) => Some(tls.version),
-            Tls::None | Tls::Passthrough(_) => None,
+            Tls::None | Tls::Passthrough(_) | Tls::Cancel { .. } => None,
         }
     }
 }

@@ -11,7 +11,9 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::handshake::{self, Handshake};
 use super::proxy_protocol::{self, HeaderError, Origin};
+use super::starttls::{self, CancelTarget, Start};
 use super::worker::WorkerContext;
+use crate::backend::Opening;
 use crate::http::{ConnectionContext, serve_http1, serve_http2};
 use crate::layer4::tcp;
 use crate::net::{ClientPermit, Conn, Drain, Inbound, Permit, Step};
@@ -151,34 +153,68 @@ async fn handshake(
     drain: Drain,
     deadline: Instant,
 ) -> Option<Opened> {
-    let (is_tls, tcp_listener) = {
+    let (is_tls, has_postgresql, tcp_listener) = {
         let state = shared.state.load();
-        (state.is_tls(port), state.tcp.get(&port).cloned())
+        let tls = state.tls.get(&port);
+        (
+            tls.is_some(),
+            tls.is_some_and(|tls| tls.postgresql().next().is_some()),
+            state.tcp.get(&port).cloned(),
+        )
     };
     let http = |conn, tls| {
         let inbound = Inbound { port, client, local, is_trusted_proxy, tls };
         Some(Opened::Http(conn, Arc::new(ConnectionContext::new(Arc::clone(shared), inbound, drain))))
     };
-    let layer4 = |conn, listener, tls| {
-        Some(Opened::Layer4(Box::new(tcp::Connection { conn, client, local, port, listener, tls })))
+    let layer4 = |conn, listener, tls, opening| {
+        Some(Opened::Layer4(Box::new(tcp::Connection { conn, client, local, port, listener, tls, opening })))
     };
     if let Some(listener) = tcp_listener {
-        return layer4(Conn::tcp(tcp), listener, tcp::Tls::None);
+        return layer4(Conn::tcp(tcp), listener, tcp::Tls::None, Opening::default());
     }
     if !is_tls {
         return http(Conn::tcp(tcp), None);
     }
-    let handshake = handshake::accept(tcp, port, &shared.state);
+    let start = match has_postgresql {
+        true => timeout_at(deadline, starttls::start(tcp)).await.unwrap_or_else(|late| Err(late.into())),
+        false => Ok(Start::Tls { tcp, is_requested: false }),
+    };
+    let (tcp, is_requested) = match start {
+        Ok(Start::Tls { tcp, is_requested }) => (tcp, is_requested),
+        Ok(Start::Cancel { tcp, head }) => {
+            let Some(target) = starttls::cancel_target(&shared.state.load(), port) else {
+                shared.metrics.refused("postgresql_cancel");
+                return None;
+            };
+            let CancelTarget { listener, server_name, is_passthrough } = target;
+            let opening = Opening { is_postgresql: !is_passthrough, alpn: None };
+            let tls = tcp::Tls::Cancel { server_name, is_passthrough };
+            return layer4(Conn::resumed(tcp, &head), listener, tls, opening);
+        }
+        Err(error) => {
+            tracing::debug!(port, %client, %error, "client does not begin TLS");
+            shared.metrics.handshake_failed();
+            return None;
+        }
+    };
+    let handshake = handshake::accept(tcp, port, is_requested, &shared.state);
     match timeout_at(deadline, handshake).await {
         Ok(Ok(Handshake::Http(stream, tls))) => {
             return http(Conn::tls_server(stream), Some(tls));
         }
         Ok(Ok(Handshake::Terminated(stream, tls, listener))) => {
-            return layer4(Conn::tls_server(stream), listener, tcp::Tls::Terminated(tls));
+            let is_postgresql = shared.state.load().is_postgresql(port, &listener);
+            let opening = Opening { is_postgresql, alpn: stream.get_ref().1.alpn_protocol().map(Box::from) };
+            return layer4(Conn::tls_server(stream), listener, tcp::Tls::Terminated(tls), opening);
         }
         Ok(Ok(Handshake::Passthrough { tcp, hello, server_name, listener })) => {
             let tls = tcp::Tls::Passthrough(server_name);
-            return layer4(Conn::resumed(tcp, &hello), listener, tls);
+            return layer4(
+                Conn::resumed(tcp, &hello),
+                listener,
+                tls,
+                Opening { is_postgresql: is_requested, alpn: None },
+            );
         }
         Ok(Err(error)) => tracing::debug!(port, %client, %error, "TLS handshake failed"),
         Err(_) => {}

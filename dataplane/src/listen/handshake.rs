@@ -57,10 +57,11 @@ const MAX_UNREAD: u64 = 64 * 1024;
 /// unless its backends do so.
 ///
 /// Rejects unknown names without presenting a certificate: with an alert, or in silence on a port where a backend could have
-/// been the one to answer.
+/// been the one to answer. `is_postgresql` says that the client has sent an SSLRequest, and so gets no other kind of listener.
 pub(super) async fn accept(
     tcp: TcpStream,
     port: u16,
+    is_postgresql: bool,
     state: &ArcSwap<State>,
 ) -> Result<Handshake, HandshakeError> {
     let has_passthrough = state.load().tls.get(&port).is_some_and(TlsPort::has_passthrough);
@@ -86,6 +87,7 @@ pub(super) async fn accept(
     let server_name = Some(host.as_str()).filter(|host| !host.is_empty()).map(Box::from);
     let hello = start.io.take_hello();
     let listener = state.load().listener_tls(port, &host).map(|(name, tls)| (Arc::clone(name), tls.clone()));
+    let listener = listener.filter(|(name, _)| !is_postgresql || state.load().is_postgresql(port, name));
     let (name, termination) = match listener {
         Some((name, ListenerTls::Terminate(termination))) => (name, termination),
         // The port had no such listener when the connection came.
@@ -120,7 +122,7 @@ pub(super) async fn accept(
 
 /// Sends an alert, or only the end of the stream, and waits for the client to close. The kernel would reset a connection that is
 /// closed while the client sends, and the client would hardly ever learn why it was refused.
-async fn refuse(mut socket: Socket, alert: &[u8]) {
+pub(super) async fn refuse(mut socket: Socket, alert: &[u8]) {
     let closed = async {
         socket.write_all(alert).await?;
         socket.shutdown().await?;

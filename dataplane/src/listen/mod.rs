@@ -4,6 +4,7 @@ mod accept;
 mod bind;
 mod handshake;
 mod proxy_protocol;
+mod starttls;
 mod worker;
 
 pub(crate) use self::bind::Ports;

@@ -9,6 +9,7 @@ mod inbound;
 mod limits;
 mod log_limit;
 mod overload;
+pub(crate) mod postgresql;
 mod socket;
 mod stream;
 mod write_buffer;

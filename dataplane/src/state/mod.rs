@@ -182,9 +182,9 @@ impl State {
         Some(Box::new(persistence.session(&self.session_keys, backend, headers, scheme)))
     }
 
-    /// Returns whether connections to the port begin with a TLS handshake.
-    pub(crate) fn is_tls(&self, port: u16) -> bool {
-        self.tls.contains_key(&port)
+    /// Returns whether a listener of the port is for PostgreSQL.
+    pub(crate) fn is_postgresql(&self, port: u16, listener: &str) -> bool {
+        self.tls.get(&port).is_some_and(|tls| tls.is_postgresql(listener))
     }
 
     /// Returns the listener for a client that asks for `host`, and what it does; `None` rejects the handshake.

@@ -24,7 +24,7 @@ use crate::net::{LogLimit, Socket};
 pub(crate) struct EndpointTls {
     pub(crate) id: TlsId,
     /// An error if something that the settings refer to cannot be used. Then there are no connections.
-    connectors: Result<Connectors, String>,
+    connector: Result<Connector, String>,
     log_limit: LogLimit,
 }
 
@@ -32,12 +32,9 @@ pub(crate) struct EndpointTls {
 #[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) struct TlsId(NonZeroU64);
 
-struct Connectors {
+struct Connector {
     server_name: ServerName<'static>,
-    /// For anything but HTTP: without ALPN.
-    any: TlsConnector,
-    http1: TlsConnector,
-    http2: TlsConnector,
+    tls: TlsConnector,
 }
 
 /// The TLS settings of all backends. An entry stays, with its identity, until something about it changes.
@@ -72,17 +69,42 @@ impl fmt::Debug for EndpointTls {
 }
 
 impl EndpointTls {
-    /// Does the handshake on a new connection.
+    /// Does the handshake on a new connection for HTTP.
     ///
     /// Fails with a message for whoever runs the gateway.
     pub(crate) async fn connect(
         &self,
         socket: Socket,
-        protocol: Option<AppProtocol>,
+        protocol: AppProtocol,
         limit: Duration,
     ) -> Result<TlsStream<Socket>, String> {
-        let handshake = timeout(limit, self.handshake(socket, protocol)).await;
-        handshake.unwrap_or_else(|_| Err("the endpoint does not respond".into()))
+        let alpn = match protocol {
+            AppProtocol::Http1 => HTTP1,
+            AppProtocol::H2c => HTTP2,
+        };
+        let stream = self.connect_offering(socket, Some(alpn), limit).await?;
+        // A server without ALPN ignores the offer, and would answer in HTTP/1.
+        if alpn == HTTP2 && stream.get_ref().1.alpn_protocol() != Some(HTTP2) {
+            return Err("the endpoint does not choose HTTP/2 by ALPN".into());
+        }
+        Ok(stream)
+    }
+
+    /// Does the handshake on a new connection for any protocol. The endpoint may ignore the offer of `alpn`.
+    ///
+    /// Fails with a message for whoever runs the gateway.
+    pub(crate) async fn connect_offering(
+        &self,
+        socket: Socket,
+        alpn: Option<&[u8]>,
+        limit: Duration,
+    ) -> Result<TlsStream<Socket>, String> {
+        let Connector { server_name, tls } = self.connector.as_ref().map_err(Clone::clone)?;
+        let offer = alpn.map(Vec::from).into_iter().collect();
+        match timeout(limit, tls.with_alpn(offer).connect(server_name.clone(), socket)).await {
+            Ok(stream) => stream.map_err(|error| endpoint_failure::cause(&error)),
+            Err(_) => Err("the endpoint does not respond".into()),
+        }
     }
 
     /// Logs why a handshake failed.
@@ -90,26 +112,6 @@ impl EndpointTls {
         if self.log_limit.permits() {
             tracing::warn!(backend, error, "TLS handshake with an endpoint failed");
         }
-    }
-
-    async fn handshake(
-        &self,
-        socket: Socket,
-        protocol: Option<AppProtocol>,
-    ) -> Result<TlsStream<Socket>, String> {
-        let Connectors { server_name, any, http1, http2 } = self.connectors.as_ref().map_err(Clone::clone)?;
-        let connector = match protocol {
-            None => any,
-            Some(AppProtocol::Http1) => http1,
-            Some(AppProtocol::H2c) => http2,
-        };
-        let stream = connector.connect(server_name.clone(), socket).await;
-        let stream = stream.map_err(|error| endpoint_failure::cause(&error))?;
-        // A server without ALPN ignores the offer, and would answer in HTTP/1.
-        if protocol == Some(AppProtocol::H2c) && stream.get_ref().1.alpn_protocol() != Some(HTTP2) {
-            return Err("the endpoint does not choose HTTP/2 by ALPN".into());
-        }
-        Ok(stream)
     }
 }
 
@@ -135,8 +137,8 @@ impl EndpointTlsSettings {
         }
         let id = TlsId(self.next_id);
         self.next_id = self.next_id.saturating_add(1);
-        let connectors = references.connectors(settings, credentials);
-        let tls = Arc::new(EndpointTls { id, connectors, log_limit: LogLimit::default() });
+        let connector = references.connector(settings, credentials);
+        let tls = Arc::new(EndpointTls { id, connector, log_limit: LogLimit::default() });
         self.entries.insert(key.clone(), Entry { settings: settings.clone(), references, tls });
     }
 
@@ -157,7 +159,7 @@ impl References {
         Self { authorities, client_certificate }
     }
 
-    fn connectors(&self, settings: &BackendTls, credentials: &Credentials) -> Result<Connectors, String> {
+    fn connector(&self, settings: &BackendTls, credentials: &Credentials) -> Result<Connector, String> {
         let BackendTls { hostname, subject_alt_names, client_certificate, .. } = settings;
         let server_name = ServerName::try_from(hostname.to_string());
         let server_name = server_name.map_err(|_| format!("`{hostname}` is not a server name"))?;
@@ -179,17 +181,14 @@ impl References {
             .map_err(|error| error.to_string())?
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(verifier));
-        let mut http1 = match (client_certificate, &self.client_certificate) {
+        let mut config = match (client_certificate, &self.client_certificate) {
             (None, _) => config.with_no_client_auth(),
             (Some(_), Some(key)) => {
                 config.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(Arc::clone(key))))
             }
             (Some(name), None) => return Err(format!("the client certificate {name} cannot be used")),
         };
-        http1.resumption = Resumption::in_memory_sessions(SESSIONS);
-        let (any, mut http2) = (Arc::new(http1.clone()).into(), http1.clone());
-        http1.alpn_protocols = vec![HTTP1.to_vec()];
-        http2.alpn_protocols = vec![HTTP2.to_vec()];
-        Ok(Connectors { server_name, any, http1: Arc::new(http1).into(), http2: Arc::new(http2).into() })
+        config.resumption = Resumption::in_memory_sessions(SESSIONS);
+        Ok(Connector { server_name, tls: Arc::new(config).into() })
     }
 }

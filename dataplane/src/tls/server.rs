@@ -1,6 +1,6 @@
 //! The TLS configurations of listeners: their certificates, client validation and session tickets.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 use std::io;
 use std::sync::Arc;
@@ -26,6 +26,8 @@ pub(crate) struct TlsPort {
     has_validation: bool,
     /// Whether any of them leaves the handshake to its backends.
     has_passthrough: bool,
+    /// Those whose clients may begin with the SSLRequest of PostgreSQL.
+    postgresql: BTreeSet<ListenerName>,
 }
 
 /// What a listener does with a TLS connection.
@@ -84,6 +86,21 @@ impl TlsPort {
         self.listeners.insert(name.clone(), ListenerTls::Passthrough);
     }
 
+    /// Lets the clients of a listener begin with the SSLRequest of PostgreSQL.
+    pub(crate) fn add_postgresql(&mut self, name: &ListenerName) {
+        self.postgresql.insert(name.clone());
+    }
+
+    /// Returns the listeners for PostgreSQL.
+    pub(crate) fn postgresql(&self) -> impl Iterator<Item = &str> {
+        self.postgresql.iter().map(String::as_str)
+    }
+
+    /// Returns whether a listener is for PostgreSQL.
+    pub(crate) fn is_postgresql(&self, name: &str) -> bool {
+        self.postgresql.contains(name)
+    }
+
     /// Returns whether any listener leaves TLS to its backends.
     pub(crate) fn has_passthrough(&self) -> bool {
         self.has_passthrough
@@ -128,11 +145,15 @@ impl ServerConfigs {
         certificates: &[CertificateKey],
         client_validation: Option<&ClientValidation>,
         carries: Carries,
+        alpn: &[&str],
         credentials: &Credentials,
     ) -> Option<Termination> {
         let mut made = self.made.get(certificates).into_iter().flatten();
-        let same =
-            made.find(|(settings, it)| settings.as_ref() == client_validation && it.carries == carries);
+        let alpn = alpn.iter().map(|name| name.as_bytes());
+        let same = made.find(|(settings, it)| {
+            let has_alpn = it.config.alpn_protocols.iter().map(Vec::as_slice).eq(alpn.clone());
+            settings.as_ref() == client_validation && it.carries == carries && has_alpn
+        });
         if let Some((_, made)) = same {
             return Some(made.clone());
         }
@@ -153,9 +174,7 @@ impl ServerConfigs {
             .with_safe_default_protocol_versions();
         let config = config.ok()?.with_client_cert_verifier(verifier);
         let mut config = config.with_cert_resolver(Arc::new(selector));
-        if carries == Carries::Http {
-            config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec(), b"http/1.0".to_vec()];
-        }
+        config.alpn_protocols = alpn.map(Vec::from).collect();
         config.ignore_client_order = true;
         // Each connection brings a new one, also when it is resumed.
         config.send_tls13_tickets = 1;

@@ -54,6 +54,12 @@ pub fn client_certificate(protocol: &Protocol) -> Option<&'static str> {
     validation.map(|validation| if validation.insecure_fallback { "optional" } else { "required" })
 }
 
+/// Returns what the `tls.options` of a listener set: `ALPN h2,http/1.1` and `STARTTLS postgresql`.
+pub fn tls_options(listener: &Listener) -> Vec<String> {
+    let alpn = (!listener.alpn.is_empty()).then(|| format!("ALPN {}", listener.alpn.join(",")));
+    alpn.into_iter().chain(listener.starttls.map(|it| format!("STARTTLS {}", it.as_str()))).collect()
+}
+
 /// Returns `Exact /api, method GET, header x-version=v2`.
 pub fn conditions(wanted: &RouteMatch) -> String {
     let path = std::iter::once(path(&wanted.path));

@@ -23,12 +23,47 @@ pub struct Listener {
     /// What requests pass, in this order, before a route is selected (GEP-5224). Only where they carry HTTP.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub filters: Vec<Filter>,
+    /// The ALPN protocols in order of preference, where TLS is terminated here. Empty for the default: see [`Self::protocols`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub alpn: Vec<String>,
+    /// The protocol whose clients may ask for TLS in cleartext before their ClientHello. Only where TLS carries any protocol.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub starttls: Option<StartTls>,
+}
+
+/// The ALPN protocols that HTTPS listeners can speak, in order of preference.
+pub const HTTP_ALPN: [&str; 3] = ["h2", "http/1.1", "http/1.0"];
+
+/// A protocol that begins in cleartext and then switches to TLS.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum StartTls {
+    /// PostgreSQL, with its SSLRequest.
+    Postgresql,
+}
+
+impl StartTls {
+    /// Returns the name of the protocol, in listener options and in ALPN.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Postgresql => "postgresql",
+        }
+    }
 }
 
 impl Listener {
     /// Creates a listener without filters.
     pub fn new(port: impl Into<Port>, protocol: Protocol, hostname: Option<Hostname>) -> Self {
-        Self { port: port.into(), protocol, hostname, filters: Vec::new() }
+        Self { port: port.into(), protocol, hostname, filters: Vec::new(), alpn: Vec::new(), starttls: None }
+    }
+
+    /// Returns the ALPN protocols that clients can choose from where TLS is terminated here, in order of preference.
+    pub fn protocols(&self) -> Vec<&str> {
+        match (&self.alpn[..], &self.protocol) {
+            ([], Protocol::Https { .. }) => HTTP_ALPN.into(),
+            ([], _) => self.starttls.map(StartTls::as_str).into_iter().collect(),
+            (names, _) => names.iter().map(String::as_str).collect(),
+        }
     }
 }
 

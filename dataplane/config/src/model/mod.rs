@@ -29,7 +29,7 @@ pub use external_auth::{AuthService, ExternalAuth, GrpcAuthService, HttpAuthServ
 pub use filter::*;
 pub use hostname::{Hostname, InvalidHostname};
 pub use layer4::{Layer4Route, WeightedTarget};
-pub use listener::{Listener, ListenerName, Protocol};
+pub use listener::{HTTP_ALPN, Listener, ListenerName, Protocol, StartTls};
 pub use log_level::LogLevel;
 pub use name::{ObjectKey, RouteKind, RouteName};
 pub use port::{Port, Transport};

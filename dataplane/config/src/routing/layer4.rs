@@ -65,10 +65,14 @@ impl<A> Layer4Table<A> {
         self.0.get(listener)?.find_map(server_name, |candidates| candidates.first())
     }
 
+    /// Returns the routes of a listener in any order, each once for each of its hostnames.
+    pub fn routes<'t>(&'t self, listener: &str) -> impl Iterator<Item = &'t Layer4Candidate<A>> + use<'t, A> {
+        self.0.get(listener).into_iter().flat_map(HostMap::values).flatten()
+    }
+
     /// Returns the routes of a listener in the order of precedence.
     pub fn candidates(&self, listener: &str) -> Vec<&Layer4Candidate<A>> {
-        let mut candidates: Vec<_> =
-            self.0.get(listener).into_iter().flat_map(HostMap::values).flatten().collect();
+        let mut candidates: Vec<_> = self.routes(listener).collect();
         candidates.sort_by(|a, b| a.rank().cmp(&b.rank()));
         candidates
     }

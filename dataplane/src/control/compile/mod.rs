@@ -203,12 +203,17 @@ impl Compiler {
             if listener.protocol == Protocol::TlsPassthrough {
                 ports.entry(listener.port.number).or_default().pass_through(name);
             }
+            if listener.starttls == Some(config::StartTls::Postgresql) && listener.protocol.begins_with_tls()
+            {
+                ports.entry(listener.port.number).or_default().add_postgresql(name);
+            }
             let Some((certificates, validation)) = listener.protocol.termination() else { continue };
             let carries = match listener.protocol {
                 Protocol::Tls { .. } => Carries::Any,
                 _ => Carries::Http,
             };
-            let tls = self.server_configs.get(certificates, validation, carries, &self.credentials);
+            let alpn = listener.protocols();
+            let tls = self.server_configs.get(certificates, validation, carries, &alpn, &self.credentials);
             ports.entry(listener.port.number).or_default().terminate(name, tls, validation.is_some());
         }
         ports

@@ -2,3 +2,4 @@
 
 mod certificates;
 mod closing;
+mod tls_options;

@@ -74,6 +74,7 @@ impl Effect {
         parts.extend(
             termination.filter(|(found, _)| found.is_empty()).map(|_| String::from("no usable certificate")),
         );
+        parts.extend(describe::tls_options(listener));
         parts.extend(describe::listener_filters(listener));
         let backends = listener.filters.iter().filter_map(|filter| filter.backend());
         // Another hostname is another set of requests, and not another answer.

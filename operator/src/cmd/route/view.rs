@@ -78,6 +78,9 @@ pub struct ListenerView {
     /// Whether clients need a certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_certificate: Option<&'static str>,
+    /// What its `tls.options` set.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub tls_options: Vec<String>,
     pub hostname: String,
     /// What requests pass before one of the candidates is selected. What an authorization service would change is not known here.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -158,6 +161,7 @@ impl ListenerView {
             port,
             protocol: protocol.map_or("", describe::protocol),
             client_certificate: protocol.and_then(describe::client_certificate),
+            tls_options: settings.map_or_else(Vec::new, |settings| describe::tls_options(settings)),
             hostname: describe::hostname(listener.hostname()),
             filters: settings.map_or_else(Vec::new, |settings| describe::listener_filters(settings)),
         }
@@ -221,7 +225,8 @@ impl Explained {
             if let Some(listener) = &self.listener {
                 let ListenerView { name, port, protocol, client_certificate, hostname, .. } = listener;
                 let client = client_certificate.iter().map(|it| format!(", client certificate {it}"));
-                let client: String = client.collect();
+                let options = listener.tls_options.iter().map(|it| format!(", {it}"));
+                let client: String = client.chain(options).collect();
                 text += &format!(", listener {name} (port {port}, {protocol}, hostname {hostname}{client})");
             }
             text += "\n";

@@ -6,7 +6,7 @@ use postern_api::types::{Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpe
 use postern_config::ObjectKey;
 
 use super::listeners::OurListener;
-use super::{classes, conflicts, listeners, unsupported};
+use super::{classes, conflicts, listeners, tls_options};
 use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::{Changes, Inputs, Memo};
@@ -80,7 +80,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> L
         return result;
     }
     let parent = ParentKey::listener_set(key.clone());
-    result.notes.extend(unsupported::ignored_options(&parent, &spec.listeners));
+    result.notes.extend(tls_options::ignored(&parent, &spec.listeners));
     result.listeners = listeners::resolve(inputs, &parent, &gateway, gateway_spec, &spec.listeners);
     result
 }

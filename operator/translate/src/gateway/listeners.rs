@@ -10,6 +10,7 @@ use postern_config::{
     Port, Protocol, RouteKind,
 };
 
+use super::tls_options::{self, TlsOptions};
 use super::{clients, unsupported};
 use crate::filters::PreRoutingFilters;
 use crate::inputs::Inputs;
@@ -46,6 +47,8 @@ pub(crate) struct OurListener {
     pub(crate) authorities: Vec<(AuthorityKey, Arc<Authority>)>,
     /// What requests pass before a route is selected.
     pub(crate) filters: Vec<Filter>,
+    /// What its `tls.options` ask for.
+    pub(crate) options: TlsOptions,
     /// Whose hostnames overlap with this one's on the same port, under TLS: "listener `a`".
     pub(crate) overlap: Option<String>,
 }
@@ -79,6 +82,8 @@ pub(crate) fn resolve(
         let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter } =
             filters::of_listener(spec, &|reference| backend::resolve(inputs, from, reference));
         let insecure = unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter);
+        let (options, bad_option) = split(tls_options::read(spec), TlsOptions::default());
+        let insecure = insecure.or(bad_option);
         let exposure = match (&unserved, &insecure) {
             (Some(_), _) => Exposure::None,
             (None, None) if !kinds.is_empty() => Exposure::Full,
@@ -117,6 +122,7 @@ pub(crate) fn resolve(
             client_validation: clients.and_then(|clients| clients.validation.clone().ok()),
             authorities: clients.map(|clients| clients.authorities.found.clone()).unwrap_or_default(),
             filters,
+            options,
             overlap: None,
         })
     });
@@ -149,9 +155,12 @@ impl OurListener {
                 return None;
             }
         };
-        let filters = if *exposure == Exposure::Full { self.filters.clone() } else { Vec::new() };
+        let (filters, TlsOptions { alpn, starttls }) = match exposure {
+            Exposure::Full => (self.filters.clone(), self.options.clone()),
+            _ => Default::default(),
+        };
         let port = if protocol == Protocol::Udp { Port::udp(*port) } else { Port::from(*port) };
-        Some(config::Listener { port, protocol, hostname: hostname.clone(), filters })
+        Some(config::Listener { port, protocol, hostname: hostname.clone(), filters, alpn, starttls })
     }
 
     /// Returns why data planes serve nothing on it, though it is accepted.

@@ -6,6 +6,7 @@ mod conflicts;
 pub(crate) mod listener_sets;
 pub(crate) mod listeners;
 pub(crate) mod releases;
+mod tls_options;
 mod unsupported;
 
 use std::sync::Arc;
@@ -156,7 +157,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         Ok(certificate) => (certificate, None),
         Err(refusal) => (None, Some(refusal)),
     };
-    notes.extend(unsupported::ignored_options(&ParentKey::gateway(key.clone()), &spec.listeners));
+    notes.extend(tls_options::ignored(&ParentKey::gateway(key.clone()), &spec.listeners));
     let own = context.results::<GatewayListeners>().get(inputs, key).map_or(&[][..], Vec::as_slice);
     let sets = context.results::<ListenerSets>();
     let sets = inputs.listener_sets(key).iter().filter_map(|set| Some((*set, sets.get(inputs, set)?)));

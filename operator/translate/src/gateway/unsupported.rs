@@ -6,7 +6,6 @@ use postern_api::types::{
 };
 use postern_config::ObjectKey;
 
-use crate::inputs::parents::ParentKey;
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, one_of};
 use crate::snapshot::Settings;
@@ -131,21 +130,4 @@ pub(crate) fn ignored_fields(key: &ObjectKey, spec: &GatewaySpec) -> Vec<Note> {
         message: "`defaultScope` has no effect: routes attach by their parentRefs alone".into(),
     });
     scope.into_iter().collect()
-}
-
-/// Notes the TLS options of listeners: they have no effect, since each belongs to the implementation in its name.
-pub(crate) fn ignored_options(parent: &ParentKey, listeners: &[Listener]) -> impl Iterator<Item = Note> {
-    listeners.iter().filter_map(|spec| {
-        let options = &spec.tls.as_ref()?.options;
-        let names: Vec<&str> = options.keys().map(String::as_str).collect();
-        (!names.is_empty()).then(|| Note {
-            kind: parent.kind,
-            object: parent.key.clone(),
-            message: format!(
-                "`tls.options` of listener `{}` have no effect: {}",
-                spec.name,
-                names.join(", ")
-            ),
-        })
-    })
 }

@@ -1,0 +1,72 @@
+//! Connects to endpoints for connections that are forwarded as they are.
+
+use std::net::SocketAddr;
+use std::sync::LazyLock;
+
+use tokio::io::AsyncWriteExt;
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+
+use super::balance::{Backend, Endpoint};
+use super::dial::{DialError, Dialer, check_load, open, record_failure};
+use super::proxy_protocol::ProxyHeader;
+use crate::net::{Conn, LogLimit, Socket, postgresql};
+
+/// How TLS with an endpoint begins, whether the gateway or the client speaks it.
+#[derive(Debug, Default)]
+pub(crate) struct Opening {
+    /// Whether the endpoint expects the SSLRequest of PostgreSQL first.
+    pub(crate) is_postgresql: bool,
+    /// The ALPN protocol that the client has agreed on with the gateway.
+    pub(crate) alpn: Option<Box<[u8]>>,
+}
+
+/// Connects to an endpoint of a backend for something else than HTTP. `is_passthrough` says that any TLS is between the client and
+/// the endpoint, whatever the backend asks for.
+///
+/// The endpoint learns of the connection with its first bytes, or by [`Conn::acknowledge`]. It is not watched yet:
+/// see [`Conn::watch_endpoint`].
+///
+/// Records a failure.
+pub(crate) async fn connect_layer4(
+    backend: &Backend,
+    endpoint: &Endpoint,
+    is_passthrough: bool,
+    opening: &Opening,
+    proxy_header: Option<ProxyHeader>,
+    dialer: &Dialer,
+) -> Result<Conn, DialError> {
+    check_load(endpoint, dialer)?;
+    let (tls, limit) = (backend.tls.as_deref().filter(|_| !is_passthrough), dialer.limits.connect);
+    let dialed = async {
+        let permit = dialer.connections.admit().await?;
+        let opened = timeout(limit, open(endpoint.address, tls.is_none())).await;
+        let mut tcp = opened.map_err(|_| DialError::Timeout)??;
+        if let Some(header) = proxy_header {
+            // In cleartext also before TLS. The buffer of a new socket has room for it.
+            tcp.write_all(&header.encode()).await?;
+        }
+        if opening.is_postgresql && (is_passthrough || tls.is_some()) {
+            let requested = timeout(limit, request_tls(&mut tcp, backend, endpoint.address)).await;
+            requested.map_err(|_| DialError::Timeout)??;
+        }
+        let Some(tls) = tls else { return Ok(Conn::to_endpoint(Socket::new(tcp), permit)) };
+        let stream = tls.connect_offering(Socket::new(tcp), opening.alpn.as_deref(), limit).await;
+        Ok(Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, permit))
+    };
+    dialed.await.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
+}
+
+/// Asks a server of PostgreSQL for TLS. Fails if it declines: the connection must not go on in cleartext.
+async fn request_tls(tcp: &mut TcpStream, backend: &Backend, address: SocketAddr) -> Result<(), DialError> {
+    static LOG_LIMIT: LazyLock<LogLimit> = LazyLock::new(LogLimit::default);
+    if postgresql::request_tls(tcp).await? {
+        return Ok(());
+    }
+    let error = "the endpoint declines the SSLRequest of PostgreSQL: set `ssl = on` there";
+    // Failures of backends with TLS settings are logged with those settings.
+    if backend.tls.is_none() && LOG_LIMIT.permits() {
+        tracing::warn!(backend = &*backend.name, %address, error, "TLS handshake with an endpoint failed");
+    }
+    Err(DialError::Tls(error.into()))
+}

@@ -1,0 +1,92 @@
+//! Reads the `tls.options` of listeners: ours set ALPN and STARTTLS, and all others are ignored with a note.
+
+use postern_api::types::{CertificateMode, Listener, ProtocolType};
+use postern_config::{HTTP_ALPN, StartTls};
+
+use crate::inputs::parents::ParentKey;
+use crate::notes::Note;
+use crate::refusal::{Reason, Refusal, one_of};
+
+const PREFIX: &str = "postern.dev/";
+const ALPN: &str = "postern.dev/alpn";
+const STARTTLS: &str = "postern.dev/starttls";
+/// The limits on the list of ALPN protocols, and on the bytes of one (RFC 7301 section 3.1).
+const MAX_PROTOCOLS: usize = 16;
+const MAX_NAME: usize = 255;
+
+/// What the options of a listener ask for.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub(crate) struct TlsOptions {
+    /// The ALPN protocols in order of preference; empty for the default of the listener's protocol.
+    pub(crate) alpn: Vec<String>,
+    /// The protocol whose clients may ask for TLS in cleartext.
+    pub(crate) starttls: Option<StartTls>,
+}
+
+/// Reads the options of a listener. Fails if one of ours has a value that cannot be honored there.
+pub(crate) fn read(spec: &Listener) -> Result<TlsOptions, Refusal> {
+    let option = |name: &str| spec.tls.as_ref()?.options.get(name).filter(|_| has_effect(spec, name));
+    let refuse = |name: &str, problem: String| {
+        Reason::UnsupportedValue.because(format!("`{name}` in `tls.options` {problem}"))
+    };
+    let alpn = option(ALPN).map(|value| alpn(spec, value)).transpose();
+    let starttls = option(STARTTLS).map(|value| starttls(spec, value)).transpose();
+    Ok(TlsOptions {
+        alpn: alpn.map_err(|problem| refuse(ALPN, problem))?.unwrap_or_default(),
+        starttls: starttls.map_err(|problem| refuse(STARTTLS, problem))?,
+    })
+}
+
+fn alpn(spec: &Listener, value: &str) -> Result<Vec<String>, String> {
+    let names: Vec<&str> = value.split(',').map(str::trim).collect();
+    let is_name =
+        |name: &&str| (1..=MAX_NAME).contains(&name.len()) && name.bytes().all(|it| it.is_ascii_graphic());
+    if names.len() > MAX_PROTOCOLS || !names.iter().all(is_name) {
+        return Err(format!(
+            "is `{value}`: list 1 to {MAX_PROTOCOLS} protocol names with commas between them, such as `h2,http/1.1`"
+        ));
+    }
+    match names.iter().find(|name| spec.protocol == ProtocolType::Https && !HTTP_ALPN.contains(name)) {
+        Some(name) => {
+            Err(format!("has `{name}`, which an HTTPS listener does not speak: use {}", one_of(HTTP_ALPN)))
+        }
+        None => Ok(names.into_iter().map(String::from).collect()),
+    }
+}
+
+fn starttls(spec: &Listener, value: &str) -> Result<StartTls, String> {
+    match value {
+        _ if spec.protocol != ProtocolType::Tls => {
+            Err("needs a listener of protocol TLS: remove it, or change the protocol".into())
+        }
+        "postgresql" => Ok(StartTls::Postgresql),
+        _ => Err(format!("is `{value}`: use `postgresql`")),
+    }
+}
+
+/// Returns whether an option is ours, and applies to the listener.
+fn has_effect(spec: &Listener, name: &str) -> bool {
+    let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
+    name == STARTTLS || (name == ALPN && mode != Some(&CertificateMode::Passthrough))
+}
+
+/// Notes the options that have no effect. Most belong to the implementation in their name.
+pub(crate) fn ignored(parent: &ParentKey, listeners: &[Listener]) -> impl Iterator<Item = Note> {
+    listeners.iter().filter_map(|spec| {
+        let options = spec.tls.as_ref()?.options.keys().map(String::as_str);
+        let names: Vec<&str> = options.filter(|name| !has_effect(spec, name)).collect();
+        let hint = match names.iter().any(|name| name.starts_with(PREFIX)) {
+            true => format!(". Postern knows `{STARTTLS}`, and `{ALPN}` where it terminates TLS"),
+            false => String::new(),
+        };
+        (!names.is_empty()).then(|| Note {
+            kind: parent.kind,
+            object: parent.key.clone(),
+            message: format!(
+                "`tls.options` of listener `{}` have no effect: {}{hint}",
+                spec.name,
+                names.join(", ")
+            ),
+        })
+    })
+}
