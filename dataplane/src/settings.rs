@@ -255,7 +255,8 @@ impl Default for Limits {
             // Less than a packet a minute is no slow network.
             idle_bytes: 1200,
             tunnel_idle: Duration::from_secs(3600),
-            udp_sessions: connections / 4,
+            // Each takes a local port. The rest is for our own DNS queries.
+            udp_sessions: (connections / 4).min(local_ports() / 4 * 3),
             udp_idle: Duration::from_secs(60),
             streams: 100,
             buffered_per_connection: 32 * 1024 * 1024,
@@ -271,6 +272,17 @@ impl Default for Limits {
             upstream_idle_time: Duration::from_secs(60),
             upstream_streams: 100,
         }
+    }
+}
+
+/// Returns how many local ports the kernel chooses from.
+fn local_ports() -> usize {
+    /// The range that IANA suggests, and that other systems than Linux use.
+    const DYNAMIC_PORTS: usize = 16_384;
+    let range = std::fs::read_to_string("/proc/sys/net/ipv4/ip_local_port_range").unwrap_or_default();
+    match range.split_whitespace().map(str::parse::<usize>).collect::<Vec<_>>()[..] {
+        [Ok(first), Ok(last)] if first < last => last - first + 1,
+        _ => DYNAMIC_PORTS,
     }
 }
 

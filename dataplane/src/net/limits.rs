@@ -13,7 +13,7 @@ pub(crate) struct Connections {
     max: usize,
     max_per_client: usize,
     open: AtomicUsize,
-    /// Locked twice per connection, never per request.
+    /// Locked twice per connection if the limit for each client is below the total one, and never per request.
     clients: Mutex<HashMap<IpAddr, usize, foldhash::fast::RandomState>>,
     all_closed: Notify,
 }
@@ -27,10 +27,7 @@ pub(crate) struct Permit {
 
 /// A slot for one connection of a client, released on drop.
 #[derive(Debug)]
-pub(crate) struct ClientPermit {
-    connections: Arc<Connections>,
-    client: IpAddr,
-}
+pub(crate) struct ClientPermit(Option<(Arc<Connections>, IpAddr)>);
 
 /// The limit that a connection would exceed.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -71,6 +68,9 @@ impl Connections {
 
     /// Reserves a slot of a client, for a connection that has one in total. Fails if the client has too many.
     pub(crate) fn admit_client(self: &Arc<Self>, address: IpAddr) -> Result<ClientPermit, Refused> {
+        if self.max_per_client >= self.max {
+            return Ok(ClientPermit(None));
+        }
         let client = client_key(address);
         let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
         let count = clients.entry(client).or_default();
@@ -78,7 +78,15 @@ impl Connections {
             return Err(Refused::ConnectionsPerClient);
         }
         *count += 1;
-        Ok(ClientPermit { connections: Arc::clone(self), client })
+        Ok(ClientPermit(Some((Arc::clone(self), client))))
+    }
+
+    /// Returns whether a client has more than half of the slots that it may have, if those are limited.
+    pub(crate) fn is_crowded(&self, address: IpAddr) -> bool {
+        self.max_per_client < self.max && {
+            let clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
+            clients.get(&client_key(address)).is_some_and(|count| *count > self.max_per_client / 2)
+        }
     }
 
     /// Returns the number of open connections.
@@ -121,11 +129,12 @@ impl Drop for Permit {
 
 impl Drop for ClientPermit {
     fn drop(&mut self) {
-        let mut clients = self.connections.clients.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(count) = clients.get_mut(&self.client) {
+        let Some((connections, client)) = &self.0 else { return };
+        let mut clients = connections.clients.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(count) = clients.get_mut(client) {
             *count -= 1;
             if *count == 0 {
-                clients.remove(&self.client);
+                clients.remove(client);
             }
         }
     }
@@ -162,5 +171,13 @@ mod tests {
         assert_eq!(client_key("::ffff:10.0.0.1".parse().expect("an address")), a);
         assert!(connections.admit(a).is_ok());
         assert_eq!(connections.open(), 2);
+    }
+
+    #[test]
+    fn clients_are_not_counted_without_a_limit_of_their_own() {
+        let connections = Connections::new(2, 2);
+        let permits = [(); 3].map(|()| connections.admit([10, 0, 0, 1].into()));
+        assert_eq!(permits.each_ref().map(Result::is_ok), [true, true, false]);
+        assert!(connections.clients.lock().expect("no panic").is_empty());
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use arc_swap::ArcSwap;
+use tokio::sync::watch;
 
 use super::State;
 use crate::backend::{ConnectionLimit, Dialer};
@@ -24,6 +25,8 @@ pub(crate) struct Shared {
     pub(crate) spans: Arc<SpanQueue>,
     pub(crate) connections: Arc<Connections>,
     pub(crate) udp_sessions: Arc<Connections>,
+    /// Calls on all workers to make room for new UDP sessions.
+    pub(crate) udp_room: watch::Sender<()>,
     pub(crate) dialer: Dialer,
     pub(crate) overload: Arc<Overload>,
     pub(crate) bodies: Arc<BodyBudget>,
@@ -56,6 +59,7 @@ impl Shared {
             spans,
             connections,
             udp_sessions,
+            udp_room: watch::Sender::new(()),
             dialer,
             overload,
             bodies,

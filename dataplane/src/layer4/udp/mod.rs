@@ -1,5 +1,6 @@
 //! The life of a datagram: port, session, endpoint, and back.
 
+mod room;
 mod session;
 mod socket;
 
@@ -11,13 +12,15 @@ use std::time::Duration;
 
 use foldhash::fast::RandomState;
 use postern_config::Port;
+use rustix::io::Errno;
 use tokio::sync::Notify;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
+use self::room::Waiting;
 use self::session::Session;
 use self::socket::{Client, ListenSocket};
 use super::route::{self, Fault};
-use crate::net::{Drain, Permit, Refused, Step};
+use crate::net::{Drain, Refused, Step};
 use crate::state::{Shared, State};
 use crate::telemetry::report::ConnectionReport;
 
@@ -40,6 +43,20 @@ pub(crate) struct Receiver {
     newcomers: VecDeque<Client>,
     /// Sessions that deliver their last answers. What their clients send now belongs to other ones.
     displaced: Vec<(Client, Session)>,
+    waiting: Waiting,
+}
+
+/// Why a client gets no session, with the reason for metrics.
+enum Refusal {
+    /// The end of another session would help.
+    NoRoom(&'static str),
+    Other(&'static str),
+}
+
+impl From<Fault> for Refusal {
+    fn from(fault: Fault) -> Self {
+        Self::Other(fault.reason())
+    }
 }
 
 /// How often silent sessions are ended.
@@ -75,6 +92,7 @@ impl Receiver {
             sessions: HashMap::default(),
             newcomers: VecDeque::new(),
             displaced: Vec::new(),
+            waiting: Waiting::default(),
         })
     }
 
@@ -85,7 +103,10 @@ impl Receiver {
         let mut upkeep = interval(UPKEEP_INTERVAL);
         upkeep.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut draining_since = None;
+        let mut calls = self.shared.udp_room.subscribe();
         while !draining_since.is_some_and(|since| self.is_drained(since)) {
+            let is_idle = self.sessions.is_empty() && self.displaced.is_empty() && draining_since.is_none();
+            let (waits, until) = (self.waiting.until.is_some(), self.waiting.until.unwrap_or(self.latest));
             tokio::select! {
                 readable = self.socket.readable() => {
                     if let Err(error) = readable.and_then(|()| self.receive()) {
@@ -93,7 +114,9 @@ impl Receiver {
                         sleep(BACKOFF).await;
                     }
                 }
-                _ = upkeep.tick() => self.end_silent(),
+                _ = upkeep.tick(), if !is_idle => self.end_silent(),
+                Ok(()) = calls.changed() => self.make_room(),
+                () = async { sleep_until(until).await }, if waits => self.forward_waiting(),
                 () = self.new_config.notified() => self.follow_config(),
                 () = &mut started, if draining_since.is_none() => {
                     draining_since = Some(Instant::now());
@@ -121,10 +144,11 @@ impl Receiver {
         self.latest = Instant::now();
         self.follow_config();
         let socket = Arc::clone(&self.socket);
-        socket.receive(|client, datagram| self.forward(client, datagram))
+        socket.receive(|client, datagram| self.forward(client, datagram, true))
     }
 
-    fn forward(&mut self, client: Client, datagram: &[u8]) {
+    /// Sends a datagram in its session. `may_wait` says whether it is kept for a moment if there is no room for a new one.
+    fn forward(&mut self, client: Client, datagram: &[u8], may_wait: bool) {
         if let Some(session) = self.sessions.get(&client) {
             if session.send(datagram).is_ok() {
                 return;
@@ -132,60 +156,65 @@ impl Receiver {
             // The endpoint has refused what came before. Another one may take this.
             self.end_one(&client);
         }
-        match self.open(client) {
+        // It must not overtake a datagram of the same client that waits.
+        if self.waiting.until.is_some() {
+            return self.wait(client, datagram);
+        }
+        let opened = match self.open(client) {
+            Err(Refusal::NoRoom(_)) if may_wait => return self.wait(client, datagram),
+            Err(Refusal::NoRoom(_)) => {
+                self.end_oldest_newcomer();
+                self.open(client)
+            }
+            opened => opened,
+        };
+        match opened {
             Ok(session) => {
                 // What an endpoint refuses is known later.
                 let _ = session.send(datagram);
                 self.sessions.insert(client, session);
                 self.newcomers.push_back(client);
             }
-            Err(reason) => self.shared.metrics.datagram_dropped(reason),
-        }
-    }
-
-    /// Opens a session with an endpoint. Fails with the reason for metrics.
-    fn open(&mut self, client: Client) -> Result<Session, &'static str> {
-        if self.shared.overload.stops(Step::Connections) {
-            return Err("overload");
-        }
-        let state = Arc::clone(&self.state);
-        let listener = state.udp_listener(self.port).ok_or(Fault::NoRoute.reason())?;
-        let mut record = route::Record::default();
-        let backend = route::choose(&state, listener, "", &mut record).map_err(Fault::reason)?;
-        let endpoint = backend.choose(&[]).ok_or(Fault::NoEndpoint.reason())?;
-        let permit = self.admit(client)?;
-        Session::open(&self.socket, client, Arc::clone(listener), record, endpoint, permit).map_err(|error| {
-            tracing::debug!(port = %self.port, %error, "cannot open a session");
-            Fault::Connect.reason()
-        })
-    }
-
-    /// Reserves a slot for a session. Source addresses can be forged, so clients that have not come back after an answer make room for
-    /// others.
-    fn admit(&mut self, client: Client) -> Result<Permit, &'static str> {
-        let sessions = Arc::clone(&self.shared.udp_sessions);
-        match sessions.admit(client.address.ip()) {
-            Ok(permit) => return Ok(permit),
-            Err(Refused::Connections) => {}
-            Err(refused) => return Err(refused.reason()),
-        }
-        while let Some(newcomer) = self.newcomers.pop_front() {
-            if self.is_new(&newcomer) {
-                self.end_one(&newcomer);
-                break;
+            Err(Refusal::NoRoom(reason) | Refusal::Other(reason)) => {
+                self.shared.metrics.datagram_dropped(reason)
             }
         }
-        sessions.admit(client.address.ip()).map_err(Refused::reason)
     }
 
-    fn is_new(&self, client: &Client) -> bool {
-        self.sessions.get(client).is_some_and(|session| !session.is_established())
+    /// Opens a session with an endpoint.
+    fn open(&self, client: Client) -> Result<Session, Refusal> {
+        if self.shared.overload.stops(Step::Connections) {
+            return Err(Refusal::Other("overload"));
+        }
+        let listener = self.state.udp_listener(self.port).ok_or(Fault::NoRoute)?;
+        let mut record = route::Record::default();
+        let backend = route::choose(&self.state, listener, "", &mut record)?;
+        let endpoint = backend.choose(&[]).ok_or(Fault::NoEndpoint)?;
+        let permit =
+            self.shared.udp_sessions.admit(client.address.ip()).map_err(|refused| match refused {
+                Refused::Connections => Refusal::NoRoom(refused.reason()),
+                Refused::ConnectionsPerClient => Refusal::Other(refused.reason()),
+            })?;
+        Session::open(&self.socket, client, Arc::clone(listener), record, endpoint, permit).map_err(|error| {
+            tracing::debug!(port = %self.port, %error, "cannot open a session");
+            match Errno::from_io_error(&error) {
+                // No local port, or no file descriptor.
+                Some(Errno::ADDRINUSE | Errno::AGAIN | Errno::MFILE | Errno::NFILE) => {
+                    Refusal::NoRoom(Fault::Connect.reason())
+                }
+                _ => Fault::Connect.into(),
+            }
+        })
     }
 
     /// Ends sessions without a datagram for too long, and displaced ones as soon as their clients have their answers.
     fn end_silent(&mut self) {
         let limit = self.shared.settings.limits.udp_idle;
-        self.end(|_, session| session.is_silent(limit));
+        // The limit for each client has to leave room for one that uses another port for each question.
+        let all = Arc::clone(&self.shared.udp_sessions);
+        self.end(|client, session| {
+            session.is_silent(limit) || (session.seems_over() && all.is_crowded(client.address.ip()))
+        });
         let settled = self.displaced.extract_if(.., |(_, session)| session.is_settled());
         settled.for_each(|ended| report(&self.shared, self.port, &ended));
         let newcomers = std::mem::take(&mut self.newcomers);

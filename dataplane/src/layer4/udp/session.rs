@@ -43,14 +43,13 @@ struct Flow {
     is_refused: AtomicBool,
 }
 
-/// How long the session of a client lasts that has asked once and got an answer, as with DNS. Each question comes from another
-/// port, so most sessions are of this kind.
-const ANSWERED_IDLE: Duration = Duration::from_secs(5);
+/// After so much silence, a client is assumed to wait for no more responses, as with DNS. That never ends a session by itself.
+const SETTLED: Duration = Duration::from_secs(5);
 
 impl Session {
     /// Opens a session with an endpoint.
     ///
-    /// Fails if there is no file descriptor or no route to the endpoint.
+    /// Fails if there is no file descriptor, no local port or no route to the endpoint.
     pub(super) fn open(
         socket: &Arc<ListenSocket>,
         client: Client,
@@ -98,18 +97,23 @@ impl Session {
         Ok(())
     }
 
-    /// Returns whether neither side has sent anything for `limit`, or for less if one answer was all that the client wanted.
+    /// Returns whether neither side has sent anything for `limit`.
     pub(super) fn is_silent(&self, limit: Duration) -> bool {
-        let is_brief = self.is_answered() && !self.is_established();
-        self.silence() > if is_brief { limit.min(ANSWERED_IDLE) } else { limit }
+        self.silence() > limit
+    }
+
+    /// Returns whether one response seems to be all that the client has wanted.
+    pub(super) fn seems_over(&self) -> bool {
+        self.is_answered() && !self.is_established() && self.is_silent(SETTLED)
     }
 
     /// Returns whether the client waits for nothing: it has as many answers as it has sent datagrams, or none will come.
     pub(super) fn is_settled(&self) -> bool {
-        self.is_answered() || self.is_refused() || self.silence() > ANSWERED_IDLE
+        self.is_answered() || self.is_refused() || self.is_silent(SETTLED)
     }
 
-    fn is_answered(&self) -> bool {
+    /// Returns whether the client has as many responses as it has sent datagrams.
+    pub(super) fn is_answered(&self) -> bool {
         self.flow.sent_datagrams.load(Relaxed) >= self.flow.received_datagrams.load(Relaxed)
     }
 

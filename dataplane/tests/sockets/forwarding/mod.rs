@@ -3,3 +3,4 @@
 mod certificates;
 mod closing;
 mod tls_options;
+mod udp_sessions;
