@@ -6,7 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_common::Backoff;
-use tokio::net::{TcpListener, TcpStream};
+use socket2::Socket;
+use tokio::io::Interest;
+use tokio::io::unix::AsyncFd;
+use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::handshake::{self, Handshake};
@@ -21,10 +24,11 @@ use crate::state::Shared;
 
 /// Accepts connections of a port for one worker.
 pub(crate) struct Acceptor {
-    pub(crate) port: u16,
-    pub(crate) listener: TcpListener,
-    pub(crate) drain: Drain,
-    pub(crate) worker: WorkerContext,
+    port: u16,
+    /// Not tokio's listener, which registers each connection with this worker although another one may serve it.
+    listener: AsyncFd<Socket>,
+    drain: Drain,
+    worker: WorkerContext,
 }
 
 /// An accepted connection, on its way to the worker that serves it.
@@ -42,6 +46,15 @@ const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 const BACKOFF: Backoff = Backoff::new(Duration::from_millis(5), Duration::from_millis(500));
 
 impl Acceptor {
+    /// Fails if the socket cannot be watched.
+    #[expect(
+        deprecated,
+        reason = "it is unsound only for types that do not own their descriptor, and its successor is unsafe"
+    )]
+    pub(crate) fn new(port: u16, socket: Socket, drain: Drain, worker: WorkerContext) -> io::Result<Self> {
+        Ok(Self { port, listener: AsyncFd::with_interest(socket, Interest::READABLE)?, drain, worker })
+    }
+
     /// Accepts until the drain starts, then takes what is already in the accept queue and closes the socket.
     pub(crate) async fn run(self) {
         let mut failures: u32 = 0;
@@ -49,7 +62,7 @@ impl Acceptor {
             let accepted = tokio::select! {
                 biased;
                 () = self.drain.started() => break,
-                accepted = self.listener.accept() => accepted,
+                accepted = self.listener.async_io(Interest::READABLE, accept) => accepted,
             };
             match accepted {
                 Ok((tcp, client)) => {
@@ -71,14 +84,9 @@ impl Acceptor {
     /// kernel rather than the reactor, which may not know about the latest ones yet.
     fn accept_backlog(self) {
         let Self { listener, port, drain, worker } = self;
-        let Ok(listener) = listener.into_std() else { return };
         loop {
-            match listener.accept() {
-                Ok((tcp, client)) => {
-                    if let Ok(tcp) = tcp.set_nonblocking(true).and_then(|()| TcpStream::from_std(tcp)) {
-                        admit(&worker, tcp, client, port, &drain);
-                    }
-                }
+            match accept(listener.get_ref()) {
+                Ok((tcp, client)) => admit(&worker, tcp, client, port, &drain),
                 Err(error) if is_connection_error(&error) => {}
                 // The queue is empty, or accepting fails for good.
                 Err(_) => return,
@@ -87,7 +95,16 @@ impl Acceptor {
     }
 }
 
-fn admit(worker: &WorkerContext, tcp: TcpStream, client: SocketAddr, port: u16, drain: &Drain) {
+/// Takes a connection from the accept queue, as a socket that does not block.
+fn accept(listener: &Socket) -> io::Result<(std::net::TcpStream, SocketAddr)> {
+    #[cfg(target_os = "linux")]
+    let (socket, peer) = listener.accept4(nix::libc::SOCK_NONBLOCK | nix::libc::SOCK_CLOEXEC)?;
+    #[cfg(not(target_os = "linux"))]
+    let (socket, peer) = listener.accept().and_then(|it| it.0.set_nonblocking(true).map(|()| it))?;
+    Ok((socket.into(), peer.as_socket().ok_or(io::ErrorKind::ConnectionAborted)?))
+}
+
+fn admit(worker: &WorkerContext, tcp: std::net::TcpStream, client: SocketAddr, port: u16, drain: &Drain) {
     let shared = worker.shared();
     if shared.overload.stops(Step::Connections) {
         return shared.metrics.refused("overload");
@@ -99,7 +116,7 @@ fn admit(worker: &WorkerContext, tcp: TcpStream, client: SocketAddr, port: u16, 
         true => return proxy_protocol::refuse(shared, client, port, &HeaderError::Untrusted),
     };
     match admitted {
-        Ok(permit) => worker.dispatch(tcp, client, port, drain.clone(), permit),
+        Ok(permit) => worker.dispatch(Accepted { tcp, client, port, drain: drain.clone(), permit }),
         Err(refused) => shared.metrics.refused(refused.reason()),
     }
 }

@@ -24,6 +24,9 @@ struct Open {
     drainer: Drainer,
 }
 
+/// How many workers accept the connections of a port. Each connection wakes all of them, and with one alone, new connections would
+/// wait whenever that worker is busy.
+const ACCEPTORS: usize = 2;
 /// Length of the accept queue.
 const ACCEPT_BACKLOG: i32 = 4096;
 /// Size in bytes that is asked for the queue of received datagrams. The kernel may grant less (`net.core.rmem_max`).
@@ -103,13 +106,13 @@ async fn close(ports: BTreeMap<Port, Open>, workers: &Workers, drain: impl Fn(&P
     for (port, open) in &ports {
         open.drainer.start(drain(port));
     }
-    join_all(ports.keys().map(|port| workers.close(*port))).await;
+    join_all(ports.iter().map(|(port, open)| workers.close(*port, open.drainer.drain()))).await;
     for (port, open) in &ports {
         tracing::info!(%port, address = %open.local, "closed port");
     }
 }
 
-/// Returns the address that is bound, and the listening socket once for each worker.
+/// Returns the address that is bound, and the listening socket once for each worker that accepts.
 fn listen_tcp(address: SocketAddr, workers: usize) -> io::Result<(SocketAddr, Vec<Socket>)> {
     let socket = socket(address, Type::STREAM, Protocol::TCP)?;
     // Connections of an earlier run may still be in TIME_WAIT. SO_REUSEPORT is not set: it would hide that
@@ -122,7 +125,7 @@ fn listen_tcp(address: SocketAddr, workers: usize) -> io::Result<(SocketAddr, Ve
     limit_unsent(&SockRef::from(&socket));
     socket.bind(&address.into())?;
     socket.listen(ACCEPT_BACKLOG)?;
-    let clones = (0..workers).map(|_| socket.try_clone()).collect::<io::Result<_>>()?;
+    let clones = (0..workers.min(ACCEPTORS)).map(|_| socket.try_clone()).collect::<io::Result<_>>()?;
     Ok((local_address(&socket)?, clones))
 }
 

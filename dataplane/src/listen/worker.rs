@@ -3,31 +3,32 @@
 use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use postern_config::{Port, Transport};
 use socket2::Socket;
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 use tokio::runtime;
 use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::task;
-use tokio::time::MissedTickBehavior;
 
 use super::accept::{Accepted, Acceptor, serve};
 use crate::backend;
 use crate::layer4::udp;
 use crate::net::{Drain, Drainer, Permit};
 use crate::state::Shared;
-use crate::telemetry::access_log;
+use crate::telemetry::flush;
 
 /// All workers, as seen by the control side. The default has none.
 #[derive(Default)]
 pub(crate) struct Workers {
     handles: Arc<[WorkerHandle]>,
     threads: Vec<JoinHandle<()>>,
+    /// The worker that gets the first socket of the next port.
+    next: AtomicUsize,
 }
 
 /// The shared side of a worker: its command channel, its load and its connections.
@@ -40,6 +41,9 @@ pub(crate) struct WorkerHandle {
     next_id: AtomicU64,
     /// Tells the tasks of UDP ports that another configuration is in force.
     new_config: Arc<Notify>,
+    /// Whether it looks after its connections to endpoints. It begins with a connection from a client, and stops when none is left.
+    is_sweeping: AtomicBool,
+    sweeps_needed: Notify,
 }
 
 /// The task that serves a connection.
@@ -59,7 +63,7 @@ enum Command {
     /// Serve what arrives at this socket.
     Listen { port: Port, socket: Socket, drain: Drain },
     /// Take nothing new for a port whose drain has started, and confirm once the socket is closed.
-    Close { port: Port, closed: oneshot::Sender<()> },
+    Close { port: Port, drain: Drain, closed: oneshot::Sender<()> },
     /// Serve a connection accepted by another worker.
     Serve(Accepted),
     /// End what endpoints were used for that left the configuration.
@@ -78,6 +82,9 @@ pub(crate) struct WorkerContext {
 
 /// How often expired connections to endpoints are closed.
 const POOL_SWEEP_INTERVAL: Duration = Duration::from_secs(5);
+/// A worker keeps a connection that it accepts unless it has more than the least loaded one by one in so many. Handing over costs a
+/// wake-up, and among many connections one more makes no difference.
+const IMBALANCE: usize = 8;
 
 impl Workers {
     /// Starts `count` workers, at least one.
@@ -88,7 +95,7 @@ impl Workers {
                 (WorkerHandle::new(sender), receiver)
             })
             .unzip();
-        let mut workers = Self { handles: handles.into(), threads: Vec::new() };
+        let mut workers = Self { handles: handles.into(), threads: Vec::new(), next: AtomicUsize::new(0) };
         for (index, commands) in receivers.into_iter().enumerate() {
             let runtime = runtime::Builder::new_current_thread().enable_io().enable_time().build()?;
             let context =
@@ -111,18 +118,19 @@ impl Workers {
         self.handles.iter().flat_map(|worker| Vec::from_iter(worker.tasks().values().cloned())).collect()
     }
 
-    /// Makes every worker serve one of the sockets.
+    /// Gives each socket to another worker. Ports with fewer sockets than there are workers take turns.
     pub(crate) fn listen(&self, port: Port, sockets: Vec<Socket>, drainer: &Drainer) {
-        for (worker, socket) in self.handles.iter().zip(sockets) {
+        let first = self.next.fetch_add(sockets.len(), Relaxed) % self.count().max(1);
+        for (worker, socket) in self.handles.iter().cycle().skip(first).zip(sockets) {
             worker.send(Command::Listen { port, socket, drain: drainer.drain() });
         }
     }
 
     /// Returns when no worker takes anything new for the port anymore. The drain of the port must have started.
-    pub(crate) async fn close(&self, port: Port) {
+    pub(crate) async fn close(&self, port: Port, drain: Drain) {
         let all = self.handles.iter().map(|worker| {
             let (closed, wait) = oneshot::channel();
-            worker.send(Command::Close { port, closed });
+            worker.send(Command::Close { port, drain: drain.clone(), closed });
             wait
         });
         futures::future::join_all(all.collect::<Vec<_>>()).await;
@@ -153,6 +161,8 @@ impl WorkerHandle {
             tasks: Mutex::default(),
             next_id: AtomicU64::new(0),
             new_config: Arc::default(),
+            is_sweeping: AtomicBool::new(false),
+            sweeps_needed: Notify::new(),
         }
     }
 
@@ -188,10 +198,7 @@ impl WorkerContext {
     /// Fails if the socket cannot be watched.
     fn listen(&self, port: Port, socket: Socket, drain: Drain) -> io::Result<task::JoinHandle<()>> {
         Ok(match port.transport {
-            Transport::Tcp => {
-                let listener = TcpListener::from_std(socket.into())?;
-                task::spawn(Acceptor { port: port.number, listener, drain, worker: self.clone() }.run())
-            }
+            Transport::Tcp => task::spawn(Acceptor::new(port.number, socket, drain, self.clone())?.run()),
             Transport::Udp => {
                 let (shared, new_config) = (Arc::clone(&self.shared), Arc::clone(&self.handle().new_config));
                 task::spawn(udp::Receiver::new(port.number, socket.into(), drain, shared, new_config)?.run())
@@ -199,33 +206,32 @@ impl WorkerContext {
         })
     }
 
-    /// Serves a connection on the least loaded worker: the one that wakes up first may accept a whole burst.
-    pub(crate) fn dispatch(
-        &self,
-        tcp: TcpStream,
-        client: SocketAddr,
-        port: u16,
-        drain: Drain,
-        permit: Permit,
-    ) {
-        let least_loaded =
-            self.handles.iter().min_by_key(|worker| worker.load.load(Relaxed)).unwrap_or(self.handle());
-        if least_loaded.load.load(Relaxed) < self.handle().load.load(Relaxed) {
-            if let Ok(tcp) = tcp.into_std() {
-                least_loaded.load.fetch_add(1, Relaxed);
-                least_loaded.send(Command::Serve(Accepted { tcp, client, port, drain, permit }));
-            }
-            return;
+    /// Serves a connection here, or on the least loaded worker.
+    pub(crate) fn dispatch(&self, accepted: Accepted) {
+        let load = |worker: &WorkerHandle| worker.load.load(Relaxed);
+        let least_loaded = self.handles.iter().min_by_key(|worker| load(worker)).unwrap_or(self.handle());
+        let least = load(least_loaded);
+        if load(self.handle()) > least + least / IMBALANCE {
+            least_loaded.load.fetch_add(1, Relaxed);
+            return least_loaded.send(Command::Serve(accepted));
         }
         self.handle().load.fetch_add(1, Relaxed);
-        self.spawn(tcp, client, port, drain, permit);
+        self.spawn(accepted);
     }
 
     /// Spawns the task of a connection that is already counted in the load.
-    fn spawn(&self, tcp: TcpStream, client: SocketAddr, port: u16, drain: Drain, permit: Permit) {
+    fn spawn(&self, Accepted { tcp, client, port, drain, permit }: Accepted) {
+        let Ok(tcp) = TcpStream::from_std(tcp) else {
+            self.handle().load.fetch_sub(1, Relaxed);
+            return;
+        };
         let id = self.handle().next_id.fetch_add(1, Relaxed);
         let guard = ConnectionGuard { context: self.clone(), id, _permit: permit };
         let own = drain.clone();
+        if !self.handle().is_sweeping.load(Relaxed) {
+            self.handle().is_sweeping.store(true, Relaxed);
+            self.handle().sweeps_needed.notify_one();
+        }
         let task = task::spawn(async move {
             serve(Arc::clone(guard.context.shared()), tcp, client, port, drain).await;
             drop(guard);
@@ -261,57 +267,41 @@ impl Drop for ConnectionGuard {
 /// Runs a worker until it is stopped.
 async fn run(context: WorkerContext, mut commands: mpsc::UnboundedReceiver<Command>) {
     context.shared.metrics.register_thread();
-    let mut ports: HashMap<Port, (Drain, task::JoinHandle<()>)> = HashMap::new();
-    let mut sweeps = tokio::time::interval(POOL_SWEEP_INTERVAL);
-    sweeps.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ports: HashMap<Port, task::JoinHandle<()>> = HashMap::new();
+    task::spawn(sweep_while_busy(context.clone()));
+    task::spawn(flush_telemetry(Arc::clone(&context.shared)));
     let mut calls = context.shared.dialer.connections.calls();
-    let mut log = tokio::time::interval(access_log::FLUSH_INTERVAL);
-    log.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         let command = tokio::select! {
             command = commands.recv() => command,
-            _ = sweeps.tick() => Some(Command::Sweep),
             _ = calls.changed() => {
                 backend::close_unused();
                 continue;
             }
-            _ = log.tick() => {
-                context.shared.access_log.flush();
-                context.shared.spans.flush();
-                continue;
-            }
         };
         match command {
-            Some(Command::Listen { port, socket, drain }) => {
-                match context.listen(port, socket, drain.clone()) {
-                    Ok(task) => _ = ports.insert(port, (drain, task)),
-                    Err(error) => tracing::error!(%port, %error, "worker cannot serve the port"),
-                }
-            }
-            Some(Command::Close { port, closed }) => {
-                let Some((drain, task)) = ports.remove(&port) else { continue };
+            Some(Command::Listen { port, socket, drain }) => match context.listen(port, socket, drain) {
+                Ok(task) => _ = ports.insert(port, task),
+                Err(error) => tracing::error!(%port, %error, "worker cannot serve the port"),
+            },
+            Some(Command::Close { port, drain, closed }) => {
+                let task = ports.remove(&port);
                 let context = context.clone();
                 task::spawn(async move {
                     // Ends soon, because the drain of the port has started.
-                    let _ = task.await;
+                    if let Some(task) = task {
+                        let _ = task.await;
+                    }
                     // The receiver is gone if the plane was dropped meanwhile.
                     let _ = closed.send(());
                     drain.deadline_elapsed().await;
                     context.handle().abort_connections(&drain);
                 });
             }
-            Some(Command::Serve(Accepted { tcp, client, port, drain, permit })) => {
-                match TcpStream::from_std(tcp) {
-                    Ok(tcp) => context.spawn(tcp, client, port, drain, permit),
-                    Err(_) => _ = context.handle().load.fetch_sub(1, Relaxed),
-                }
-            }
+            Some(Command::Serve(accepted)) => context.spawn(accepted),
             Some(Command::Sweep) => {
                 context.handle().new_config.notify_waiters();
-                let state = context.shared.state.load();
-                backend::sweep(&context.shared.settings.limits, |key| {
-                    state.has_endpoint(key.address, key.tls)
-                });
+                sweep_pool(&context.shared);
             }
             Some(Command::Stop) | None => break,
         }
@@ -319,4 +309,77 @@ async fn run(context: WorkerContext, mut commands: mpsc::UnboundedReceiver<Comma
     backend::clear();
     context.shared.access_log.flush();
     context.shared.spans.flush();
+}
+
+/// Closes this worker's connections to endpoints that have expired or left the configuration.
+fn sweep_pool(shared: &Shared) {
+    let state = shared.state.load();
+    backend::sweep(&shared.settings.limits, |key| state.has_endpoint(key.address, key.tls));
+}
+
+/// Sweeps the pool at intervals, as long as there may be anything in it.
+async fn sweep_while_busy(context: WorkerContext) {
+    let (handle, to_endpoints) = (context.handle(), context.shared.dialer.connections.open());
+    loop {
+        handle.sweeps_needed.notified().await;
+        while handle.is_sweeping.load(Relaxed) {
+            tokio::time::sleep(POOL_SWEEP_INTERVAL).await;
+            sweep_pool(&context.shared);
+            handle.is_sweeping.store(handle.load.load(Relaxed) + to_endpoints.open() > 0, Relaxed);
+        }
+    }
+}
+
+/// Hands over this worker's log lines and spans whenever some have waited long enough.
+async fn flush_telemetry(shared: Arc<Shared>) {
+    loop {
+        flush::due().await;
+        shared.access_log.flush();
+        shared.spans.flush();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::listen::Ports;
+    use crate::settings::{Binds, Settings};
+
+    #[test]
+    fn connections_are_balanced_and_wake_few_workers_and_idle_workers_sleep() {
+        const WORKERS: usize = 16;
+        let pause = |milliseconds| std::thread::sleep(Duration::from_millis(milliseconds));
+        let shared = Shared::start(Settings::default()).expect("threads");
+        let workers = Workers::start(WORKERS, &shared).expect("threads");
+        let all = [Port::from(80), Port::udp(80)];
+        let binds = Binds {
+            overrides: all.map(|port| (port, ([127, 0, 0, 1], 0).into())).into(),
+            ..Binds::default()
+        };
+        let mut ports = Ports::default();
+        let (open, _) = ports.open_wanted(&BTreeSet::from(all), &binds, &workers);
+        let parks = || shared.metrics.runtimes().iter().map(|it| it.worker_park_count(0)).sum::<u64>();
+
+        let sleeps = (0..10).any(|_| {
+            let before = parks();
+            pause(500);
+            parks() == before && shared.metrics.runtimes().len() == WORKERS
+        });
+        assert!(sleeps, "idle workers wake up");
+
+        let (before, mut clients) = (parks(), Vec::new());
+        for count in 1..=2 * WORKERS {
+            clients.push(std::net::TcpStream::connect(open[&all[0]]).expect("open"));
+            assert!((0..4000).any(|_| {
+                pause(5);
+                workers.connections().len() == count
+            }));
+        }
+        let woken = parks() - before;
+        assert!(woken <= 4 * clients.len() as u64, "{woken} wake-ups for {} connections", clients.len());
+        let loads: Vec<_> = workers.handles.iter().map(|worker| worker.load.load(Relaxed)).collect();
+        assert_eq!(loads, [2; WORKERS]);
+    }
 }

@@ -46,15 +46,13 @@ struct Queue {
     spare: Mutex<Vec<Vec<u8>>>,
 }
 
-/// A buffer is handed to the writer when it reaches this size, or at the next flush interval. The writer may have to share the
+/// A buffer is handed to the writer when it reaches this size, or when a flush is due. The writer may have to share the
 /// core of a worker, so it should not wake up often.
 const FLUSH_SIZE: usize = 256 * 1024;
 /// The limit on the size of the queue.
 const MAX_QUEUE_SIZE: usize = 4 * 1024 * 1024;
 /// The limit on spare buffers.
 const MAX_SPARE: usize = 4;
-/// The longest time that a line stays buffered.
-pub(crate) const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long shutdown waits for the last lines to be written.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
@@ -129,6 +127,9 @@ impl AccessLog {
         }
         let full = LINES.with_borrow_mut(|lines| {
             line(lines, settings.as_deref());
+            if lines.count == 1 {
+                super::flush::request();
+            }
             lines.text.len() >= FLUSH_SIZE
         });
         if full {

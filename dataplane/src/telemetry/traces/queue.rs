@@ -17,6 +17,9 @@ impl SpanQueue {
         // They may be gone already while the thread exits.
         let is_full = SPANS.try_with(|spans| {
             let mut spans = spans.borrow_mut();
+            if spans.is_empty() {
+                crate::telemetry::flush::request();
+            }
             spans.push(span);
             spans.len() >= BUFFER_SIZE
         });
