@@ -6,6 +6,7 @@ mod socket;
 
 use std::collections::{HashMap, VecDeque};
 use std::io;
+use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -149,22 +150,24 @@ impl Receiver {
 
     /// Sends a datagram in its session. `may_wait` says whether it is kept for a moment if there is no room for a new one.
     fn forward(&mut self, client: Client, datagram: &[u8], may_wait: bool) {
+        let mut refusing = None;
         if let Some(session) = self.sessions.get(&client) {
             if session.send(datagram).is_ok() {
                 return;
             }
             // The endpoint has refused what came before. Another one may take this.
+            refusing = session.record().endpoint;
             self.end_one(&client);
         }
         // It must not overtake a datagram of the same client that waits.
         if self.waiting.until.is_some() {
             return self.wait(client, datagram);
         }
-        let opened = match self.open(client) {
+        let opened = match self.open(client, refusing) {
             Err(Refusal::NoRoom(_)) if may_wait => return self.wait(client, datagram),
             Err(Refusal::NoRoom(_)) => {
                 self.end_oldest_newcomer();
-                self.open(client)
+                self.open(client, refusing)
             }
             opened => opened,
         };
@@ -181,15 +184,15 @@ impl Receiver {
         }
     }
 
-    /// Opens a session with an endpoint.
-    fn open(&self, client: Client) -> Result<Session, Refusal> {
+    /// Opens a session with an endpoint, which is the `refusing` one only if there is no other.
+    fn open(&self, client: Client, refusing: Option<SocketAddr>) -> Result<Session, Refusal> {
         if self.shared.overload.stops(Step::Connections) {
             return Err(Refusal::Other("overload"));
         }
         let listener = self.state.udp_listener(self.port).ok_or(Fault::NoRoute)?;
         let mut record = route::Record::default();
         let backend = route::choose(&self.state, listener, "", &mut record)?;
-        let endpoint = backend.choose(&[]).ok_or(Fault::NoEndpoint)?;
+        let endpoint = backend.choose(refusing.as_slice()).ok_or(Fault::NoEndpoint)?;
         let permit =
             self.shared.udp_sessions.admit(client.address.ip()).map_err(|refused| match refused {
                 Refused::Connections => Refusal::NoRoom(refused.reason()),

@@ -64,7 +64,7 @@ impl Receiver {
             let Some(session) = sessions.get(client).filter(|session| !session.is_established()) else {
                 return false;
             };
-            let ends = left > 0 && session.is_answered();
+            let ends = left > 0 && session.is_even();
             if ends && let Some(ended) = sessions.remove_entry(client) {
                 left -= 1;
                 report(shared, *port, &ended);

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
+use rustix::io::Errno;
 use tokio::io::unix::AsyncFd;
 use tokio::task::AbortHandle;
 
@@ -104,7 +105,7 @@ impl Session {
 
     /// Returns whether one response seems to be all that the client has wanted.
     pub(super) fn seems_over(&self) -> bool {
-        self.is_answered() && !self.is_established() && self.is_silent(SETTLED)
+        self.is_even() && !self.is_established() && self.is_silent(SETTLED)
     }
 
     /// Returns whether the client waits for nothing: it has as many answers as it has sent datagrams, or none will come.
@@ -112,8 +113,12 @@ impl Session {
         self.is_answered() || self.is_refused() || self.is_silent(SETTLED)
     }
 
-    /// Returns whether the client has as many responses as it has sent datagrams.
-    pub(super) fn is_answered(&self) -> bool {
+    /// Returns whether each datagram of the client has got exactly one response.
+    pub(super) fn is_even(&self) -> bool {
+        self.flow.sent_datagrams.load(Relaxed) == self.flow.received_datagrams.load(Relaxed)
+    }
+
+    fn is_answered(&self) -> bool {
         self.flow.sent_datagrams.load(Relaxed) >= self.flow.received_datagrams.load(Relaxed)
     }
 
@@ -180,7 +185,8 @@ impl Flow {
                     add(&self.sent_datagrams, 1);
                 })
             });
-            if forwarded.is_err() {
+            // A router has reported that a datagram was too large. The kernel splits the next ones.
+            if forwarded.is_err_and(|error| Errno::from_io_error(&error) != Some(Errno::MSGSIZE)) {
                 return self.refuse();
             }
         }

@@ -106,3 +106,29 @@ fn default_limit_on_sessions_leaves_local_ports_free() {
     let ends: Vec<usize> = range.split_whitespace().map(|end| end.parse().expect("a port")).collect();
     assert!(Limits::default().udp_sessions < ends[1] - ends[0]);
 }
+
+#[tokio::test]
+async fn datagram_long_after_a_refused_one_goes_to_another_endpoint() {
+    let backend = UdpSocket::bind("127.0.0.1:0").await.expect("a free port");
+    // Nobody listens on port 1.
+    let endpoints = [backend.local_addr().expect("bound"), ([127, 0, 0, 1], 1).into()];
+    let builder = ConfigBuilder::new().layer4("one", PORTS[0], "", Protocol::Udp);
+    let config = builder.layer4_route("r", &["one"], "", &[("b", 1)]).backend("b", endpoints).build();
+    // Each data plane remembers failures by itself, and for a short time only.
+    let mut cases = Vec::new();
+    for number in 0..12_u8 {
+        let (plane, applied) = serve(Settings { workers: 1, ..settings([PORTS[0]]) }, config.clone()).await;
+        let client = UdpSocket::bind("127.0.0.1:0").await.expect("a free port");
+        client.connect(applied.open[&PORTS[0]]).await.expect("a local address");
+        client.send(&[0, number]).await.expect("sent");
+        cases.push((plane, client, number));
+    }
+    sleep(Duration::from_millis(1500)).await;
+    for (_plane, client, number) in &cases {
+        client.send(&[1, *number]).await.expect("sent");
+        let mut received = [0; 2];
+        while received != [1, *number] {
+            within("the second datagram", backend.recv(&mut received)).await.expect("received");
+        }
+    }
+}
