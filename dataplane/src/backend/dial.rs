@@ -7,14 +7,16 @@ use std::time::{Duration, Instant};
 use postern_config::{AppProtocol, Scheme};
 use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpSocket, TcpStream};
+use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::balance::{Backend, Endpoint};
 use super::connection_limit::ConnectionLimit;
+use super::login::{LoginRequest, Logins};
 use super::pool::{self, OwnConnections, PoolKey, SharedConnection};
 use super::proxy_protocol::ProxyHeader;
 use crate::codec::fault::Fault;
-use crate::codec::http2::client::{ConnectionRef, Http2Session, handshake};
+use crate::codec::http2::client::{StreamSlot, handshake};
 use crate::net::{Conn, Inbound, Socket};
 use crate::settings::{Limits, Settings};
 use crate::telemetry::metrics::Metrics;
@@ -36,6 +38,12 @@ pub(crate) struct Caller<'a> {
     pub(crate) inbound: &'a Inbound,
     /// The connections to endpoints that are for this client alone.
     pub(crate) own_connections: &'a OwnConnections,
+    /// Its logins that are bound to connections.
+    pub(crate) logins: &'a Logins,
+    /// The one that the request belongs to.
+    pub(crate) login: Option<&'a LoginRequest>,
+    /// Whether the endpoint need not speak the protocol, so that a refused TLS handshake is not held against it.
+    pub(crate) is_tentative: bool,
 }
 
 /// A connection to an endpoint, ready for the head of a request.
@@ -51,7 +59,7 @@ pub(crate) enum Connection {
         requests_left: u32,
     },
     /// A stream of a shared HTTP/2 connection.
-    Http2 { stream: Box<Http2Session>, scheme: Scheme },
+    Http2 { slot: StreamSlot, scheme: Scheme },
 }
 
 /// Why there is no connection to an endpoint. Nothing of the request was sent, so another endpoint can be
@@ -98,11 +106,8 @@ impl From<DialError> for Fault {
     }
 }
 
-/// A shared connection may turn out to be closing. After this many in a row, the endpoint is at fault.
-const MAX_CLOSING: usize = 3;
-
 /// Returns a connection to an endpoint of a backend for one request of a client. `is_new` excludes HTTP/1 connections from the
-/// pool.
+/// pool, and HTTP/2 connections that have other streams.
 ///
 /// Records a failure.
 pub(crate) async fn connect(
@@ -114,13 +119,27 @@ pub(crate) async fn connect(
 ) -> Result<Connection, DialError> {
     let (tls, dialer) = (backend.tls.as_deref(), caller.dialer);
     let proxy_header = ProxyHeader::new(backend, caller.inbound.client, caller.inbound.local);
-    let key = PoolKey { address: endpoint.address, protocol, tls: tls.map(|tls| tls.id), proxy_header };
+    let mut key = PoolKey {
+        address: endpoint.address,
+        protocol,
+        tls: tls.map(|tls| tls.id),
+        proxy_header,
+        owner: None,
+    };
     if proxy_header.is_some() {
         caller.own_connections.insert(key);
     }
+    if let Some(login) = caller.login {
+        key = login.bind(key);
+    }
     let connected = match protocol {
         AppProtocol::Http1 => {
-            if let Some((conn, requests_left)) = (!is_new).then(|| pool::check_out(&key)).flatten() {
+            let idle = match caller.login {
+                _ if is_new => None,
+                None => pool::check_out(&key),
+                Some(login) => login.check_out(key),
+            };
+            if let Some((conn, requests_left)) = idle {
                 return Ok(Connection::Http1 { conn, key, connect_time: None, requests_left });
             }
             check_load(endpoint, dialer)?;
@@ -132,12 +151,15 @@ pub(crate) async fn connect(
                 Connection::Http1 { conn, key, connect_time, requests_left: u32::MAX }
             })
         }
-        AppProtocol::H2c => open_stream(key, tls, dialer).await.map(|stream| {
+        AppProtocol::H2c => open_stream(key, tls, is_new, dialer).await.map(|slot| {
             let scheme = if tls.is_some() { Scheme::Https } else { Scheme::Http };
-            Connection::Http2 { stream: Box::new(stream), scheme }
+            Connection::Http2 { slot, scheme }
         }),
     };
-    connected.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
+    connected.inspect_err(|error| match error {
+        DialError::Tls(_) if caller.is_tentative => {}
+        _ => record_failure(backend, endpoint, error, dialer),
+    })
 }
 
 /// Fails if an endpoint has so many exchanges, each with a connection of its own, that a slow endpoint could use up what others
@@ -215,57 +237,52 @@ pub(super) async fn open(address: SocketAddr, defers_ack: bool) -> io::Result<Tc
     socket.connect(address).await
 }
 
-/// Opens an HTTP/2 stream to an endpoint, on a shared connection. If several requests need a new connection
+/// Reserves an HTTP/2 stream to an endpoint, on a shared connection. If several requests need a new connection
 /// at once, one of them connects and the others wait for it; if it fails, so do they.
 async fn open_stream(
     key: PoolKey,
     tls: Option<&EndpointTls>,
+    is_alone: bool,
     dialer: &Dialer,
-) -> Result<Http2Session, DialError> {
-    let mut closing = 0;
+) -> Result<StreamSlot, DialError> {
     loop {
-        let conn = match pool::shared(key, dialer.max_shared) {
-            SharedConnection::Ready(conn) => conn,
+        match pool::shared(key, dialer.max_shared, is_alone) {
+            SharedConnection::Ready(slot) => return Ok(slot),
             SharedConnection::Full => return Err(DialError::Limit),
             SharedConnection::Dialing(mut outcome) => {
+                // Without an error, either the connection is there now, or whoever was connecting is gone.
                 if outcome.changed().await.is_ok()
                     && let Some(error) = &*outcome.borrow()
                 {
                     return Err(error.clone());
                 }
-                // Either the connection is there now, or whoever was connecting is gone.
-                continue;
             }
-            SharedConnection::Dial(outcome) => match Box::pin(dial_http2(key, tls, dialer)).await {
-                Ok(conn) => conn,
-                Err(error) => {
-                    outcome.send_replace(Some(error.clone()));
-                    return Err(error);
-                }
-            },
-        };
-        let why = match conn.spawn_stream().await {
-            Ok(Some(stream)) => return Ok(stream),
-            Ok(None) => "the endpoint is closing its connections".into(),
-            Err(error) => error.to_string(),
-        };
-        closing += 1;
-        if closing == MAX_CLOSING {
-            return Err(DialError::Http2(why));
+            SharedConnection::Dial(outcome) => {
+                let dialed = Box::pin(dial_http2(key, tls, outcome.clone(), dialer)).await;
+                return dialed.inspect_err(|error| drop(outcome.send_replace(Some(error.clone()))));
+            }
         }
     }
 }
 
+/// Adds a shared connection to the pool, and returns its first stream. Others wait for `outcome` until it takes more.
 async fn dial_http2(
     key: PoolKey,
     tls: Option<&EndpointTls>,
+    outcome: watch::Sender<Option<DialError>>,
     dialer: &Dialer,
-) -> Result<ConnectionRef, DialError> {
+) -> Result<StreamSlot, DialError> {
     let limits = &dialer.limits;
     let conn = dial(key.address, key.protocol, tls, key.proxy_header, dialer).await?;
-    let shaken = timeout(limits.connect, handshake(conn, limits.upstream_streams)).await;
+    let settled = move |is_usable: bool| {
+        if !is_usable {
+            outcome.send_replace(Some(DialError::Http2("closed before its SETTINGS".into())));
+        }
+    };
+    let shaken =
+        timeout(limits.connect, handshake(conn, limits.upstream_streams, limits.connect, settled)).await;
     let shaken = shaken.map_err(|_| DialError::Timeout)?;
-    let conn = shaken.map_err(|error| DialError::Http2(error.to_string()))?;
-    pool::add_shared(key, conn.clone());
-    Ok(conn)
+    let (conn, slot) = shaken.map_err(|error| DialError::Http2(error.to_string()))?;
+    pool::add_shared(key, conn);
+    Ok(slot)
 }

@@ -7,6 +7,8 @@
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::net::SocketAddr;
+use std::num::NonZeroU64;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
@@ -16,7 +18,7 @@ use tokio::sync::watch;
 use super::dial::DialError;
 use super::keep_alive::KeepAlive;
 use super::proxy_protocol::ProxyHeader;
-use crate::codec::http2::client::ConnectionRef;
+use crate::codec::http2::client::{Http2Connection, StreamSlot};
 use crate::net::Conn;
 use crate::settings::Limits;
 use crate::tls::TlsId;
@@ -32,7 +34,13 @@ pub(crate) struct PoolKey {
     pub(crate) tls: Option<TlsId>,
     /// The PROXY protocol header that it began with, and with it the client that it belongs to.
     pub(crate) proxy_header: Option<ProxyHeader>,
+    /// The login that may have authenticated it; `None` if it is for anybody.
+    pub(super) owner: Option<Owner>,
 }
+
+/// Identifies the only user of some connections.
+#[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
+pub(super) struct Owner(NonZeroU64);
 
 /// The connections that belong to one client. Dropping this closes them, since nobody else can use them.
 #[derive(Default)]
@@ -42,8 +50,9 @@ pub(crate) struct OwnConnections(Mutex<Vec<PoolKey>>);
 #[derive(Default)]
 struct Connections {
     idle: Vec<Idle>,
-    shared: Vec<(ConnectionRef, Instant)>,
-    /// Present while a shared connection is being made. Closed when done, with the error on failure.
+    shared: Vec<(Http2Connection, Instant)>,
+    /// Present while a shared connection is being made, and until its SETTINGS arrive. Closed when done, with the error on
+    /// failure.
     dialing: Option<watch::Receiver<Option<DialError>>>,
 }
 
@@ -59,6 +68,17 @@ type Pool = HashMap<PoolKey, Connections, foldhash::fast::RandomState>;
 
 thread_local! {
     static POOL: RefCell<Pool> = RefCell::default();
+}
+
+/// The most idle connections under a key with an owner. Nobody else can use them, and the limit per endpoint does not count them.
+const MAX_OWNED_IDLE: usize = 8;
+
+impl Owner {
+    /// Returns an owner that the process has never had.
+    pub(super) fn unique() -> Self {
+        static COUNT: AtomicU64 = AtomicU64::new(0);
+        Self(NonZeroU64::MIN.saturating_add(COUNT.fetch_add(1, Relaxed)))
+    }
 }
 
 impl OwnConnections {
@@ -100,7 +120,7 @@ pub(super) fn check_in(key: PoolKey, conn: Conn, keep_alive: KeepAlive, limits: 
     }
     POOL.with_borrow_mut(|pool| {
         let idle = &mut pool.entry(key).or_default().idle;
-        if idle.len() < limits.upstream_idle {
+        if idle.len() < limits.upstream_idle && (key.owner.is_none() || idle.len() < MAX_OWNED_IDLE) {
             idle.push(Idle { conn, since: Instant::now(), keep_alive });
         }
     });
@@ -115,26 +135,32 @@ impl Idle {
 
 /// The result of asking for a shared connection.
 pub(super) enum SharedConnection {
-    /// A connection with room for another stream.
-    Ready(ConnectionRef),
+    /// A stream of a connection that had room for it.
+    Ready(StreamSlot),
     /// Another request is connecting: ask again when this closes, unless it holds an error.
     Dialing(watch::Receiver<Option<DialError>>),
-    /// The caller has to connect. It drops this when the connection is in the pool, or sends an error.
+    /// The caller has to connect. It drops this when the connection takes other streams, or sends an error.
     Dial(watch::Sender<Option<DialError>>),
     /// All connections that it may have are full.
     Full,
 }
 
-/// Returns a shared connection with room for another stream, or who is to make one unless there are `max` already.
-pub(super) fn shared(key: PoolKey, max: usize) -> SharedConnection {
+/// Reserves a stream of a shared connection, or returns who is to make one unless there are `max` already. `is_alone` asks for a
+/// connection without other streams, if the limit allows.
+pub(super) fn shared(key: PoolKey, max: usize, is_alone: bool) -> SharedConnection {
     POOL.with_borrow_mut(|pool| {
         let connections = pool.entry(key).or_default();
-        connections.shared.retain(|(conn, _)| is_alive(conn));
-        if let Some((conn, used)) =
-            connections.shared.iter_mut().rev().find(|(conn, _)| conn.more_streams_allowed())
-        {
+        let is_alone = is_alone && connections.shared.len() < max;
+        let mut candidates =
+            connections.shared.iter_mut().rev().filter(|(conn, _)| !is_alone || conn.is_idle());
+        if let Some((slot, used)) = candidates.find_map(|(conn, used)| Some((conn.reserve()?, used))) {
             *used = Instant::now();
-            return SharedConnection::Ready(conn.clone());
+            return SharedConnection::Ready(slot);
+        }
+        connections.shared.retain(|(conn, _)| !conn.is_retired());
+        if is_alone {
+            // Nobody waits for this one.
+            return SharedConnection::Dial(watch::Sender::new(None));
         }
         if let Some(dialing) = connections.dialing.as_ref().filter(|dialing| dialing.has_changed().is_ok()) {
             return SharedConnection::Dialing(dialing.clone());
@@ -149,7 +175,7 @@ pub(super) fn shared(key: PoolKey, max: usize) -> SharedConnection {
 }
 
 /// Adds a connection to be shared.
-pub(super) fn add_shared(key: PoolKey, conn: ConnectionRef) {
+pub(super) fn add_shared(key: PoolKey, conn: Http2Connection) {
     POOL.with_borrow_mut(|pool| pool.entry(key).or_default().shared.push((conn, Instant::now())));
 }
 
@@ -165,7 +191,7 @@ pub(crate) fn sweep(limits: &Limits, is_wanted: impl Fn(&PoolKey) -> bool) {
             // One that is in use closes with its last stream, because nothing else holds it then.
             connections
                 .shared
-                .retain(|(conn, used)| is_alive(conn) && wanted && (is_young(*used) || !conn.is_idle()));
+                .retain(|(conn, used)| !conn.is_retired() && wanted && (is_young(*used) || !conn.is_idle()));
             !connections.idle.is_empty()
                 || !connections.shared.is_empty()
                 || connections.dialing.as_ref().is_some_and(|d| d.has_changed().is_ok())
@@ -186,8 +212,4 @@ pub(crate) fn close_unused() {
 /// Closes all connections. Must run before their runtime ends.
 pub(crate) fn clear() {
     POOL.with_borrow_mut(Pool::clear);
-}
-
-fn is_alive(conn: &ConnectionRef) -> bool {
-    !conn.is_closed() && !conn.is_shutting_down() && !conn.ping_timedout()
 }

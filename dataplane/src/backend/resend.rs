@@ -1,5 +1,5 @@
-//! Immediate retries that need no retry policy: on another endpoint if one refuses the connection, and once more if an endpoint has
-//! not processed the request.
+//! Immediate retries that need no retry policy: on another endpoint if one refuses the connection, once more if a kept connection
+//! was closed, and several times if an endpoint says that it has not processed the request.
 
 use std::net::SocketAddr;
 
@@ -10,14 +10,23 @@ use crate::codec::fault::Fault;
 /// The attempts that a request may still have, and what the next one has to do in another way.
 pub(crate) struct Resends {
     pub(crate) connects: Connects,
-    /// Whether the request, or a part of it, was sent in vain. It gets a new connection then: if one pooled connection was
-    /// closed, others probably are, too.
+    /// Whether the next attempt needs a new HTTP/1 connection, or an HTTP/2 connection without other streams.
     pub(crate) is_resent: bool,
+    /// Whether a kept connection has turned out to be closed.
+    was_stale: bool,
+    /// How often an endpoint has not processed the request.
+    unprocessed: u8,
 }
+
+/// How often an unprocessed request is sent again (RFC 9113 section 8.7). Each connection that it gets may be about to retire.
+const MAX_UNPROCESSED: u8 = 10;
+/// After this many, it no longer queues behind other streams: an endpoint that retires connections after a few requests still
+/// takes the first one.
+const MAX_UNPROCESSED_BEHIND_OTHERS: u8 = 3;
 
 impl Resends {
     pub(crate) fn new(backend: &Backend) -> Self {
-        Self { connects: Connects::new(backend), is_resent: false }
+        Self { connects: Connects::new(backend), is_resent: false, was_stale: false, unprocessed: 0 }
     }
 
     /// Returns whether the request is sent again after `endpoint` has failed. `is_repeatable` says whether it may reach an
@@ -25,8 +34,18 @@ impl Resends {
     pub(crate) fn take(&mut self, fault: &Fault, endpoint: SocketAddr, is_repeatable: bool) -> bool {
         match fault {
             _ if fault.is_refused() => self.connects.refused(endpoint),
-            Fault::Stale(_) if !is_repeatable => false,
-            Fault::Stale(_) | Fault::Unprocessed(_) => !std::mem::replace(&mut self.is_resent, true),
+            Fault::Stale(_) if is_repeatable && !self.was_stale => {
+                // If one pooled connection was closed, others probably are, too.
+                (self.was_stale, self.is_resent) = (true, true);
+                true
+            }
+            Fault::Unprocessed(_) if self.unprocessed < MAX_UNPROCESSED => {
+                self.unprocessed += 1;
+                self.is_resent |= self.unprocessed >= MAX_UNPROCESSED_BEHIND_OTHERS;
+                // The endpoint may be shutting down or overloaded, so others come first.
+                self.connects.failed.push(endpoint);
+                true
+            }
             _ => false,
         }
     }

@@ -1,6 +1,6 @@
 //! The client's side of an exchange, for both protocols.
 
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, Method, StatusCode, Version, header};
 
 use super::RequestHeader;
@@ -141,10 +141,11 @@ impl Downstream {
         }
     }
 
-    /// Writes the response head that turns the connection into a tunnel.
-    pub(crate) fn switch_protocols(&mut self, response: &ResponseHead<'_>) {
-        if let Self::H1(downstream) = self {
-            downstream.switch_protocols(response);
+    /// Writes the response head that turns the connection into a tunnel. Returns what was read behind the request.
+    pub(crate) fn switch_protocols(&mut self, response: &ResponseHead<'_>) -> BytesMut {
+        match self {
+            Self::H1(downstream) => downstream.switch_protocols(response),
+            Self::H2(_) => BytesMut::new(),
         }
     }
 

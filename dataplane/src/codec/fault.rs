@@ -54,7 +54,7 @@ pub(crate) enum Fault {
     /// A pooled connection was closed before a byte of the response arrived. Retried once if that is safe,
     /// else 502.
     Stale(String),
-    /// The endpoint reported that it has not processed the request. Retried once, else 502.
+    /// The endpoint reported that it has not processed the request. Retried several times, else 502.
     Unprocessed(String),
     /// 502: the endpoint closed the connection or violated the protocol.
     Upstream(String),

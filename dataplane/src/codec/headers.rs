@@ -8,7 +8,7 @@ use postern_config::Scheme;
 use super::body::Framing;
 use super::fault::Fault;
 use super::forwarding::{Forwarding, is_forwarding_header};
-use super::{RequestHeader, via};
+use super::{RequestHeader, upgrade, via};
 use crate::telemetry::traces::TraceHeaders;
 
 /// The head of a request to a backend.
@@ -20,8 +20,8 @@ pub(crate) struct RequestHead<'a> {
     pub(crate) original_host: &'a str,
     pub(crate) path_and_query: &'a str,
     pub(crate) body: Framing,
-    /// The protocol to upgrade to, if the upgrade is passed on.
-    pub(crate) upgrade: Option<&'a HeaderValue>,
+    /// Whether the upgrade that the client asks for is passed on.
+    pub(crate) upgrade: bool,
     /// Whether `Expect` is passed on: only if the backend's 100 can reach the client.
     pub(crate) expect: bool,
     /// `None` if the forwarding headers are already part of the request.
@@ -39,26 +39,12 @@ pub(crate) struct ResponseHead<'a> {
     pub(crate) route: Option<&'a str>,
 }
 
-/// Returns the protocol that the client asks to upgrade to. HTTP/2 is excluded: its requests would bypass
-/// routing.
-pub(crate) fn requested_upgrade(request: &RequestHeader) -> Option<&HeaderValue> {
-    if request.version != Version::HTTP_11 {
-        return None;
-    }
-    let mut protocols = request.headers.get_all(header::UPGRADE).iter();
-    let (protocol, None) = (protocols.next()?, protocols.next()) else { return None };
-    let named = has_connection_option(&request.headers, b"upgrade");
-    let is_token = |byte: &u8| byte.is_ascii_graphic() && *byte != b',';
-    let is_http = protocol.as_bytes().eq_ignore_ascii_case(b"h2c");
-    (named && !is_http && protocol.as_bytes().iter().all(is_token)).then_some(protocol)
-}
-
 /// Returns the elements of a header that is a list (RFC 9110 section 5.6.1).
 pub(crate) fn list(value: &HeaderValue) -> impl Iterator<Item = &[u8]> {
     value.as_bytes().split(|byte| *byte == b',').map(<[u8]>::trim_ascii)
 }
 
-fn has_connection_option(headers: &HeaderMap, option: &[u8]) -> bool {
+pub(super) fn has_connection_option(headers: &HeaderMap, option: &[u8]) -> bool {
     let mut options = headers.get_all(header::CONNECTION).iter().flat_map(list);
     options.any(|it| it.eq_ignore_ascii_case(option))
 }
@@ -138,7 +124,7 @@ impl<'a> RequestHead<'a> {
         body: Framing,
         trace: Option<&'a TraceHeaders>,
     ) -> Self {
-        let (upgrade, expect, forwarding) = (None, false, None);
+        let (upgrade, expect, forwarding) = (false, false, None);
         Self { request, host, original_host: host, path_and_query, body, upgrade, expect, forwarding, trace }
     }
 
@@ -193,9 +179,8 @@ impl<'a> RequestHead<'a> {
         if self.expect {
             out.extend_from_slice(b"expect: 100-continue\r\n");
         }
-        if let Some(protocol) = self.upgrade {
-            out.extend_from_slice(b"connection: upgrade\r\n");
-            write_header(out, "upgrade", protocol.as_bytes());
+        if self.upgrade {
+            upgrade::write_offer(headers, out);
         }
         if let Some(length) = self.content_length() {
             // Writing to a vector cannot fail.
@@ -208,7 +193,7 @@ impl<'a> RequestHead<'a> {
     }
 
     /// Returns the head for HTTP/2. The scheme is that of the connection to the backend, whatever the client uses.
-    pub(crate) fn to_http2(&self, scheme: Scheme) -> Result<Box<RequestHeader>, Fault> {
+    pub(crate) fn to_http2(&self, scheme: Scheme) -> Result<http::Request<()>, Fault> {
         let mut parts = http::Request::new(()).into_parts().0;
         parts.method = self.request.method.clone();
         parts.version = Version::HTTP_2;
@@ -240,7 +225,7 @@ impl<'a> RequestHead<'a> {
                 }
             });
         }
-        Ok(Box::new(RequestHeader::from(parts)))
+        Ok(http::Request::from_parts(parts, ()))
     }
 }
 
@@ -338,7 +323,7 @@ impl ResponseHead<'_> {
     /// Writes the head of a 101 (Switching Protocols).
     pub(super) fn write_upgrade(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(b"HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\n");
-        if let Some(protocol) = self.headers.get(header::UPGRADE) {
+        for protocol in self.headers.get_all(header::UPGRADE) {
             write_header(out, "upgrade", protocol.as_bytes());
         }
         self.for_each(|name, value| write_header(out, name.as_str(), value.as_bytes()));

@@ -14,6 +14,7 @@ pub(crate) mod http2;
 pub(crate) mod local_reply;
 pub(crate) mod sanitize;
 pub(crate) mod target;
+pub(crate) mod upgrade;
 mod via;
 
 pub(crate) use pingora::http::RequestHeader;

@@ -8,7 +8,7 @@ use postern_config::AppProtocol;
 use tokio::time::{Instant, timeout};
 
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Caller, Connection, Resends};
+use crate::backend::{self, Backend, Caller, Connection, LoginRequest, Purpose, Resends};
 use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
@@ -65,8 +65,12 @@ impl Callout {
         trace: &RequestTrace,
     ) -> Result<CalloutResponse, Fault> {
         let mut resends = Resends::new(backend);
+        let login = caller.login_for(backend, Purpose::Callout, &self.head.headers);
+        let caller = Caller { login: login.as_ref(), ..caller };
+        let mut held = login.as_ref().and_then(LoginRequest::endpoint);
         loop {
-            let endpoint = resends.connects.choose(backend).ok_or(Fault::NoEndpoint)?;
+            let kept = held.take().and_then(|held| backend.take(held));
+            let endpoint = kept.or_else(|| resends.connects.choose(backend)).ok_or(Fault::NoEndpoint)?;
             let path = Some(&*self.path_and_query);
             let (mut span, headers) = trace.client_span(&self.head, path, backend.callee(&endpoint));
             let connecting = backend::connect(backend, &endpoint, protocol, resends.is_resent, caller);

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 
-use crate::backend::{Caller, OwnConnections};
+use crate::backend::{Caller, Logins, OwnConnections};
 use crate::codec::forwarding::Forwarding;
 use crate::filters::FilterContext;
 use crate::net::{Drain, Inbound, Owner, Step};
@@ -24,6 +24,7 @@ pub(crate) struct ConnectionContext {
     /// The client and its TLS session, as the access log writes them.
     pub(super) log_fields: CommonFields,
     own_connections: OwnConnections,
+    pub(super) logins: Logins,
 }
 
 impl ConnectionContext {
@@ -35,6 +36,7 @@ impl ConnectionContext {
             drain,
             log_fields: CommonFields::default(),
             own_connections: OwnConnections::default(),
+            logins: Logins::default(),
         }
     }
 
@@ -58,7 +60,14 @@ impl ConnectionContext {
     /// Returns what it takes to connect to endpoints for this client.
     #[inline]
     pub(super) fn caller(&self) -> Caller<'_> {
-        Caller { dialer: &self.shared.dialer, inbound: &self.inbound, own_connections: &self.own_connections }
+        Caller {
+            dialer: &self.shared.dialer,
+            inbound: &self.inbound,
+            own_connections: &self.own_connections,
+            logins: &self.logins,
+            login: None,
+            is_tentative: false,
+        }
     }
 
     /// Returns what filters need for one of the requests.

@@ -1,4 +1,5 @@
-//! Tests with clients of others. They need curl and openssl, so they run only when they are named:
+//! Tests with clients and servers of others. They need curl, openssl and nginx, so they run only when they are named:
 //! `cargo t --test interop`.
 
+mod nginx_backend;
 mod tls_clients;

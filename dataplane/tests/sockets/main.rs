@@ -6,5 +6,6 @@ mod forwarding;
 mod generated;
 mod http;
 mod last_good;
+mod multiplexing;
 mod observability;
 mod plane;

@@ -18,7 +18,7 @@ use crate::settings::Limits;
 /// A request on an HTTP/1 connection, and the response to it.
 pub(crate) struct Http1Upstream {
     conn: Conn,
-    key: PoolKey,
+    pub(super) key: PoolKey,
     /// Whether the connection comes from the pool, so that it may turn out to be closed.
     is_reused: bool,
     /// How many requests the connection can carry after this one.
@@ -61,9 +61,10 @@ impl Http1Upstream {
             conn,
             key,
             is_reused,
-            requests_left,
+            // Some servers take the body of an upgrade for the new protocol or for the next request, even if they decline.
+            requests_left: if request.upgrade && request.body != Framing::None { 0 } else { requests_left },
             is_head: request.request.method == Method::HEAD,
-            is_upgrade: request.upgrade.is_some(),
+            is_upgrade: request.upgrade,
             buffer: BytesMut::new(),
             head: None,
             heads: 0,

@@ -4,14 +4,14 @@ mod http1;
 
 use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, StatusCode, header};
-use postern_config::Scheme;
 
 use self::http1::Http1Upstream;
 use super::dial::Connection;
+use super::pool::PoolKey;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::Fault;
 use crate::codec::headers::{RequestHead, ResponseHead};
-use crate::codec::http2::client::{Http2Session, h2_fault};
+use crate::codec::http2::upstream::Http2Upstream;
 use crate::net::Conn;
 use crate::settings::Limits;
 
@@ -19,7 +19,7 @@ use crate::settings::Limits;
 /// `Downstream`.
 pub(crate) enum Upstream {
     H1(Box<Http1Upstream>),
-    H2(Box<Http2Session>),
+    H2(Box<Http2Upstream>),
 }
 
 /// The largest response body that is read although nobody wants it, in bytes.
@@ -37,28 +37,19 @@ impl Upstream {
                 let (upstream, writer) = Http1Upstream::start(conn, key, is_reused, requests_left, request);
                 Ok((Self::H1(Box::new(upstream)), writer))
             }
-            Connection::Http2 { stream, scheme } => Self::http2(stream, scheme, request),
+            Connection::Http2 { slot, scheme } => {
+                let ended = request.body == Framing::None;
+                let (upstream, writer) = Http2Upstream::start(slot, request.to_http2(scheme)?, ended)?;
+                Ok((Self::H2(Box::new(upstream)), writer))
+            }
         }
-    }
-
-    fn http2(
-        mut session: Box<Http2Session>,
-        scheme: Scheme,
-        request: &RequestHead<'_>,
-    ) -> Result<(Self, BodyWriter), Fault> {
-        let ended = request.body == Framing::None;
-        let sent = session.write_request_header(request.to_http2(scheme)?, ended);
-        sent.map_err(|error| h2_fault(&error))?;
-        let stream = session.take_request_body_writer();
-        let stream = stream.ok_or_else(|| Fault::Upstream("no stream for the body".into()))?;
-        Ok((Self::H2(session), BodyWriter::h2(stream, ended)))
     }
 
     /// Reads the next response head: any number of 1xx, then the final one.
     pub(crate) async fn read_head(&mut self) -> Result<(), Fault> {
         match self {
             Self::H1(upstream) => upstream.read_head().await,
-            Self::H2(session) => session.read_response_header().await.map_err(|error| h2_fault(&error)),
+            Self::H2(upstream) => upstream.read_head().await,
         }
     }
 
@@ -76,15 +67,15 @@ impl Upstream {
     pub(crate) fn head(&self) -> ResponseHead<'_> {
         match self {
             Self::H1(upstream) => upstream.head(),
-            Self::H2(session) => {
-                let head = session.response_header().expect("a head was read before it is asked for");
-                ResponseHead {
-                    status: head.status,
-                    reason: head.get_reason_phrase(),
-                    headers: &head.headers,
-                    route: None,
-                }
-            }
+            Self::H2(upstream) => upstream.head(),
+        }
+    }
+
+    /// Returns the key under which the connection returns to the pool; `None` for a shared one.
+    pub(super) fn pool_key(&mut self) -> Option<&mut PoolKey> {
+        match self {
+            Self::H1(upstream) => Some(&mut upstream.key),
+            Self::H2(_) => None,
         }
     }
 
@@ -97,11 +88,11 @@ impl Upstream {
         }
     }
 
-    /// Returns whether all of the response was read. Fails if an HTTP/2 stream ended with an error.
+    /// Returns whether all of the response was read.
     pub(crate) fn is_done(&mut self) -> Result<bool, Fault> {
         match self {
             Self::H1(upstream) => Ok(upstream.is_done()),
-            Self::H2(session) => session.check_response_end_or_error().map_err(|error| h2_fault(&error)),
+            Self::H2(upstream) => Ok(upstream.is_done()),
         }
     }
 
@@ -109,7 +100,7 @@ impl Upstream {
     pub(crate) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
         match self {
             Self::H1(upstream) => upstream.read_body().await,
-            Self::H2(session) => session.read_response_body().await.map_err(|error| h2_fault(&error)),
+            Self::H2(upstream) => upstream.read_body().await,
         }
     }
 
@@ -117,7 +108,7 @@ impl Upstream {
     pub(crate) async fn read_trailers(&mut self) -> Result<Option<HeaderMap>, Fault> {
         match self {
             Self::H1(upstream) => Ok(upstream.take_trailers()),
-            Self::H2(session) => session.read_trailers().await.map_err(|error| h2_fault(&error)),
+            Self::H2(upstream) => upstream.read_trailers().await,
         }
     }
 

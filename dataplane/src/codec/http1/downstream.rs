@@ -53,7 +53,11 @@ impl Http1Downstream {
             conn,
             framing,
             body: BodyReader::new(framing),
-            pipelined: !buffer.is_empty(),
+            pipelined: match framing {
+                Framing::None => !buffer.is_empty(),
+                Framing::Length(length) => buffer.len() as u64 > length,
+                Framing::Chunked | Framing::UntilClose => false,
+            },
             buffer,
             response_started: false,
             until_close: false,
@@ -91,12 +95,13 @@ impl Http1Downstream {
         self.conn.send().await.map_err(|_| Fault::ClientGone)
     }
 
-    /// Writes the response head that turns the connection into a tunnel.
-    pub(crate) fn switch_protocols(&mut self, response: &ResponseHead<'_>) {
+    /// Writes the response head that turns the connection into a tunnel. Returns what was read behind the request.
+    pub(crate) fn switch_protocols(&mut self, response: &ResponseHead<'_>) -> BytesMut {
         self.response_started = true;
         self.keep_alive = false;
         self.until_close = true;
         self.conn.put(|out| response.write_upgrade(out));
+        std::mem::take(&mut self.buffer)
     }
 
     /// Ends a response that cannot be completed, and with it the connection.

@@ -1,6 +1,8 @@
 //! A request on a stream of an HTTP/2 connection.
 
 use std::future::poll_fn;
+use std::sync::Arc;
+use std::task::{Context, Waker};
 
 use bytes::Bytes;
 use h2::server::SendResponse;
@@ -8,6 +10,7 @@ use h2::{Reason, RecvStream};
 use http::{HeaderValue, Request, Response, StatusCode, header};
 use pingora::protocols::http::date::get_cached_date;
 
+use super::body::{OpenBodies, ReceivedBody};
 use crate::codec::RequestHeader;
 use crate::codec::body::BodyWriter;
 use crate::codec::fault::Fault;
@@ -20,7 +23,7 @@ pub(crate) struct Http2Downstream {
     pub(crate) response_started: bool,
     /// Whether the head was all of the response.
     ended: bool,
-    body: RecvStream,
+    body: ReceivedBody,
     response: SendResponse<Bytes>,
     /// The size of all interim responses so far, in bytes.
     interim_size: usize,
@@ -32,7 +35,11 @@ const MAX_INTERIM_SIZE: usize = 32 * 1024;
 impl Http2Downstream {
     /// Accepts a request. Returns `None` for one that has an empty length or does not name exactly one host (RFC 9113 section 8.3.1),
     /// which is answered with 400. h2 has refused other invalid lengths, and paths with spaces or control characters.
-    pub(crate) fn accept(request: Request<RecvStream>, mut response: SendResponse<Bytes>) -> Option<Self> {
+    pub(crate) fn accept(
+        request: Request<RecvStream>,
+        mut response: SendResponse<Bytes>,
+        bodies: &Arc<OpenBodies>,
+    ) -> Option<Self> {
         if !has_one_host(&request)
             || request.headers().get_all(header::CONTENT_LENGTH).iter().any(HeaderValue::is_empty)
         {
@@ -43,8 +50,9 @@ impl Http2Downstream {
             return None;
         }
         let (head, body) = request.into_parts();
-        let has_body = !body.is_end_stream()
-            && head.headers.get(header::CONTENT_LENGTH).is_none_or(|length| length != "0");
+        let body = ReceivedBody::new(body, bodies);
+        let has_body =
+            !body.is_done() && head.headers.get(header::CONTENT_LENGTH).is_none_or(|length| length != "0");
         Some(Self {
             request: head.into(),
             has_body,
@@ -58,12 +66,12 @@ impl Http2Downstream {
 
     /// Reads the next chunk of the body, and lets the client send as much again; `None` at its end.
     pub(crate) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
-        let chunk = self.body.data().await.transpose().map_err(|_| Fault::ClientGone)?;
-        if let Some(chunk) = &chunk {
-            // Fails only for more than was received.
-            let _ = self.body.flow_control().release_capacity(chunk.len());
-        }
-        Ok(chunk)
+        self.body.read().await.map_err(|_| Fault::ClientGone)
+    }
+
+    /// Returns whether the stream was reset before it was accepted.
+    pub(crate) fn is_reset(&mut self) -> bool {
+        self.response.poll_reset(&mut Context::from_waker(Waker::noop())).is_ready()
     }
 
     /// Resolves when the client has reset the stream, or has left. Once the response has begun, only its writer finds out.

@@ -15,6 +15,8 @@ pub(crate) struct FrameLimit {
     frames: AbuseLimit,
     /// For frames that change every stream of the connection. No traffic makes up for them.
     settings: AbuseLimit,
+    /// Whether a DATA frame with a payload has come since the last empty one.
+    has_data: bool,
     shared: Arc<ClientFrames>,
 }
 
@@ -25,11 +27,13 @@ pub(crate) struct ClientFrames {
     /// The accepted requests that the limit does not know of yet.
     requests: AtomicU32,
     is_used_up: AtomicBool,
+    has_resets: AtomicBool,
 }
 
 /// Types of frames (RFC 9113 section 6).
-const DATA: u8 = 0;
+pub(super) const DATA: u8 = 0;
 const HEADERS: u8 = 1;
+pub(super) const RST_STREAM: u8 = 3;
 const SETTINGS: u8 = 4;
 const GOAWAY: u8 = 7;
 
@@ -49,6 +53,8 @@ const PER_REQUEST: u32 = FIELD_SECTION + 100;
 const PER_DATA: u32 = 4;
 /// How many bytes of it make up for another frame. Some receivers send a WINDOW_UPDATE each time that they have read a little of it.
 const BYTES: u32 = 256;
+/// How many DATA frames that nobody reads cost one token. A client sends them until it learns that its stream was reset.
+const DISCARDED: u32 = 8;
 
 impl FrameLimit {
     pub(crate) fn new(is_endpoint: bool) -> Self {
@@ -56,6 +62,7 @@ impl FrameLimit {
             is_endpoint,
             frames: AbuseLimit::new(MAX, PER_SECOND),
             settings: AbuseLimit::new(MAX_SETTINGS, SETTINGS_PER_SECOND),
+            has_data: false,
             shared: Arc::default(),
         }
     }
@@ -81,13 +88,30 @@ impl FrameLimit {
             self.frames.earn(requests.saturating_mul(PER_REQUEST));
         }
         let is_used_up = match kind {
-            // Flow control limits it, and somebody reads it.
-            DATA if length > 0 => false,
+            // Flow control limits it. It is paid for later if nobody reads it.
+            DATA if length > 0 => {
+                self.has_data = true;
+                false
+            }
+            // Some peers flush each message with an empty frame.
+            DATA if std::mem::take(&mut self.has_data) => false,
+            RST_STREAM => {
+                self.shared.has_resets.store(true, Relaxed);
+                self.frames.spend(1)
+            }
             HEADERS => self.frames.spend(FIELD_SECTION),
             SETTINGS | GOAWAY => self.settings.spend(1),
             _ => self.frames.spend(1),
         };
         if is_used_up {
+            self.shared.is_used_up.store(true, Relaxed);
+        }
+    }
+
+    /// Records DATA frames that were for no open body. Those of an endpoint are free: how many are late depends on how many
+    /// requests our clients cancel.
+    pub(super) fn record_discarded(&mut self, count: u32) {
+        if !self.is_endpoint && count >= DISCARDED && self.frames.spend(count / DISCARDED) {
             self.shared.is_used_up.store(true, Relaxed);
         }
     }
@@ -106,6 +130,11 @@ impl ClientFrames {
     /// Records a request that has turned out to be one.
     pub(crate) fn record_request(&self) {
         self.requests.store(self.requests.load(Relaxed).saturating_add(1), Relaxed);
+    }
+
+    /// Returns whether the client has ever reset a stream.
+    pub(crate) fn has_resets(&self) -> bool {
+        self.has_resets.load(Relaxed)
     }
 
     /// Ready when the client has sent too much. Wakes nobody.

@@ -1,11 +1,13 @@
-//! HTTP/2 on top of the crate `h2`: handshakes, the limit on control frames, and the streams of clients.
+//! HTTP/2 on top of the crate `h2`: handshakes, the limit on control frames, and the streams of clients and of endpoints.
 
+pub(crate) mod body;
 pub(crate) mod client;
 pub(crate) mod conn;
 pub(crate) mod downstream;
 pub(crate) mod frame_limit;
 mod pingora_stream;
 pub(crate) mod server;
+pub(crate) mod upstream;
 
 /// Returns the flow-control window for an HTTP/2 connection on which each of `streams` may fill its own.
 fn connection_window(stream_window: u32, streams: usize) -> u32 {

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use pingora::protocols::Stream;
 use pingora::protocols::http::v2::server::{self, default_h2_options};
 
+use super::body::OpenBodies;
 use super::conn::Http2Conn;
 use super::connection_window;
 use super::frame_limit::ClientFrames;
@@ -22,15 +23,35 @@ const STREAM_WINDOW: u32 = 256 * 1024;
 /// Response bytes buffered per stream, beside the chunk that waits for room: two frames of the usual size.
 const SEND_BUFFER: usize = 32 * 1024;
 
-/// Starts HTTP/2 on a new connection. Returns it with the count of its frames, or `None` if the handshake fails. Has no timeout.
-pub(crate) async fn handshake(conn: Conn, limits: &Limits) -> Option<(Connection, Arc<ClientFrames>)> {
+/// How many streams h2 may reset by itself in the life of a connection: one for each request that a connection carries by
+/// default. A late frame of an upload that was answered early is enough for one. The limit bounds the resets that wait for a
+/// client that does not read.
+const MAX_LIBRARY_RESETS: usize = 10_000;
+
+/// Returns how many streams a client may reset at once: 500, or five times as many as it may have open if that is more.
+pub(crate) fn max_resets(limits: &Limits) -> u32 {
+    limits.streams.saturating_mul(5).max(500)
+}
+
+/// Starts HTTP/2 on a new connection. Returns it with the count of its frames and with its bodies, or `None` if the handshake
+/// fails. Has no timeout.
+pub(crate) async fn handshake(
+    conn: Conn,
+    limits: &Limits,
+) -> Option<(Connection, Arc<ClientFrames>, Arc<OpenBodies>)> {
     let mut options = default_h2_options();
     options
         .max_concurrent_streams(limits.streams)
         .max_header_list_size(limits.head_bytes)
         .initial_window_size(STREAM_WINDOW)
         .initial_connection_window_size(connection_window(STREAM_WINDOW, limits.streams as usize))
-        .max_send_buffer_size(SEND_BUFFER);
+        .max_send_buffer_size(SEND_BUFFER)
+        .max_pending_accept_reset_streams(max_resets(limits) as usize)
+        .max_concurrent_reset_streams(max_resets(limits) as usize)
+        .max_local_error_reset_streams(Some(MAX_LIBRARY_RESETS))
+        // `OpenBodies` bounds the memory of small frames, and `FrameLimit` those that nobody reads (decision 49).
+        .data_frame_budget(usize::MAX);
     let (conn, frames) = Http2Conn::from_client(conn);
-    Some((server::handshake(Box::new(conn), Some(options)).await.ok()?, frames))
+    let bodies = Arc::clone(conn.bodies());
+    Some((server::handshake(Box::new(conn), Some(options)).await.ok()?, frames, bodies))
 }

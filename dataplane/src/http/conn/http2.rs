@@ -11,19 +11,19 @@ use tokio::time::{Instant, Sleep, sleep, timeout};
 use super::request_limit;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
+use crate::codec::http2::body::OpenBodies;
 use crate::codec::http2::downstream::Http2Downstream;
 use crate::codec::http2::frame_limit::ClientFrames;
-use crate::codec::http2::server::{Connection, handshake};
+use crate::codec::http2::server::{Connection, handshake, max_resets};
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::serve;
 use crate::net::{AbuseLimit, Conn, Step};
 
 /// Malformed requests that a connection survives. Valid requests in between do not reset the count.
 const MAX_MALFORMED: u32 = 32;
-/// Streams that the client may reset before their response has ended ("rapid reset", CVE-2023-44487): each costs a backend a
-/// request. Those that end orderly, and time, make up for others. A client that cancels every second request, or a hundred at once
-/// and then some more, is fine.
-const MAX_RESETS: u32 = 500;
+/// A client may reset [`max_resets`] streams before their response has ended ("rapid reset", CVE-2023-44487): each costs a
+/// backend a request. Those that end orderly make up for others, and each second for this many. A client that cancels every
+/// second request, or a hundred at once and then some more, is fine.
 const RESETS_PER_SECOND: u32 = 10;
 /// How long a client may take to react to GOAWAY.
 const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
@@ -36,10 +36,10 @@ pub(crate) async fn serve_http2(conn: Conn, context: Arc<ConnectionContext>) {
     let limits = context.limits();
 
     let shaken = timeout(limits.head_time, handshake(conn, limits)).await;
-    let Ok(Some((mut connection, frames))) = shaken else { return };
+    let Ok(Some((mut connection, frames, bodies))) = shaken else { return };
     // Each returns whether the client has reset it.
     let mut streams = JoinSet::new();
-    accept_streams(&mut connection, &mut streams, &frames, &context).await;
+    accept_streams(&mut connection, &mut streams, &frames, &bodies, &context).await;
     // The remaining streams notice that the client is gone. Each still writes its access log line.
     drop(connection);
     while streams.join_next().await.is_some() {}
@@ -53,11 +53,12 @@ async fn accept_streams(
     connection: &mut Connection,
     streams: &mut JoinSet<bool>,
     frames: &ClientFrames,
+    bodies: &Arc<OpenBodies>,
     context: &Arc<ConnectionContext>,
 ) {
     let limits = context.limits();
     let (mut malformed, mut remaining) = (0, request_limit(context));
-    let mut resets = AbuseLimit::new(MAX_RESETS, RESETS_PER_SECOND);
+    let mut resets = AbuseLimit::new(max_resets(limits), RESETS_PER_SECOND);
     let mut goaway_sent: Option<Instant> = None;
     let mut idle_since = Instant::now();
     let mut drain = pin!(context.drain.started());
@@ -70,7 +71,10 @@ async fn accept_streams(
                 continue;
             }
             accepted = connection.accept() => accepted,
-            () = poll_fn(|_| frames.poll_used_up()) => return calm(connection, context, "frames").await,
+            () = poll_fn(|cx| {
+                bodies.compact_if_due(cx);
+                frames.poll_used_up()
+            }) => return calm(connection, context, "frames").await,
             Some(ended) = streams.join_next(), if !streams.is_empty() => {
                 match ended {
                     Ok(true) if resets.spend(1) => return calm(connection, context, "resets").await,
@@ -102,13 +106,20 @@ async fn accept_streams(
             }
             Some(Err(_)) | None => return,
         };
-        let Some(mut stream) = Http2Downstream::accept(request, response) else {
+        let Some(mut stream) = Http2Downstream::accept(request, response, bodies) else {
             malformed += 1;
             if malformed == MAX_MALFORMED {
                 return calm(connection, context, "malformed").await;
             }
             continue;
         };
+        if frames.has_resets() && stream.is_reset() {
+            // No backend has to hear of it.
+            if resets.spend(1) {
+                return calm(connection, context, "resets").await;
+            }
+            continue;
+        }
         if goaway_sent.is_some_and(|at| at.elapsed() > GOAWAY_TIMEOUT) {
             if streams.is_empty() {
                 return;

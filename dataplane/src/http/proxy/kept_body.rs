@@ -35,6 +35,9 @@ enum Content {
 
 /// The largest part of a request body that is kept for a retry, in bytes.
 const MAX_REPLAY: usize = 64 * 1024;
+/// The same for an HTTP/2 endpoint, which may be sent a whole flow-control window before it says that it has not processed the
+/// request. That of Go and hyper is 1 MiB, and one more chunk waits behind it.
+const MAX_REPLAY_HTTP2: usize = (1024 + 256) * 1024;
 
 impl KeptBody {
     pub(super) fn new(context: &Arc<ConnectionContext>) -> Self {
@@ -116,19 +119,23 @@ impl KeptBody {
         claim.ok_or(Fault::BufferFull)
     }
 
-    /// Keeps a chunk that is passed on. Gives up the copy if it grows beyond [`MAX_REPLAY`], or the budget has no room for it.
-    pub(super) fn append(&mut self, chunk: &[u8]) {
+    /// Keeps a chunk that is passed on. Gives up the copy if it grows beyond the limit for the endpoint's protocol, or the budget
+    /// has no room for it.
+    pub(super) fn append(&mut self, chunk: &[u8], is_http2: bool) {
         let Content::Beginning(copy) = &mut self.content else { return };
-        let length = copy.len() + chunk.len();
-        if length > MAX_REPLAY {
+        let (length, max) = (copy.len() + chunk.len(), if is_http2 { MAX_REPLAY_HTTP2 } else { MAX_REPLAY });
+        if length > max {
             return self.drop_copy();
         }
-        if length > UNCOUNTED && self.optional.is_none() {
-            self.optional = self.context.shared.bodies.for_retry(self.context.owner(), MAX_REPLAY);
+        if length > UNCOUNTED && (self.optional.is_none() || length > copy.capacity()) {
+            let size = length.next_power_of_two().clamp(MAX_REPLAY, max);
+            // The old claim is returned first, so that its room counts for the new one.
+            self.optional = None;
+            self.optional = self.context.shared.bodies.for_retry(self.context.owner(), size);
             if self.optional.is_none() {
                 return self.drop_copy();
             }
-            copy.reserve_exact(MAX_REPLAY - copy.len());
+            copy.reserve_exact(size - copy.len());
         }
         copy.extend_from_slice(chunk);
     }

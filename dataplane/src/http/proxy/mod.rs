@@ -200,7 +200,15 @@ async fn forward<'a>(
         Behavior::Forward(rule) => rule,
         Behavior::Fail(fault) => return Err(invalid(Fault::InvalidRule, fault)),
     };
-    let backend_ref = rule.backends.choose();
+    let mut backend_ref = rule.backends.choose();
+    if context.logins.has_any() {
+        // The steps of a login have to reach one backend, whatever the weights say.
+        let has_login = |it: &&state::BackendRef| match it.target {
+            state::Target::Backend(index) => context.logins.is_at(state.backend(index)),
+            state::Target::Invalid(_) => false,
+        };
+        backend_ref = rule.backends.iter().find(has_login).or(backend_ref);
+    }
     // Read before filters change the headers.
     let (headers, scheme) = (&downstream.request().headers, context.inbound.scheme());
     let session = backend_ref.and_then(|chosen| state.session(chosen, headers, scheme));
@@ -244,6 +252,8 @@ async fn forward<'a>(
         context,
         deadlines,
         protocol: backend_ref.protocol,
+        is_tentative: false,
+        login: None,
         backend,
         backend_index,
         rewrites,

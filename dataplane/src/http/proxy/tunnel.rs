@@ -12,6 +12,7 @@ use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
+use crate::codec::upgrade;
 use crate::net::{Cause, Conn, Relay};
 
 /// Turns the exchange into a tunnel. The timeouts of the request end with its response, the 101; a tunnel has only
@@ -30,21 +31,35 @@ pub(super) async fn run(
         return Err(Fault::Upstream("a 101 without an upgrade".into()));
     };
     let head = upstream.head();
+    if upgrade::is_forbidden(head.headers) {
+        return Err(Fault::Upstream("a 101 to a protocol that was not offered".into()));
+    }
+    // RFC 9110 section 7.8: the new protocol begins behind the body of the request, which a backend need not wait for.
+    if !upload.is_sent() {
+        tokio::select! {
+            biased;
+            sent = upload.send(downstream, deadlines) => sent?,
+            () = endpoint.closed() => return Err(Fault::Upstream("closed while the request was sent".into())),
+        }
+    }
     let mut changed = options.changed(head.headers);
     if let (Some(changed), Some(protocol)) = (&mut changed, head.headers.get(header::UPGRADE)) {
         // A filter may hide which protocols a backend offers, but not which one follows.
         changed.insert(header::UPGRADE, protocol.clone());
     }
-    downstream.switch_protocols(&ResponseHead { headers: changed.as_ref().unwrap_or(head.headers), ..head });
+    let ahead = downstream
+        .switch_protocols(&ResponseHead { headers: changed.as_ref().unwrap_or(head.headers), ..head });
+    endpoint.put(|out| out.extend_from_slice(&ahead));
+    upload.bytes += ahead.len() as u64;
     client.put(|out| out.extend_from_slice(&begun));
     // Frees its buffers: a tunnel may be silent for long.
-    drop(upstream);
+    drop((upstream, ahead));
     progress.status = Some(StatusCode::SWITCHING_PROTOCOLS);
     deadlines.start(Instant::now(), None, Duration::MAX);
 
     let before = (client.bytes_read(), endpoint.bytes_read());
     let ended = copy_both_ways(&client, &endpoint, options.limits.tunnel_idle).await;
-    upload.bytes = client.bytes_read() - before.0;
+    upload.bytes += client.bytes_read() - before.0;
     progress.bytes = endpoint.bytes_read() - before.1 + begun.len() as u64;
     ended
 }

@@ -214,7 +214,7 @@ impl Upload {
         self.bytes += chunk.len() as u64;
         self.mirrors.retain_mut(|mirror| mirror.write(&chunk));
         if let Some(kept) = &mut self.kept {
-            kept.append(&chunk);
+            kept.append(&chunk, matches!(writer, BodyWriter::H2 { .. }));
         }
         match writer.write(chunk) {
             Ok(()) => Ok(Ok(())),

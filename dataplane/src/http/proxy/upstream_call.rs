@@ -1,10 +1,11 @@
-//! Sends a request to an endpoint of a backend. Connects to another endpoint if one refuses, sends the request once more
+//! Sends a request to an endpoint of a backend. Connects to another endpoint if one refuses, sends the request again
 //! if an attempt failed and that is safe, and then as often as the rule says.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use http::StatusCode;
 use postern_config::{AppProtocol, Retry};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
@@ -14,13 +15,16 @@ use super::retry::Retries;
 use super::upload::Upload;
 use crate::backend::persistence::Session;
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, BackendIndex, Connection, DialError, InFlight, Resends};
+use crate::backend::{
+    self, Backend, BackendIndex, Caller, Connection, DialError, InFlight, LoginRequest, Purpose, Resends,
+};
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
-use crate::codec::headers::{self, RequestHead};
+use crate::codec::headers::RequestHead;
 use crate::codec::target::{self, Rewrites};
+use crate::codec::upgrade;
 use crate::http::context::ConnectionContext;
 use crate::telemetry::traces::TraceHeaders;
 
@@ -33,6 +37,10 @@ pub(super) struct UpstreamCall<'a> {
     pub(super) backend_index: BackendIndex,
     /// The protocol that the endpoints speak.
     pub(super) protocol: AppProtocol,
+    /// Whether HTTP/1.1 is being tried for an upgrade, with endpoints that have only promised HTTP/2.
+    pub(super) is_tentative: bool,
+    /// The login that the request belongs to, if it is bound to connections.
+    pub(super) login: Option<LoginRequest>,
     pub(super) rewrites: Rewrites,
     /// The time limit of one attempt (`timeouts.backendRequest`). Waiting for the client does not count.
     pub(super) limit: Option<Duration>,
@@ -55,7 +63,16 @@ impl UpstreamCall<'_> {
     ) -> Result<(), Fault> {
         let mut retries = Retries::new(self.retry, self.backend.retry_budget.clone());
         let mut resends = Resends::new(&self.backend);
-        let mut held = self.session.and_then(Session::endpoint);
+        self.login =
+            self.context.caller().login_for(&self.backend, Purpose::Request, &downstream.request().headers);
+        let mut held = self.session.and_then(Session::endpoint).or_else(|| self.login.as_ref()?.endpoint());
+        if self.protocol == AppProtocol::H2c
+            && downstream.upgradable().is_some()
+            && upgrade::is_needed(downstream.request())
+        {
+            // HTTP/2 has no upgrades. Most of its servers also speak HTTP/1.1 on the same port, and few enable RFC 8441.
+            (self.protocol, self.is_tentative) = (AppProtocol::Http1, true);
+        }
         loop {
             record.tries += 1;
             let kept = held.and_then(|held| self.backend.take(held));
@@ -70,9 +87,13 @@ impl UpstreamCall<'_> {
                 self.attempt(&endpoint, resends.is_resent, trace.as_ref(), downstream, record).await;
             span.answered(outcome.as_ref().map(|upstream| upstream.head().status).map_err(Fault::reason));
             if let Err(fault) = &outcome {
+                let is_repeatable = is_repeatable(downstream, &record.upload);
+                if self.is_tentative && record.upload.is_replayable() && self.falls_back(fault, is_repeatable)
+                {
+                    continue;
+                }
                 // Whatever else happens, a session is retried on its own endpoint.
                 held = held.filter(|_| !fault.is_refused());
-                let is_repeatable = is_repeatable(downstream, &record.upload);
                 if record.upload.is_replayable() && resends.take(fault, endpoint.address, is_repeatable) {
                     continue;
                 }
@@ -99,6 +120,21 @@ impl UpstreamCall<'_> {
             Box::pin(self.pause(retries.take(), unwanted, downstream)).await?;
             self.refresh_backend();
         }
+    }
+
+    /// Goes back to HTTP/2, without the upgrade, if a fault suggests that the endpoint speaks nothing else. Returns whether it
+    /// did.
+    fn falls_back(&mut self, fault: &Fault, is_repeatable: bool) -> bool {
+        let falls_back =
+            matches!(fault, Fault::Tls(_)) || (matches!(fault, Fault::Upstream(_)) && is_repeatable);
+        if falls_back {
+            (self.protocol, self.is_tentative) = (AppProtocol::H2c, false);
+        }
+        falls_back
+    }
+
+    fn caller(&self) -> Caller<'_> {
+        Caller { login: self.login.as_ref(), is_tentative: self.is_tentative, ..self.context.caller() }
     }
 
     /// Takes over the endpoints that the backend has by now: a retry may be for one that is being replaced. As long as there
@@ -167,8 +203,7 @@ impl UpstreamCall<'_> {
         record: &mut RequestRecord,
     ) -> Result<Upstream, Fault> {
         let can_cancel = downstream.can_cancel();
-        let connecting =
-            backend::connect(&self.backend, endpoint, self.protocol, is_resent, self.context.caller());
+        let connecting = backend::connect(&self.backend, endpoint, self.protocol, is_resent, self.caller());
         let connection = tokio::select! {
             biased;
             connected = connecting => connected?,
@@ -177,7 +212,7 @@ impl UpstreamCall<'_> {
         let body = downstream.framing();
         match &connection {
             Connection::Http1 { connect_time, .. } => record.connect = *connect_time,
-            // pingora's HTTP/2 client drops 1xx responses, so the gateway sends the 100 itself.
+            // Many HTTP/2 servers ignore `Expect`, so the gateway sends the 100 itself.
             Connection::Http2 { .. } if body != Framing::None => downstream.send_continue().await?,
             Connection::Http2 { .. } => {}
         }
@@ -197,6 +232,14 @@ impl UpstreamCall<'_> {
                 backend::record_failure(&self.backend, endpoint, &error, &self.context.shared.dialer);
             }
             Err(Fault::ClientGone) if can_cancel => upstream.cancel(),
+            Ok(()) if upstream.head().status == StatusCode::UNAUTHORIZED => {
+                self.caller().unauthorized(
+                    &self.backend,
+                    endpoint.address,
+                    &downstream.request().headers,
+                    &mut upstream,
+                );
+            }
             Err(_) | Ok(()) => {}
         }
         received.map(|()| upstream)
@@ -216,14 +259,13 @@ impl UpstreamCall<'_> {
     ) -> RequestHead<'a> {
         let (request, rewrites) = (downstream.request(), &self.rewrites);
         let is_http1 = self.protocol == AppProtocol::Http1;
-        let is_upgradable = is_http1 && body == Framing::None && downstream.upgradable().is_some();
         RequestHead {
             request,
             host: rewrites.host(request),
             original_host: target::authority(request),
             path_and_query: rewrites.path_and_query(request),
             body,
-            upgrade: if is_upgradable { headers::requested_upgrade(request) } else { None },
+            upgrade: is_http1 && upgrade::is_requested(request) && downstream.upgradable().is_some(),
             expect: is_http1 && body != Framing::None && downstream.expects_continue(),
             forwarding: rewrites.forwarding(&self.context.forwarding),
             trace,

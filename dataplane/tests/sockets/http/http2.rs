@@ -261,7 +261,7 @@ fn expect_continue_is_answered_for_an_h2c_backend() {
 }
 
 #[test]
-fn refused_stream_is_retried_once() {
+fn refused_stream_is_retried() {
     let count = Arc::new(AtomicUsize::new(0));
     let (gateway, _runtime) = h2c_gateway(move |request, mut respond| {
         let count = Arc::clone(&count);

@@ -229,7 +229,7 @@ fn retry_covers_refused_streams() {
         let count = count.fetch_add(1, Ordering::SeqCst);
         async move {
             match count {
-                0..3 => respond.send_reset(h2::Reason::REFUSED_STREAM),
+                0..12 => respond.send_reset(h2::Reason::REFUSED_STREAM),
                 _ => drop(respond.send_response(http::Response::new(()), true)),
             }
         }
@@ -237,7 +237,7 @@ fn retry_covers_refused_streams() {
     let backends = json!([{ "target": { "backend": "shop/web:80" }, "weight": 1, "protocol": "h2c" }]);
     let action = json!({ "retry": { "attempts": 2 }, "backends": backends });
     let gateway = gateway_to(action, json!([address]));
-    // The first refusal needs no permission.
+    // The first ten refusals need no permission.
     assert_eq!(gateway.ask("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc").status, 200);
 }
 

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 pub(super) use self::queue::MirrorBody;
 use self::queue::Queue;
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, InFlight};
+use crate::backend::{self, Backend, Caller, InFlight, Purpose};
 use crate::codec::RequestHeader;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
@@ -152,9 +152,9 @@ impl MirroredRequest {
 
     /// Sends the request. Returns the status of the response, once all of it was read.
     async fn exchange(&self, queue: Option<&Queue>) -> Result<StatusCode, Fault> {
-        let connection =
-            backend::connect(&self.backend, &self.slot.0, self.protocol, false, self.context.caller())
-                .await?;
+        let login = self.context.caller().login_for(&self.backend, Purpose::Mirror, &self.head.headers);
+        let caller = Caller { login: login.as_ref(), ..self.context.caller() };
+        let connection = backend::connect(&self.backend, &self.slot.0, self.protocol, false, caller).await?;
         let head =
             RequestHead::new(&self.head, &self.host, &self.path_and_query, self.framing, self.trace.as_ref());
         let (mut upstream, writer) = Upstream::start(connection, &head)?;
