@@ -53,6 +53,8 @@ pub struct Timestamp {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct HttpRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub method: ::prost::alloc::string::String,
     #[prost(map = "string, string", tag = "3")]
@@ -136,6 +138,8 @@ pub struct HeaderValueOption {
     pub header: ::core::option::Option<HeaderValue>,
     #[prost(message, optional, tag = "2")]
     pub append: ::core::option::Option<BoolValue>,
+    #[prost(enumeration = "HeaderAppendAction", tag = "3")]
+    pub append_action: i32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HeaderValue {
@@ -157,4 +161,36 @@ pub struct QueryParameter {
     pub key: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub value: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum HeaderAppendAction {
+    AppendIfExistsOrAdd = 0,
+    AddIfAbsent = 1,
+    OverwriteIfExistsOrAdd = 2,
+    OverwriteIfExists = 3,
+}
+impl HeaderAppendAction {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::AppendIfExistsOrAdd => "APPEND_IF_EXISTS_OR_ADD",
+            Self::AddIfAbsent => "ADD_IF_ABSENT",
+            Self::OverwriteIfExistsOrAdd => "OVERWRITE_IF_EXISTS_OR_ADD",
+            Self::OverwriteIfExists => "OVERWRITE_IF_EXISTS",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "APPEND_IF_EXISTS_OR_ADD" => Some(Self::AppendIfExistsOrAdd),
+            "ADD_IF_ABSENT" => Some(Self::AddIfAbsent),
+            "OVERWRITE_IF_EXISTS_OR_ADD" => Some(Self::OverwriteIfExistsOrAdd),
+            "OVERWRITE_IF_EXISTS" => Some(Self::OverwriteIfExists),
+            _ => None,
+        }
+    }
 }

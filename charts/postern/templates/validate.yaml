@@ -19,7 +19,7 @@
 {{- if not (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass") }}
 {{- fail `this cluster has no Gateway API (gateway.networking.k8s.io/v1), and this chart does not install it, since it belongs to the cluster; install it, and then this chart again:
 
-  kubectl apply --server-side -f https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.7.0/standard-install.yaml
+  kubectl apply --server-side -f https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.7.1/standard-install.yaml
 ` }}
 {{- end }}
 {{- $wanted := or .Values.gatewayClass.parameters (eq (get .Values.gatewayClass.parametersRef "kind") "PosternParameters") }}

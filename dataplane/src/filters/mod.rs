@@ -242,5 +242,6 @@ impl PassedFilters<'_> {
         for filter in self.iter().flat_map(|filters| &filters.filters) {
             filter.response(&mut response);
         }
+        external_auth::keep_cookies_from_caches(&mut response);
     }
 }

@@ -267,6 +267,9 @@ impl Table {
             let fact = paint(WARN, summary(condition));
             self.columns.line(format!("{fact}: {}", condition.message));
         }
+        for warning in conditions.iter().filter_map(postern_translate::warning_of) {
+            self.columns.line(format!("{}: {warning}", paint(WARN, "warning")));
+        }
     }
 
     /// Renders the table, or nothing if it has no rows.

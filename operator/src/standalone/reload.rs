@@ -204,7 +204,8 @@ fn serve_messages(translation: &Translation, served: &AppliedPlans) -> Vec<Strin
                 .map(|(secret, why)| output::as_error(format!("Gateway {gateway}: Secret {secret}: {why}"))),
         );
     }
-    let findings = conditions::findings(&translation.statuses);
+    let mut findings = conditions::findings(&translation.statuses);
+    findings.extend(conditions::warnings(&translation.statuses));
     lines.extend(
         findings.iter().map(|Finding { subject, fact, .. }| output::as_warning(format!("{subject}: {fact}"))),
     );

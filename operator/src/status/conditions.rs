@@ -2,7 +2,7 @@
 
 use postern_controller::conditions::is_healthy;
 use postern_translate::api::{Condition, GatewaySpec, Kind, ParentReference};
-use postern_translate::{Conditions, Part, Statuses};
+use postern_translate::{Conditions, Part, Statuses, warning_of};
 
 /// A condition that reports a problem.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -27,6 +27,18 @@ pub fn findings(statuses: &Statuses) -> Vec<Finding> {
         })
     });
     findings.collect()
+}
+
+/// Returns the warnings of accepted objects, in the order of kinds and names. They do not change the exit code.
+pub fn warnings(statuses: &Statuses) -> Vec<Finding> {
+    let warnings = statuses.conditions().flat_map(|of| {
+        of.conditions.iter().filter_map(warning_of).map(move |warning| Finding {
+            namespace: of.namespace.into(),
+            subject: subject(&of),
+            fact: warning.into(),
+        })
+    });
+    warnings.collect()
 }
 
 /// Names what conditions are about.

@@ -87,6 +87,12 @@ fn lint_finds_what_does_nothing() {
 }
 
 #[test]
+fn lint_and_status_warn_of_external_auth_without_allowed_response_headers() {
+    check("lint-external-auth", "lint -f external-auth.yaml", "");
+    check("status-external-auth", "status -f external-auth.yaml", "");
+}
+
+#[test]
 fn lint_finds_certificates_for_other_hosts() {
     let made = rcgen::generate_simple_self_signed(vec!["*.east.test".to_owned()]).expect("a certificate");
     let secret = |name| {

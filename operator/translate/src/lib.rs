@@ -24,7 +24,7 @@ mod translator;
 
 pub use postern_api::{kinds, manifest, types as api};
 
-pub use crate::conditions::CONDITION_TYPES;
+pub use crate::conditions::{CONDITION_TYPES, warning_of};
 pub use crate::gateway::releases::minor_version;
 pub use crate::ingress::live::ingress_of;
 pub use crate::inputs::parents::listener_set_of;

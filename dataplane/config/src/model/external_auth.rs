@@ -20,6 +20,10 @@ pub struct ExternalAuth {
     /// The largest request body, in bytes, that it is sent. Requests with a larger one are rejected. `None` sends no body.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_body: Option<u32>,
+    /// Whether it is a filter of a backendRef. Data planes of release 0.1.0 would ask the service without the request's body
+    /// there, and this field makes them refuse the rule instead.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub of_backend_ref: bool,
 }
 
 /// The protocol of an authorization service.
@@ -42,9 +46,39 @@ pub struct HttpAuthService {
     /// The request headers that it gets besides `Host`, `Content-Length` and `Authorization`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub request_headers: Vec<String>,
-    /// The headers of its response that the backend gets; all if there are none.
+    /// The headers of its response that the backend gets. If the list is empty, the backend gets none, and the request loses the
+    /// headers that the response names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub response_headers: Vec<String>,
+}
+
+impl HttpAuthService {
+    /// The headers that control a message or its connection, in lower case. Copying one from the service's response into the
+    /// request would allow request smuggling, so the Gateway API forbids them in `allowedResponseHeaders`.
+    pub const CONTROL_HEADERS: [&str; 15] = [
+        ":authority",
+        "authority",
+        "connection",
+        "content-length",
+        "expect",
+        "host",
+        "http2-settings",
+        "keep-alive",
+        "proxy-authenticate",
+        "proxy-authorization",
+        "proxy-connection",
+        "te",
+        "trailer",
+        "transfer-encoding",
+        "upgrade",
+    ];
+
+    /// Returns whether a name is one of [`Self::CONTROL_HEADERS`] in any spelling that a backend could take for it: in another
+    /// case, or with another sign in place of `-`, as in `Content_Length`.
+    pub fn is_control_header(name: &str) -> bool {
+        let fold = |byte: u8| if byte.is_ascii_alphanumeric() { byte.to_ascii_lowercase() } else { b'-' };
+        Self::CONTROL_HEADERS.iter().any(|control| control.bytes().map(fold).eq(name.bytes().map(fold)))
+    }
 }
 
 /// An authorization service that speaks gRPC. Names of headers are lower case.

@@ -14,17 +14,17 @@ use self::messages::{
     Address, AttributeContext, CheckRequest, CheckResponse, DeniedHttpResponse, HeaderValueOption,
     HttpRequest, OkHttpResponse, Peer, Request, SocketAddress, Timestamp, TlsSession,
 };
+use super::grpc_headers::{self, AddedResponseHeaders};
 use super::{FilteredRequest, names, query};
 use crate::codec::RequestHeader;
-use crate::codec::headers::is_hop_by_hop;
 use crate::codec::local_reply::LocalReply;
-use crate::codec::sanitize::{remove_header, set_header};
+use crate::codec::sanitize::remove_header;
 use crate::filters::callout::{Callout, CalloutResponse};
 use crate::filters::header_modifier::is_changeable;
 use crate::net::Inbound;
 
 #[expect(clippy::enum_variant_names, reason = "the names are those of Envoy's files")]
-mod messages {
+pub(super) mod messages {
     include!(concat!(env!("CARGO_MANIFEST_DIR"), "/proto/generated.rs"));
 }
 
@@ -36,21 +36,11 @@ pub(super) struct GrpcService {
     request_headers: Option<Vec<HeaderName>>,
 }
 
-/// Headers that services add to the response for the client, each with the id of the filter that has asked.
-#[derive(Clone, Debug, Default)]
-pub(super) struct AddedResponseHeaders(Vec<(usize, HeaderChange)>);
-
-#[derive(Clone, Debug)]
-struct HeaderChange {
-    name: HeaderName,
-    value: HeaderValue,
-    /// Whether the header is added to those of its name, instead of replacing them.
-    append: bool,
-}
-
 const PATH: &str = "/envoy.service.auth.v3.Authorization/Check";
 /// The length of what precedes a message of gRPC: a flag for compression, and the size in four bytes.
 const PREFIX: usize = 5;
+/// The header by which Envoy tells a service whether the body that it gets is cut short.
+const PARTIAL_BODY: HeaderName = HeaderName::from_static("x-envoy-auth-partial-body");
 
 impl GrpcService {
     pub(super) fn new(settings: &GrpcAuthService, backend: &BackendKey) -> Self {
@@ -86,18 +76,26 @@ impl GrpcService {
 
     fn http_request(&self, request: &FilteredRequest<'_>, body: Bytes) -> HttpRequest {
         let head = &*request.head;
-        let length = head.headers.get(header::CONTENT_LENGTH);
+        let size = size(head, &body);
+        let mut headers = self.headers(&head.headers);
+        // Policies that were written for Envoy read these, and one that denies some paths allows all of them if `:path` is missing.
+        headers.extend(pseudo_headers(request).map(|(name, value)| (name.to_owned(), value.to_owned())));
+        if !body.is_empty() && self.gets(&PARTIAL_BODY) {
+            headers.insert(PARTIAL_BODY.to_string(), "false".into());
+        }
+        // `body` is never left empty, or one invalid byte would hide the whole body from a policy that reads this field.
         let (body, raw_body) = match std::str::from_utf8(&body) {
             Ok(text) => (text.to_owned(), Bytes::new()),
-            Err(_) => (String::new(), body),
+            Err(_) => (text(&body), body),
         };
         HttpRequest {
+            id: fastrand::u64(..).to_string(),
             method: head.method.to_string(),
-            headers: self.headers(&head.headers),
+            headers,
             path: request.rewrites.path_and_query(head).to_owned(),
             host: request.rewrites.host(head).to_owned(),
             scheme: request.scheme.as_str().to_owned(),
-            size: length.and_then(|length| length.to_str().ok()?.parse().ok()).unwrap_or(-1),
+            size,
             protocol: match head.version {
                 Version::HTTP_2 => "HTTP/2",
                 Version::HTTP_10 => "HTTP/1.0",
@@ -109,14 +107,17 @@ impl GrpcService {
         }
     }
 
-    /// Returns the headers that the service gets, with the values of each name in one. `Host` has a field of its own.
+    /// Returns whether `allowedHeaders` lets the service see a header.
+    fn gets(&self, name: &HeaderName) -> bool {
+        self.request_headers.as_ref().is_none_or(|allowed| allowed.contains(name))
+    }
+
+    /// Returns the headers that the service gets, with the values of each name in one. `Host` is sent as `:authority`.
     fn headers(&self, headers: &HeaderMap) -> HashMap<String, String> {
-        let is_sent = |name: &&HeaderName| {
-            let allowed = self.request_headers.as_ref().is_none_or(|allowed| allowed.contains(name));
-            allowed && **name != header::HOST && !is_hop_by_hop(name)
-        };
+        let is_sent =
+            |name: &&HeaderName| self.gets(name) && **name != header::HOST && **name != PARTIAL_BODY;
         let join = |name: &HeaderName| {
-            let values = headers.get_all(name).iter().map(|value| String::from_utf8_lossy(value.as_bytes()));
+            let values = headers.get_all(name).iter().map(|value| text(value.as_bytes()));
             // RFC 9113 section 8.2.3: cookies are joined in another way than everything else.
             let separator = if *name == header::COOKIE { "; " } else { "," };
             (name.to_string(), values.collect::<Vec<_>>().join(separator))
@@ -125,18 +126,37 @@ impl GrpcService {
     }
 }
 
-impl AddedResponseHeaders {
-    /// Adds those that the filter `id` has asked for.
-    pub(super) fn apply(&self, id: usize, headers: &mut HeaderMap) {
-        for (_, HeaderChange { name, value, append }) in self.0.iter().filter(|(of, _)| *of == id) {
-            // Each Set-Cookie is a cookie of its own (RFC 6265 section 3): one does not replace those of the backend.
-            if *append || *name == header::SET_COOKIE {
-                headers.append(name, value.clone());
-            } else {
-                headers.insert(name, value.clone());
-            }
-        }
+/// Returns the pseudo-headers of a request, as the backend will get it.
+fn pseudo_headers<'a>(request: &'a FilteredRequest<'_>) -> [(&'static str, &'a str); 4] {
+    let head = &*request.head;
+    [
+        (":authority", request.rewrites.host(head)),
+        (":method", head.method.as_str()),
+        (":path", request.rewrites.path_and_query(head)),
+        (":scheme", request.scheme.as_str()),
+    ]
+}
+
+/// Returns the size of a request's body in bytes, or -1 if it is not known yet. `forwarded` is the body if the service gets it.
+fn size(head: &RequestHeader, forwarded: &Bytes) -> i64 {
+    if !forwarded.is_empty() {
+        return i64::try_from(forwarded.len()).unwrap_or(-1);
     }
+    match head.headers.get(header::CONTENT_LENGTH) {
+        Some(length) => length.to_str().ok().and_then(|length| length.parse().ok()).unwrap_or(-1),
+        None if head.version == Version::HTTP_2 || head.headers.contains_key(header::TRANSFER_ENCODING) => -1,
+        None => 0,
+    }
+}
+
+/// Returns bytes as a string of protobuf, with `!` for each byte that is not UTF-8, as Envoy does.
+fn text(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        text.push_str(chunk.valid());
+        text.extend(chunk.invalid().iter().map(|_| '!'));
+    }
+    text
 }
 
 /// Follows the decision that the filter `id` has asked for. Returns the service's response if it denies the request.
@@ -178,15 +198,15 @@ fn message(response: &CalloutResponse) -> Result<CheckResponse, String> {
 }
 
 fn allow(id: usize, allowed: OkHttpResponse, request: &mut FilteredRequest<'_>) -> Result<(), String> {
-    let set = allowed.headers.into_iter().map(change).collect::<Result<Vec<_>, _>>()?;
-    let added = allowed.response_headers_to_add.into_iter().map(change).collect::<Result<Vec<_>, _>>()?;
-    for HeaderChange { name, value, append } in set {
-        if append {
-            // Appending fails only for invalid names.
-            let _ = request.head.append_header(name, value);
-        } else {
-            set_header(request.head, &name, value);
-        }
+    // Some services return all headers that they got. A pseudo-header with the value that it has asks for no change.
+    let present = pseudo_headers(request);
+    let is_change = |option: &HeaderValueOption| {
+        option.header.as_ref().is_none_or(|it| !present.contains(&(it.key.as_str(), it.value.as_str())))
+    };
+    let set = grpc_headers::of_request(allowed.headers.into_iter().filter(is_change))?;
+    let added = grpc_headers::of_response(allowed.response_headers_to_add)?;
+    for change in set {
+        change.apply_to_request(request.head);
     }
     // OkHttpResponse.headers_to_remove: "If mentioned in headers_to_remove these special headers will be ignored."
     let removed = allowed.headers_to_remove.iter();
@@ -201,8 +221,7 @@ fn allow(id: usize, allowed: OkHttpResponse, request: &mut FilteredRequest<'_>) 
         let changed = query::changed(target, set, removed.iter().map(String::as_str));
         request.rewrites.path_and_query = Some(changed);
     }
-    let added = added.into_iter().map(|change| (id, change));
-    request.extensions.get_or_insert_default::<AddedResponseHeaders>().0.extend(added);
+    request.extensions.get_or_insert_default::<AddedResponseHeaders>().keep(id, added);
     Ok(())
 }
 
@@ -214,27 +233,12 @@ fn deny(denied: DeniedHttpResponse, request: &FilteredRequest<'_>) -> Result<Loc
         Some(status) if !status.is_informational() => status,
         _ => return Err(format!("the status of the denial is {code}")),
     };
-    let mut headers = HeaderMap::new();
-    // It is denied with or without those that cannot be sent.
-    for HeaderChange { name, value, .. } in
-        denied.headers.into_iter().filter_map(|option| change(option).ok())
-    {
-        headers.append(name, value);
+    let mut headers = grpc_headers::of_denial(denied.headers);
+    if !denied.body.is_empty() {
+        // As in Envoy. Without a type, a browser could take a body that quotes the request for HTML.
+        headers.entry(header::CONTENT_TYPE).or_insert(HeaderValue::from_static("text/plain"));
     }
     Ok(LocalReply::denied(status, headers, denied.body.into(), &request.head.headers))
-}
-
-/// Reads a header that the service wants to be sent. Fails if it cannot be: what the service has in mind would not happen.
-fn change(option: HeaderValueOption) -> Result<HeaderChange, String> {
-    let header = option.header.unwrap_or_default();
-    let value = if header.value.is_empty() { &header.raw_value[..] } else { header.value.as_bytes() };
-    let name = HeaderName::from_bytes(header.key.as_bytes()).ok().filter(is_changeable);
-    match (name, HeaderValue::from_bytes(value)) {
-        (Some(name), Ok(value)) => {
-            Ok(HeaderChange { name, value, append: option.append.is_some_and(|append| append.value) })
-        }
-        _ => Err(format!("the header {:?} cannot be set", header.key)),
-    }
 }
 
 fn peer(address: SocketAddr) -> Peer {

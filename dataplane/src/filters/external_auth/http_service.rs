@@ -1,24 +1,28 @@
 //! Authorization services that speak HTTP: they get a request like the client's, and allow it with the status 200.
 
 use bytes::Bytes;
-use http::{HeaderName, header};
+use http::{HeaderMap, HeaderName, header};
 use postern_config::HttpAuthService;
 
-use super::{FilteredRequest, names};
+use super::{FilteredRequest, cookies, names};
 use crate::codec::RequestHeader;
-use crate::codec::headers::is_hop_by_hop;
+use crate::codec::fault::Fault;
+use crate::codec::forwarding::is_forwarding_header;
+use crate::codec::headers::list;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::remove_header;
 use crate::filters::callout::{Callout, CalloutResponse};
-use crate::filters::header_modifier::is_changeable;
 
 #[derive(Debug)]
 pub(super) struct HttpService {
     path_prefix: String,
     /// Headers of the request that it gets.
     request_headers: Vec<HeaderName>,
-    /// Headers of its response that the backend gets; `None` stands for all.
-    response_headers: Option<Vec<HeaderName>>,
+    /// Headers of its response that the backend gets.
+    response_headers: Vec<HeaderName>,
+    /// Whether a control header is listed among them. Translation rejects that, but a configuration that an older release has
+    /// sent or saved may have one.
+    lists_control_header: bool,
 }
 
 impl HttpService {
@@ -33,8 +37,21 @@ impl HttpService {
         Self {
             path_prefix: settings.path_prefix.clone(),
             request_headers,
-            response_headers: names(&settings.response_headers),
+            response_headers: names(&settings.response_headers).unwrap_or_default(),
+            lists_control_header: settings
+                .response_headers
+                .iter()
+                .any(|it| HttpAuthService::is_control_header(it)),
         }
+    }
+
+    /// Fails if the Gateway API requires these settings to be rejected.
+    pub(super) fn check(&self) -> Result<(), Fault> {
+        if self.lists_control_header {
+            tracing::debug!("allowedResponseHeaders of an ExternalAuth lists a control header");
+            return Err(Fault::InvalidRule);
+        }
+        Ok(())
     }
 
     pub(super) fn request(&self, request: &FilteredRequest<'_>, body: Bytes) -> Callout {
@@ -59,13 +76,14 @@ impl HttpService {
         }
     }
 
-    /// Follows the service's decision. Returns its response if it denies the request.
+    /// Follows the decision that the filter `id` has asked for. Returns the service's response if it denies the request.
     ///
     /// HTTPExternalAuthFilter.protocol: "each backend must respond with a `200` status code in on a successful
     /// authorization. Any other code is considered an authorization failure." Redirects lead to login pages. What is neither
     /// that nor a client error is no decision that the client could act on.
     pub(super) fn decide(
         &self,
+        id: usize,
         response: CalloutResponse,
         request: &mut FilteredRequest<'_>,
     ) -> Result<Option<LocalReply>, String> {
@@ -75,13 +93,26 @@ impl HttpService {
             300..=499 => return Ok(Some(LocalReply::denied(status, headers, body, &request.head.headers))),
             _ => return Err(format!("the status is {status}, and only 200 allows a request")),
         }
-        let copied: Vec<HeaderName> = match &self.response_headers {
-            Some(names) => names.clone(),
-            None => headers.keys().filter(|name| !describes_response(name)).cloned().collect(),
-        };
-        for name in &copied {
+        // HTTPAuthConfig.allowedResponseHeaders: "Headers named by the authorization response's `Connection` header MUST also be
+        // rejected."
+        if !is_named_by_connection(&headers, &header::SET_COOKIE) {
+            let hidden = (!self.request_headers.contains(&header::COOKIE)).then_some(&request.head.headers);
+            cookies::keep(id, &headers, hidden, request.extensions);
+        }
+        if self.response_headers.is_empty() {
+            // "If this list is empty, then no headers are to be copied from the authorization response." Before v1.7.1 all were,
+            // so a backend may trust that the service has replaced them: it must not get the client's in their place.
+            for name in headers.keys().filter(|name| could_describe_client(name)) {
+                remove_header(request.head, name);
+            }
+        }
+        // All are removed first, since two names in the list may be spellings of each other.
+        for name in &self.response_headers {
             remove_header(request.head, name);
+        }
+        for name in self.response_headers.iter().filter(|name| !is_named_by_connection(&headers, name)) {
             for value in headers.get_all(name) {
+                // Appending fails only for invalid names.
                 let _ = request.head.append_header(name.clone(), value.clone());
             }
         }
@@ -89,12 +120,16 @@ impl HttpService {
     }
 }
 
-/// Returns whether a header is about the response that it stands in. HTTPAuthConfig.allowedResponseHeaders: "If this list is
-/// empty, then all headers from the authorization server except Authority or Host must be copied." That cannot mean those,
-/// since they would describe the client's body wrongly.
-fn describes_response(name: &HeaderName) -> bool {
-    !is_changeable(name)
-        || is_hop_by_hop(name)
-        || *name == header::VIA
+fn is_named_by_connection(headers: &HeaderMap, name: &HeaderName) -> bool {
+    let mut options = headers.get_all(header::CONNECTION).iter().flat_map(list);
+    options.any(|option| option.eq_ignore_ascii_case(name.as_str().as_bytes()))
+}
+
+/// Returns whether a header of the service's response could be meant for the backend. The others are about the response itself, and
+/// the request needs its own of these names, or they are forwarding headers, which the gateway has set.
+fn could_describe_client(name: &HeaderName) -> bool {
+    !(HttpAuthService::is_control_header(name.as_str())
         || name.as_str().starts_with("content-")
+        || [header::DATE, header::VIA].contains(name)
+        || is_forwarding_header(name))
 }

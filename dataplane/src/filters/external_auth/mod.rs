@@ -1,6 +1,8 @@
 //! ExternalAuth: asks an authorization service about each request. Only what it allows is forwarded: without an answer, or
 //! with one that cannot be followed to the letter, the request fails.
 
+mod cookies;
+mod grpc_headers;
 mod grpc_service;
 mod http_service;
 mod query;
@@ -10,7 +12,9 @@ use futures::future::BoxFuture;
 use http::HeaderName;
 use postern_config::{AppProtocol, AuthService};
 
-use self::grpc_service::{AddedResponseHeaders, GrpcService};
+pub(super) use self::cookies::keep_from_caches as keep_cookies_from_caches;
+use self::grpc_headers::AddedResponseHeaders;
+use self::grpc_service::GrpcService;
 use self::http_service::HttpService;
 use super::{FilterContext, FilteredRequest, FilteredResponse, HttpFilter};
 use crate::backend::BackendIndex;
@@ -61,7 +65,7 @@ impl ExternalAuth {
             None => fault.to_string(),
         })?;
         match &self.service {
-            Service::Http(service) => service.decide(response, request),
+            Service::Http(service) => service.decide(self.id(), response, request),
             Service::Grpc(_) => grpc_service::decide(self.id(), response, request),
         }
     }
@@ -89,6 +93,9 @@ impl HttpFilter for ExternalAuth {
             if self.max_body > 0 && context.body.len() > self.max_body {
                 return Err(Fault::BodyTooLarge);
             }
+            if let Service::Http(service) = &self.service {
+                service.check()?;
+            }
             self.ask(request, context).await.map_err(|error| {
                 self.log_failure(&context.backend(self.backend).name, &error);
                 Fault::Authorization(error)
@@ -104,10 +111,11 @@ impl HttpFilter for ExternalAuth {
         if let Some(added) = response.extensions.get::<AddedResponseHeaders>() {
             added.apply(self.id(), response.headers);
         }
+        cookies::add(self.id(), response);
     }
 
     fn changes_responses(&self) -> bool {
-        matches!(self.service, Service::Grpc(_))
+        true
     }
 
     /// The service may get them, and its answer may replace them.

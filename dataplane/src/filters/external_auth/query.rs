@@ -1,19 +1,28 @@
 //! Changes the query parameters of a request target.
 
 use std::borrow::Cow;
+use std::collections::{HashMap, HashSet};
 
 /// Returns a target without the parameters that are in `removed` or `set`, and with those of `set` at its end. All others keep
-/// their spelling and order.
+/// their spelling and order. As in Envoy, the last value in `set` of a name counts, and none if the name is in `removed`.
 pub(super) fn changed<'a>(
     target: &str,
     set: impl Iterator<Item = (&'a str, &'a str)> + Clone,
     removed: impl Iterator<Item = &'a str>,
 ) -> String {
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
-    let changed: Vec<Cow<'_, str>> =
-        removed.chain(set.clone().map(|(name, _)| name)).map(decoded_name).collect();
-    let kept = query.split('&').filter(|entry| !entry.is_empty() && !changed.contains(&decoded_name(entry)));
-    let set = set.map(|(name, value)| format!("{}={}", encoded(name), encoded(value)));
+    let removed: HashSet<Cow<'_, str>> = removed.map(decoded_name).collect();
+    let last: HashMap<Cow<'_, str>, usize> =
+        set.clone().enumerate().map(|(index, (name, _))| (decoded_name(name), index)).collect();
+    let kept = query.split('&').filter(|entry| {
+        let name = decoded_name(entry);
+        !entry.is_empty() && !removed.contains(&name) && !last.contains_key(&name)
+    });
+    let set = set.enumerate().filter(|(index, (name, _))| {
+        let name = decoded_name(name);
+        last.get(&name) == Some(index) && !removed.contains(&name)
+    });
+    let set = set.map(|(_, (name, value))| format!("{}={}", encoded(name), encoded(value)));
     let query: Vec<String> = kept.map(str::to_owned).chain(set).collect();
     if query.is_empty() { path.to_owned() } else { format!("{path}?{}", query.join("&")) }
 }
@@ -48,6 +57,8 @@ mod tests {
             ("/a?token=1&b=%20&t%6fken=2&token", &[], &["token"], "/a?b=%20"),
             ("/a?token=1", &[], &["token"], "/a"),
             ("/a?user=eve&b", &[("user", "a b&c%2F")], &[], "/a?b&user=a%20b%26c%2F"),
+            ("/a?user=eve", &[("user", "a"), ("b", "1"), ("user", "c")], &[], "/a?b=1&user=c"),
+            ("/a?user=eve&b", &[("user", "a")], &["user"], "/a?b"),
         ] {
             assert_eq!(changed(target, set.iter().copied(), removed.iter().copied()), expected, "{target}");
         }

@@ -7,11 +7,11 @@ use http::Request;
 use postern_dataplane_support::blocking::{Backend, Gateway, TIMEOUT, config, filtered, h2c};
 use serde_json::{Value, json};
 
-const ALLOWED: &str = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
-const GET: &str = "GET /a HTTP/1.1\r\nHost: a\r\n\r\n";
+pub const ALLOWED: &str = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+pub const GET: &str = "GET /a HTTP/1.1\r\nHost: a\r\n\r\n";
 
 /// Starts a service that gives every request the same answer.
-fn service(answer: &str) -> Backend {
+pub fn service(answer: &str) -> Backend {
     let answer = answer.to_owned();
     Backend::start(move |mut peer| {
         while peer.request().is_some() {
@@ -85,8 +85,8 @@ fn response_headers_of_the_service_replace_those_of_the_client() {
             json!(["x-user", "x-group", "x-admin"]),
             [&["alice"][..], &[], &["a", "b"], &[], &[], &["a"], &["text/html"]],
         ),
-        // Without a list, all are copied that are not about the response itself.
-        (json!([]), [&["alice"][..], &[], &["a", "b"], &["eve"], &["1"], &["b"], &["text/html"]]),
+        // Without a list, none is copied, and those of the client that the response names are removed.
+        (json!([]), [&[][..], &[], &[], &["eve"], &[], &["a"], &["text/html"]]),
     ] {
         let settings = json!({ "service": { "type": "http", "responseHeaders": listed } });
         let (gateway, backend) = guarded(auth.address(), settings);
@@ -142,6 +142,27 @@ fn options_request_for_the_whole_server_is_not_allowed_by_default() {
     let (gateway, backend) = guarded(auth.address(), json!({}));
     assert_eq!(gateway.ask("OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n").status, 403);
     assert!(backend.received().is_empty());
+}
+
+#[test]
+fn path_that_the_service_could_read_as_outside_of_the_prefix_is_rejected() {
+    let auth = service(ALLOWED);
+    let (gateway, _backend) =
+        guarded(auth.address(), json!({ "service": { "type": "http", "pathPrefix": "/check" } }));
+    for (path, status) in [
+        ("/..%2fping", 400),
+        ("/%2e%2e%5cping", 400),
+        ("/..;/ping", 400),
+        ("/admin/..%2f..%2fping", 400),
+        ("/a%2fb/..;/..;/ping", 400),
+        ("//..;a/ping", 400),
+        ("/../ping", 200),
+        ("/files/a%2fb", 200),
+        ("/a..b/...?to=/../..", 200),
+    ] {
+        assert_eq!(gateway.ask(&format!("GET {path} HTTP/1.1\r\nHost: a\r\n\r\n")).status, status, "{path}");
+    }
+    assert_eq!(auth.received().len(), 3);
 }
 
 #[test]

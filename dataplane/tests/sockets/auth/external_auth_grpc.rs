@@ -17,13 +17,17 @@ use self::messages::{
 use super::external_auth::guarded;
 
 #[expect(clippy::enum_variant_names, reason = "the names are those of Envoy's files")]
-mod messages {
+pub mod messages {
     include!("../../../proto/generated.rs");
 }
 
-fn header(key: &str, value: &str, append: bool) -> HeaderValueOption {
+pub fn header(key: &str, value: &str, append: bool) -> HeaderValueOption {
     let header = messages::HeaderValue { key: key.into(), value: value.into(), ..Default::default() };
-    HeaderValueOption { header: Some(header), append: append.then_some(BoolValue { value: true }) }
+    HeaderValueOption {
+        header: Some(header),
+        append: append.then_some(BoolValue { value: true }),
+        append_action: 0,
+    }
 }
 
 /// Answers a check as the first segment of the path says. What it was told comes back in the header `x-seen`.
@@ -82,7 +86,11 @@ fn decide(check: CheckRequest) -> Option<CheckResponse> {
     Some(CheckResponse { status, http_response })
 }
 
-async fn serve_checks(request: Request<h2::RecvStream>, mut respond: h2::server::SendResponse<Bytes>) {
+async fn serve_checks(
+    request: Request<h2::RecvStream>,
+    mut respond: h2::server::SendResponse<Bytes>,
+    decide: impl Fn(CheckRequest) -> Option<CheckResponse>,
+) {
     let is_check = request.uri().path() == "/envoy.service.auth.v3.Authorization/Check";
     let mut body = request.into_body();
     let mut message = Vec::new();
@@ -108,9 +116,19 @@ async fn serve_checks(request: Request<h2::RecvStream>, mut respond: h2::server:
 
 /// Starts a service over gRPC.
 fn service() -> (SocketAddr, Runtime) {
+    service_with(decide)
+}
+
+/// Starts a service over gRPC that decides by a function. A call fails where that returns `None`.
+pub fn service_with(
+    decide: impl Fn(CheckRequest) -> Option<CheckResponse> + Clone + Send + Sync + 'static,
+) -> (SocketAddr, Runtime) {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
     let runtime = runtime.expect("a runtime");
-    (runtime.block_on(h2c::serve(serve_checks)), runtime)
+    (
+        runtime.block_on(h2c::serve(move |request, respond| serve_checks(request, respond, decide.clone()))),
+        runtime,
+    )
 }
 
 /// Starts a gateway that asks a service over gRPC.
@@ -169,6 +187,7 @@ fn grpc_service_decides() {
         let answer = gateway.ask(&format!("GET /{path} HTTP/1.1\r\nHost: a\r\n\r\n"));
         assert_eq!(answer.status, status, "{path}");
         assert_eq!(answer.header("x-why"), (status == 401).then_some("rules"), "{path}");
+        assert!(status != 401 || answer.header("content-type") == Some("text/plain"), "{path}");
         assert!(body.is_none_or(|body| answer.body == body), "{path}: {}", answer.body);
     }
     assert_eq!(backend.received().len(), 1);

@@ -24,7 +24,7 @@ fn answering(answer: impl Into<String>) -> Backend {
 }
 
 fn ask(service: &str) -> Value {
-    json!({ "type": "externalAuth", "backend": service, "service": { "type": "http" } })
+    json!({ "type": "externalAuth", "backend": service, "service": { "type": "http", "responseHeaders": ["x-tenant"] } })
 }
 
 /// Builds a rule for requests that have this value in the header `x-tenant`.

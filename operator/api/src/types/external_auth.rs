@@ -27,6 +27,15 @@ pub struct ExternalAuthFilter {
     pub unknown: UnknownFields,
 }
 
+impl ExternalAuthFilter {
+    /// Returns whether it asks a service over HTTP and has no `allowedResponseHeaders`. Gateway API v1.7.0 copies all headers of
+    /// the service's response then, and v1.7.1 copies none.
+    pub fn lists_no_response_headers(&self) -> bool {
+        self.protocol == ExternalAuthProtocol::Http
+            && self.http.as_ref().is_none_or(|http| http.allowed_response_headers.is_empty())
+    }
+}
+
 open_enum! {
     /// The protocol of an authorization service.
     ExternalAuthProtocol {
@@ -59,7 +68,7 @@ pub struct HttpAuthConfig {
     /// The request headers that it gets besides `Host`, `Content-Length` and `Authorization`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_headers: Vec<String>,
-    /// The headers of its response that the backend gets; all by default.
+    /// The headers of its response that the backend gets; none by default.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_response_headers: Vec<String>,
     /// Fields of a newer API.

@@ -2,6 +2,7 @@
 
 mod certificates;
 mod expressions;
+mod external_auth;
 mod grants;
 mod hostnames;
 mod matches;
@@ -74,8 +75,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut findings = matches::check(&linted, &audited);
     findings.extend(ties::check(&linted, &audited));
-    let others: [fn(&Linted) -> Vec<Finding>; 4] =
-        [expressions::check, hostnames::check, certificates::check, grants::check];
+    let others: [fn(&Linted) -> Vec<Finding>; 5] =
+        [expressions::check, hostnames::check, certificates::check, grants::check, external_auth::check];
     findings.extend(others.iter().flat_map(|check| check(&linted)));
     findings.retain(|finding| args.origin.shows(&finding.namespace));
     output::print(args.output, || &findings, || text(&findings))?;

@@ -2,11 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use postern_api::types::{ExternalAuthFilter, ExternalAuthProtocol, GrpcAuthConfig, HttpAuthConfig};
+use postern_api::types::{
+    ExternalAuthFilter, ExternalAuthProtocol, GrpcAuthConfig, HttpAuthConfig, HttpFilter,
+};
 use postern_config::routing::path;
 use postern_config::{AppProtocol, AuthService, ExternalAuth, GrpcAuthService, HttpAuthService};
 
-use super::{Context, is_framing, known, path_text, unsupported};
+use super::{Context, Position, known, path_text, unsupported};
 use crate::refusal::Refusal;
 
 /// The largest `forwardBody.maxSize`. A data plane holds that much in memory for each request that waits for a decision.
@@ -36,14 +38,34 @@ pub(super) fn translate(wanted: &ExternalAuthFilter, context: &Context<'_>) -> R
     let (backend, app_protocol) = (context.backend)(&wanted.backend_ref)?;
     // gRPC needs HTTP/2, whatever the Service says.
     let protocol = if let AuthService::Grpc(_) = service { AppProtocol::H2c } else { app_protocol };
-    Ok(ExternalAuth { backend, protocol, service, max_body: max_body(wanted)? })
+    let of_backend_ref = context.position == Position::Backend;
+    Ok(ExternalAuth { backend, protocol, service, max_body: max_body(wanted)?, of_backend_ref })
+}
+
+/// Returns whether one of the filters is an ExternalAuth whose backend gets no header of the service, because it lists none.
+pub(crate) fn lacks_response_headers(filters: &[HttpFilter]) -> bool {
+    filters
+        .iter()
+        .filter_map(|filter| filter.external_auth.as_ref())
+        .any(|auth| auth.lists_no_response_headers())
+}
+
+/// Returns the warning about such filters. `place` says where they are, as in "rule 1".
+pub(crate) fn response_headers_warning(place: &str) -> String {
+    format!(
+        "an ExternalAuth of {place} has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization \
+         service's response is copied into the request: list the headers that backends need"
+    )
 }
 
 fn http(settings: &HttpAuthConfig) -> Result<HttpAuthService, Refusal> {
     known(&settings.unknown)?;
     let prefix = path_text(settings.path.as_deref().unwrap_or_default())?;
-    let response_headers = names(&settings.allowed_response_headers)?;
-    if let Some(name) = response_headers.iter().find(|name| is_framing(name)) {
+    let listed = &settings.allowed_response_headers;
+    // HTTPAuthConfig.allowedResponseHeaders: "In order to prevent request smuggling, configuration MUST be rejected if any of the
+    // following control headers are listed". Objects that were stored before upstream's admission policy can have them.
+    if let Some(name) = listed.iter().find(|name| HttpAuthService::is_control_header(name)) {
+        let name = name.to_ascii_lowercase();
         return unsupported(format!(
             "the backend cannot get the header `{name}` of an authorization service: remove it from `allowedResponseHeaders`"
         ));
@@ -51,7 +73,7 @@ fn http(settings: &HttpAuthConfig) -> Result<HttpAuthService, Refusal> {
     Ok(HttpAuthService {
         path_prefix: path::normalize(&prefix).trim_end_matches('/').to_owned(),
         request_headers: names(&settings.allowed_headers)?,
-        response_headers,
+        response_headers: names(listed)?,
     })
 }
 
@@ -79,5 +101,27 @@ fn max_body(wanted: &ExternalAuthFilter) -> Result<Option<u32>, Refusal> {
         size => unsupported(format!(
             "an authorization service cannot get bodies of {size} bytes: set `forwardBody.maxSize` to {MAX_BODY} at most"
         )),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_control_header_is_rejected_in_any_spelling() {
+        let listing = |name: &str| {
+            http(&HttpAuthConfig { allowed_response_headers: vec![name.into()], ..HttpAuthConfig::default() })
+        };
+        let names = "Content-Length Transfer-Encoding TE Connection Keep-Alive Upgrade Proxy-Connection Trailer HTTP2-Settings \
+                     Expect Host Authority :authority Proxy-Authenticate Proxy-Authorization Transfer_Encoding";
+        for name in names.split(' ') {
+            let refusal = listing(name).expect_err(name);
+            assert!(
+                refusal.message.contains("remove it from `allowedResponseHeaders`"),
+                "{name}: {refusal:?}"
+            );
+        }
+        assert!(listing("Authorization").is_ok());
     }
 }

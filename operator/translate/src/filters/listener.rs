@@ -3,7 +3,7 @@
 use postern_api::types::{FilterType, Listener};
 use postern_config::{Filter, RouteKind};
 
-use super::{Context, Position, Problem, Resolve, one};
+use super::{Context, Position, Problem, Resolve, lacks_response_headers, one, response_headers_warning};
 use crate::refusal::{Reason, Refusal};
 
 /// The filters of a listener, in order, and what is wrong with them.
@@ -15,14 +15,17 @@ pub(crate) struct PreRoutingFilters {
     pub(crate) refusal: Option<Refusal>,
     /// Why a reference cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
+    /// What is valid, but may not do what its author expects.
+    pub(crate) warning: Option<String>,
 }
 
 /// Translates the filters of a listener. Each is what it is in a rule of an HTTPRoute, and may be there several times.
 pub(crate) fn of_listener(spec: &Listener, backend: &Resolve<'_>) -> PreRoutingFilters {
     let context = Context { position: Position::Rule, route: RouteKind::Http, matches: &[], backend };
     let mut translated = PreRoutingFilters::default();
-    let wanted = spec.filters.iter().flat_map(|filters| &filters.requests);
-    for (index, filter) in wanted.enumerate() {
+    let wanted = spec.filters.as_ref().map_or(&[][..], |filters| &filters.requests);
+    translated.warning = lacks_response_headers(wanted).then(|| response_headers_warning("the listener"));
+    for (index, filter) in wanted.iter().enumerate() {
         let because =
             |reason: Reason, why: &str| reason.because(format!("`filters.requests[{index}]`: {why}"));
         if filter.kind != FilterType::ExternalAuth {

@@ -6,6 +6,7 @@ mod listener;
 
 use std::collections::BTreeSet;
 
+pub(crate) use external_auth::{lacks_response_headers, response_headers_warning};
 pub(crate) use header_modifier::is_framing;
 pub(crate) use listener::{PreRoutingFilters, of_listener};
 use postern_api::types::{
@@ -126,7 +127,7 @@ fn one(filter: &HttpFilter, context: &Context<'_>) -> Result<Filter, Problem> {
         FilterType::RequestMirror => {
             mirror(filter.request_mirror.as_ref().ok_or_else(missing)?, context).map(Filter::RequestMirror)?
         }
-        FilterType::ExternalAuth if http && position == Position::Rule => {
+        FilterType::ExternalAuth if http => {
             let settings = filter.external_auth.as_ref().ok_or_else(missing)?;
             Filter::ExternalAuth(external_auth::translate(settings, context)?)
         }

@@ -15,7 +15,7 @@ use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Absence, Channel, Claim};
 
 /// The features that we support, as the conformance suite names them, in ascending order. A name is here when its test
-/// passes.
+/// passes: that of the suite, or our own where the suite has none.
 const SUPPORTED_FEATURES: &[&str] = &[
     "BackendTLSPolicy",
     "BackendTLSPolicySANValidation",
@@ -48,6 +48,9 @@ const SUPPORTED_FEATURES: &[&str] = &[
     "HTTPRouteBackendURLRewrite",
     "HTTPRouteCORS",
     "HTTPRouteDestinationPortMatching",
+    "HTTPRouteExternalAuth",
+    "HTTPRouteExternalAuthForwardBody",
+    "HTTPRouteExternalAuthHTTP",
     "HTTPRouteHostRewrite",
     "HTTPRouteMethodMatching",
     "HTTPRouteNamedRouteRule",
@@ -79,6 +82,9 @@ const EXPERIMENTAL_FEATURES: &[&str] = &[
     "GatewayAddressRoutability",
     "GatewayAddressRoutabilityCluster",
     "GatewayListenerFilters",
+    "HTTPRouteExternalAuth",
+    "HTTPRouteExternalAuthForwardBody",
+    "HTTPRouteExternalAuthHTTP",
 ];
 
 /// Returns the features that users of a cluster can have. One that has the name of a kind needs that kind.

@@ -49,6 +49,8 @@ pub(crate) struct OurListener {
     pub(crate) filters: Vec<Filter>,
     /// What its `tls.options` ask for.
     pub(crate) options: TlsOptions,
+    /// What is valid, but may not do what its author expects.
+    pub(crate) warning: Option<String>,
     /// Whose hostnames overlap with this one's on the same port, under TLS: "listener `a`".
     pub(crate) overlap: Option<String>,
 }
@@ -79,7 +81,7 @@ pub(crate) fn resolve(
         let (namespaces, bad_namespaces) = split(namespaces, AllowedNamespaces::None);
         let clients = clients.get(&spec.port).filter(|_| spec.protocol == ProtocolType::Https);
         let untrusted = clients.and_then(|clients| clients.validation.as_ref().err()).cloned();
-        let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter } =
+        let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter, warning } =
             filters::of_listener(spec, &|reference| backend::resolve(inputs, from, reference));
         let insecure = unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter);
         let (options, bad_option) = split(tls_options::read(spec), TlsOptions::default());
@@ -123,6 +125,7 @@ pub(crate) fn resolve(
             authorities: clients.map(|clients| clients.authorities.found.clone()).unwrap_or_default(),
             filters,
             options,
+            warning,
             overlap: None,
         })
     });

@@ -5,7 +5,7 @@ use postern_api::types::{Condition, ConditionStatus, ParentStatus, RouteStatus};
 
 use super::attach::ParentResult;
 use super::rules::{Rules, numbered};
-use crate::conditions::{ConditionType, Conditions};
+use crate::conditions::{ConditionType, Conditions, with_warning};
 use crate::inputs::parents::ParentKey;
 use crate::refusal::{Reason, Refusal, sentence};
 
@@ -45,7 +45,7 @@ fn entry(controller: &str, route: &AnyRoute<'_>, parent: &ParentResult, rules: &
         refusal.as_ref(),
         ConditionType::Accepted,
         Reason::Accepted,
-        "the route is attached",
+        with_warning("the route is attached", rules.warning().as_deref()),
     );
     // "This condition MUST NOT be set if a Route is fully valid, fully invalid, or not accepted."
     let conditions = if accepted && !rules.rejected.is_empty() {

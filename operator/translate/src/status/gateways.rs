@@ -8,7 +8,7 @@ use postern_api::types::{
 };
 use postern_config::ObjectKey;
 
-use crate::conditions::{ConditionType, Conditions};
+use crate::conditions::{ConditionType, Conditions, with_warning};
 use crate::gateway::listeners::OurListener;
 use crate::gateway::{OurGateway, clients};
 use crate::inputs::parents::{AttachedRoutes, Exposure};
@@ -232,8 +232,9 @@ pub(super) fn entry(
     not_programmed: Option<&Refusal>,
     attached_routes: i32,
 ) -> ListenerStatus {
+    let valid = with_warning("the listener is valid", listener.warning.as_deref());
     let conditions = Conditions::new(metadata)
-        .unless(listener.refusal.as_ref(), ConditionType::Accepted, Reason::Accepted, "the listener is valid")
+        .unless(listener.refusal.as_ref(), ConditionType::Accepted, Reason::Accepted, valid)
         .unless(
             not_programmed,
             ConditionType::Programmed,

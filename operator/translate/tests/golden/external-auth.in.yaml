@@ -63,7 +63,31 @@ spec:
     backendRefs:
     - name: v1
       port: 8080
-      filters: [{type: ExternalAuth, externalAuth: {protocol: HTTP, backendRef: {name: auth, port: 80}, http: {}}}]
+      filters:
+      - {type: ExternalAuth, externalAuth: {protocol: HTTP, backendRef: {name: auth, port: 80}, http: {allowedResponseHeaders: [Expect]}}}
+---
+# Without allowedResponseHeaders, a route is accepted with a warning. A backendRef can have the filter, too.
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: warned, namespace: infra}
+spec:
+  parentRefs: [{name: web}]
+  hostnames: [warned.example.com]
+  rules:
+  - matches: [{path: {value: /rule}}]
+    filters: [{type: ExternalAuth, externalAuth: {protocol: HTTP, backendRef: {name: auth, port: 80}, http: {}}}]
+    backendRefs: [{name: v1, port: 8080}]
+  - matches: [{path: {value: /backend}}]
+    backendRefs:
+    - name: v1
+      port: 8080
+      filters:
+      - {type: ExternalAuth, externalAuth: {protocol: HTTP, backendRef: {name: auth, port: 80}, http: {}, forwardBody: {maxSize: 10}}}
+  - matches: [{path: {value: /missing}}]
+    backendRefs:
+    - name: v1
+      port: 8080
+      filters: [{type: ExternalAuth, externalAuth: {protocol: HTTP, backendRef: {name: nobody, port: 80}, http: {}}}]
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: ReferenceGrant

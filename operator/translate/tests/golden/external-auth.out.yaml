@@ -135,7 +135,7 @@ configs:
               type: PathPrefix
               value: /4
         - action:
-            message: "The filter ExternalAuth has no place in a backendRef: remove it"
+            message: "The backend cannot get the header `expect` of an authorization service: remove it from `allowedResponseHeaders`"
             reason: UnsupportedValue
             type: fail
           index: 5
@@ -143,6 +143,62 @@ configs:
           - path:
               type: PathPrefix
               value: /5
+      HTTPRoute/infra/warned:
+        attachments:
+        - hostnames:
+          - warned.example.com
+          listener: http
+        created: 0
+        rules:
+        - action:
+            backends:
+            - protocol: http1
+              target:
+                backend: infra/v1:8080
+              weight: 1
+            filters:
+            - backend: infra/auth:80
+              protocol: http1
+              service:
+                type: http
+              type: externalAuth
+            timeouts: {}
+            type: forward
+          index: 0
+          matches:
+          - path:
+              type: PathPrefix
+              value: /rule
+        - action:
+            backends:
+            - filters:
+              - backend: infra/auth:80
+                maxBody: 10
+                ofBackendRef: true
+                protocol: http1
+                service:
+                  type: http
+                type: externalAuth
+              protocol: http1
+              target:
+                backend: infra/v1:8080
+              weight: 1
+            timeouts: {}
+            type: forward
+          index: 1
+          matches:
+          - path:
+              type: PathPrefix
+              value: /backend
+        - action:
+            message: "Service `infra/nobody` does not exist: create it"
+            reason: BackendNotFound
+            type: fail
+          index: 2
+          matches:
+          - path:
+              type: PathPrefix
+              value: /missing
 gateways:
   infra/web:
     addresses: "127.0.0.1"
@@ -152,7 +208,7 @@ gateways:
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
-        attachedRoutes: 1
+        attachedRoutes: 2
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
@@ -167,6 +223,11 @@ httpRoutes:
     parent: Gateway infra/web
   infra/refused:
   - conditions:
-      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: An authorization service cannot get bodies of 4194305 bytes: set `forwardBody.maxSize` to 4194304 at most; rule 1: The backend cannot get the header `host` of an authorization service: remove it from `allowedResponseHeaders`; rule 2: `x y` cannot be the name of a header: use letters, digits and `-`; rule 3: An ExternalAuth of protocol HTTP has settings of the other protocol: remove them; rule 4: The protocol `Telepathy` of an ExternalAuth is not supported: use HTTP or GRPC; rule 5: The filter ExternalAuth has no place in a backendRef: remove it"
+      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: An authorization service cannot get bodies of 4194305 bytes: set `forwardBody.maxSize` to 4194304 at most; rule 1: The backend cannot get the header `host` of an authorization service: remove it from `allowedResponseHeaders`; rule 2: `x y` cannot be the name of a header: use letters, digits and `-`; rule 3: An ExternalAuth of protocol HTTP has settings of the other protocol: remove them; rule 4: The protocol `Telepathy` of an ExternalAuth is not supported: use HTTP or GRPC; rule 5: The backend cannot get the header `expect` of an authorization service: remove it from `allowedResponseHeaders`"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    parent: Gateway infra/web
+  infra/warned:
+  - conditions:
+      Accepted: "True/Accepted: The route is attached. Warning: an ExternalAuth of rules 0, 1 has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
+      ResolvedRefs: "False/BackendNotFound: Rule 2: Service `infra/nobody` does not exist: create it"
     parent: Gateway infra/web

@@ -81,7 +81,7 @@ gateways:
       another-kind:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: A filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: The backend `auth` is a Oracle of group `example.com`: only core Services and XBackends are supported"
@@ -113,7 +113,7 @@ gateways:
       missing:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: A filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[1]`: Service `infra/nobody` does not exist: create it"
@@ -129,7 +129,7 @@ gateways:
       not-granted:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: A filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs"
           ResolvedRefs: "False/RefNotPermitted: `filters.requests[0]`: Service `other/auth` is in another namespace: let a ReferenceGrant in namespace `other` allow Gateways of namespace `infra` to refer to it"

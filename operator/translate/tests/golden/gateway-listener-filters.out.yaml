@@ -84,7 +84,7 @@ listenerSets:
       https:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: Data planes serve the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `team/cert` is valid until 2036-01-01T00:00:00Z"

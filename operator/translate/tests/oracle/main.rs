@@ -14,6 +14,7 @@ mod admission;
 mod fields;
 mod mutate;
 mod own;
+mod policy;
 mod sample;
 mod schema;
 mod seeds;
@@ -63,6 +64,23 @@ fn our_verdict_on_mutations_is_the_oracles() {
         tally.compare(&server, &object, what);
     }
     tally.finish();
+}
+
+/// The admission policy is all that refuses these: the CRDs take any string.
+#[test]
+fn our_verdict_on_allowed_response_headers_is_that_of_the_admission_policy() {
+    let server = Server::upstream();
+    let long = ["a".repeat(256), "a".repeat(257)];
+    let control = postern_config::HttpAuthService::CONTROL_HEADERS.map(str::to_uppercase);
+    let refused = control.iter().map(String::as_str).chain(["", "a b", ":path", "ä", &long[1]]);
+    let taken = ["X-User", "Content_Length", "Authorization", "Set-Cookie", &long[0]];
+    for (name, is_valid) in refused.map(|name| (name, false)).chain(taken.map(|name| (name, true))) {
+        for object in seeds::with_response_header(name) {
+            let refusals = server.refusals(&object);
+            assert_eq!(refusals.is_empty(), is_valid, "the oracle, {name:?}: {refusals:?}\n{object}");
+            assert_eq!(manifest::validate(&object).is_empty(), is_valid, "we, {name:?}\n{object}");
+        }
+    }
 }
 
 #[test]
@@ -122,6 +140,29 @@ fn every_property_of_the_crds_is_in_our_types_or_on_the_list() {
         found, expected,
         "properties that are not read into a type of ours, and the list of them in fields.rs"
     );
+}
+
+/// v1.7.1 changes no schema, so nothing else here could show what it requires.
+#[test]
+fn changes_of_type_comments_are_shown() {
+    let changes = |old, new| {
+        let output =
+            std::process::Command::new("../../crds/changes").args([old, new]).output().expect("it runs");
+        (output.status.code(), String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8"))
+    };
+    let (code, text) = changes("v1.7.0", "v1.7.1");
+    assert_eq!(code, Some(1), "{text}");
+    for part in [
+        "apis/v1 HTTPAuthConfig.AllowedResponseHeaders\n",
+        "  + If this list is empty, then no headers are to be copied from the authorization response.\n",
+        "_vap_externalauthheaders.yaml (added)\n",
+        "pkg/features SupportHTTPRouteExternalAuthHTTP (added)\n",
+        "\n7 of ",
+    ] {
+        assert!(text.contains(part), "{part:?} is missing:\n{text}");
+    }
+    assert_eq!(changes("v1.7.1", "v1.7.1").0, Some(0));
+    assert_eq!(changes("v1.7.1", "latest").0, Some(2));
 }
 
 fn is_version_read(object: &Value) -> bool {

@@ -103,6 +103,19 @@ pub fn wrong() -> Vec<(&'static str, Value)> {
     edits.into_iter().map(|(what, kind, place, value)| (what, edited(kind, place, value))).collect()
 }
 
+/// Objects whose ExternalAuth lists a name in `allowedResponseHeaders`, one for each place where the filter can be.
+pub fn with_response_header(name: &str) -> [Value; 4] {
+    let filters = json!([{ "type": "ExternalAuth", "externalAuth": { "protocol": "HTTP",
+        "backendRef": { "name": "a", "port": 80 }, "http": { "allowedResponseHeaders": ["X-A", name] } } }]);
+    let backend_refs = json!([{ "name": "a", "port": 80, "filters": filters }]);
+    [
+        edited("HTTPRoute", "/spec/rules", json!([{ "filters": filters }])),
+        edited("HTTPRoute", "/spec/rules", json!([{ "backendRefs": backend_refs }])),
+        edited("Gateway", "/spec/listeners/0/filters", json!({ "requests": filters })),
+        edited("ListenerSet", "/spec/listeners/0/filters", json!({ "requests": filters })),
+    ]
+}
+
 fn edited(kind: &str, place: &str, value: Value) -> Value {
     let mut object =
         ours().into_iter().find(|object| object["kind"] == kind).expect("seeds.yaml has each kind");

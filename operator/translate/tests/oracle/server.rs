@@ -1,8 +1,8 @@
 //! What the API server would say of an object, by upstream's CRDs: the oracle.
 //!
 //! The order is the API server's: nulls are pruned, defaults are set, unknown fields are refused (`fieldValidation: Strict`,
-//! what kubectl asks for), then the schema, the lists' keys, and last the CEL rules. `status` is dropped first: it is a
-//! subresource, and a write to the object does not touch it.
+//! what kubectl asks for), then the schema, the lists' keys, the CEL rules, and last the admission policies.
+//! `status` is dropped first: it is a subresource, and a write to the object does not touch it.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,13 @@ use postern_translate_support::jsonschema;
 use postern_translate_support::kube_cel::{self, CompiledSchema, Validator, compile_schema};
 use serde_json::{Map, Value};
 
+use crate::policy::{self, Policy};
 use crate::{seeds, upstream};
 
 /// The served versions of the CRDs of one channel.
 pub struct Server {
     versions: BTreeMap<(String, String), Version>,
+    policies: Vec<Policy>,
 }
 
 /// One served version of a kind.
@@ -48,7 +50,7 @@ impl Server {
                 );
             }
         }
-        Self { versions }
+        Self { versions, policies: policy::upstream() }
     }
 
     /// Compiles the schema of our own kind, as its CRD has it.
@@ -62,7 +64,7 @@ impl Server {
         for (field, of_type) in [("apiVersion", "string"), ("kind", "string"), ("metadata", "object")] {
             schema["properties"][field]["type"] = of_type.into();
         }
-        Self { versions: [((api_version, kind), Version::new(&schema))].into() }
+        Self { versions: [((api_version, kind), Version::new(&schema))].into(), policies: Vec::new() }
     }
 
     /// All versions, by apiVersion and kind.
@@ -83,7 +85,7 @@ impl Server {
     /// What is wrong with an object, as `path: message`. Empty when it would be taken.
     pub fn refusals(&self, object: &Value) -> Vec<String> {
         match self.version(object) {
-            Some(version) => version.refusals(object),
+            Some(version) => version.refusals(object, &self.policies),
             None => vec![format!("kind: no served version of {} {}", object["apiVersion"], object["kind"])],
         }
     }
@@ -106,7 +108,7 @@ impl Version {
         Self { whole, schema, json, cel }
     }
 
-    fn refusals(&self, object: &Value) -> Vec<String> {
+    fn refusals(&self, object: &Value, policies: &[Policy]) -> Vec<String> {
         let mut object = object.clone();
         if let Some(fields) = object.as_object_mut() {
             fields.remove("status");
@@ -128,6 +130,9 @@ impl Version {
             && let Err(errors) = Validator::new().validate_compiled(&self.cel, &object, None)
         {
             found.extend(errors.iter().map(|e| format!("{}: {}", e.field_path, e.message)));
+        }
+        if found.is_empty() {
+            found.extend(policies.iter().flat_map(|policy| policy.denials(&object)));
         }
         found
     }

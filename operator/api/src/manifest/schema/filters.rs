@@ -1,5 +1,7 @@
 //! Filters of HTTPRoutes, GRPCRoutes and listeners.
 
+use postern_config::HttpAuthService;
+
 use super::pattern::{ORIGIN, PATH};
 use super::references::{backend, fraction, header_name, local_object, port, precise_hostname};
 use super::rules::{WithinField, duplicates, violated, violating_items};
@@ -222,12 +224,26 @@ fn wildcard_with_others(list: &super::Node) -> Vec<super::RelativePath> {
     violating_items(list, |_, item| list.as_items().len() > 1 && item.as_text() == Some("*"))
 }
 
+/// Upstream states these constraints in the admission policy `external-auth-headers`, which is installed with the CRDs.
+fn allowed_response_headers() -> Schema {
+    list(header_name())
+        .max(64)
+        .set()
+        .rule("allowedResponseHeaders must not list control headers", |names| {
+            violating_items(names, |_, name| {
+                let name = name.as_text().unwrap_or_default();
+                HttpAuthService::CONTROL_HEADERS.iter().any(|control| control.eq_ignore_ascii_case(name))
+            })
+        })
+        .hint("remove it: copying this header into the request would allow request smuggling")
+}
+
 fn external_auth() -> Schema {
     let names = || list(string()).max(64).set();
     let http: [Field; 3] = [
         optional("path", string().max(1024).pattern(&PATH)),
         optional("allowedHeaders", names()),
-        optional("allowedResponseHeaders", names()),
+        optional("allowedResponseHeaders", allowed_response_headers()),
     ];
     object([
         required("backendRef", backend()),

@@ -29,6 +29,7 @@ const COOKIE: &str =
     "requests of a client go to any pod: add sessionPersistence (experimental channel) to the rules";
 const ERRORS: &str = "errors of backends reach clients as they are";
 const EXTERNAL_AUTH: &str = "put an ExternalAuth filter (experimental channel) into the rules";
+const EXTERNAL_AUTH_HEADERS: &str = "list them in http.allowedResponseHeaders of an ExternalAuth filter (experimental channel), which copies no others";
 const FIREWALL: &str = "put a firewall in front of the Service";
 const LIMIT: &str = "limit requests in front of the Gateway, or in the backend";
 const MIRROR: &str = "requests are not copied: put a RequestMirror filter into the rules";
@@ -56,7 +57,7 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("auth-proxy-set-headers", Unsupported(EXTERNAL_AUTH)),
     ("auth-realm", Unsupported(AUTH)),
     ("auth-request-redirect", Unsupported(EXTERNAL_AUTH)),
-    ("auth-response-headers", Unsupported(EXTERNAL_AUTH)),
+    ("auth-response-headers", Unsupported(EXTERNAL_AUTH_HEADERS)),
     ("auth-secret", Unsupported(AUTH)),
     ("auth-secret-type", Unsupported(AUTH)),
     ("auth-signin", Unsupported(EXTERNAL_AUTH)),

@@ -28,6 +28,8 @@ pub(crate) struct Rules {
     pub(crate) rejected: Vec<(usize, Refusal)>,
     /// References that cannot or may not be followed, by index of the rule.
     pub(crate) unresolved: Vec<(usize, Refusal)>,
+    /// The indexes of the served rules that have an ExternalAuth without `allowedResponseHeaders`.
+    without_response_headers: Vec<usize>,
 }
 
 /// Rules as data planes get them, in the order of the object.
@@ -85,7 +87,17 @@ impl ServedRules {
 
 impl Rules {
     fn new(served: ServedRules) -> Self {
-        Self { served, rejected: Vec::new(), unresolved: Vec::new() }
+        Self { served, rejected: Vec::new(), unresolved: Vec::new(), without_response_headers: Vec::new() }
+    }
+
+    /// Returns what is valid in the rules, but may not do what their author expects.
+    pub(crate) fn warning(&self) -> Option<String> {
+        let place = match self.without_response_headers.as_slice() {
+            [] => return None,
+            [index] => format!("rule {index}"),
+            indexes => format!("rules {}", Vec::from_iter(indexes.iter().map(usize::to_string)).join(", ")),
+        };
+        Some(filters::response_headers_warning(&place))
     }
 
     /// Returns why no parent accepts the route, if all of its rules are rejected.
@@ -191,6 +203,10 @@ impl RuleDraft<'_> {
                 filters,
                 session_persistence: session_persistence.clone(),
             });
+        }
+        let mut all_filters = wanted_backends.iter().map(|it| &it.filters[..]).chain([wanted_filters]);
+        if self.refusals.is_empty() && all_filters.any(filters::lacks_response_headers) {
+            rules.without_response_headers.push(self.index);
         }
         let action = match self.refusals.first() {
             Some(refusal) => RuleAction::Fail(refusal.into()),

@@ -228,6 +228,12 @@ pub const HTTP_RULES: &[Broken] = &[
         "protocol must be 'HTTP' when http is set",
     ),
     (
+        "filters:\n- type: ExternalAuth\n  externalAuth: {protocol: HTTP, http: {allowedResponseHeaders: [A, Expect]}, backendRef: {name: a, port: 1}}",
+        9,
+        "filters[0].externalAuth.http.allowedResponseHeaders[1]",
+        "allowedResponseHeaders must not list control headers",
+    ),
+    (
         "timeouts:\n  request: 1s500ms\n  backendRequest: 1501ms",
         9,
         "timeouts.backendRequest",

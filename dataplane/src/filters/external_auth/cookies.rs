@@ -1,0 +1,59 @@
+//! Cookies that an HTTP authorization service sets when it allows a request, as oauth2-proxy does to refresh a session.
+
+use http::{Extensions, HeaderMap, HeaderValue, header};
+
+use crate::codec::headers::list;
+use crate::filters::FilteredResponse;
+
+/// The `Set-Cookie` values for the client, each with the id of the filter whose service has sent it.
+#[derive(Clone, Debug, Default)]
+struct ServiceCookies(Vec<(usize, HeaderValue)>);
+
+/// Keeps the cookies of a service's response for the response to the client.
+///
+/// `hidden` are the headers of the request if the service did not get its cookies. Such a service takes every client for a new one,
+/// and its framework may start a session each time. Its cookies do not replace those that the client has, since the backend may use
+/// the same name, such as `JSESSIONID`.
+pub(super) fn keep(id: usize, response: &HeaderMap, hidden: Option<&HeaderMap>, extensions: &mut Extensions) {
+    for cookie in response.get_all(header::SET_COOKIE) {
+        if !hidden.is_some_and(|request| has_cookie(request, name(cookie.as_bytes()))) {
+            extensions.get_or_insert_default::<ServiceCookies>().0.push((id, cookie.clone()));
+        }
+    }
+}
+
+/// Adds the cookies that the filter `id` has kept. A response to a fault gets them too: the service may have used up a refresh
+/// token, and the client's old cookie would be worthless.
+pub(super) fn add(id: usize, response: &mut FilteredResponse<'_>) {
+    let Some(ServiceCookies(cookies)) = response.extensions.get() else { return };
+    let ours = cookies.iter().filter(|(of, _)| *of == id).map(|(_, cookie)| cookie);
+    // Of two cookies with one name, a client keeps the later. That is the backend's, so that a logout is not undone.
+    let all = Vec::from_iter(ours.chain(response.headers.get_all(header::SET_COOKIE)).cloned());
+    response.headers.remove(header::SET_COOKIE);
+    for cookie in all {
+        response.headers.append(header::SET_COOKIE, cookie);
+    }
+}
+
+/// Keeps shared caches from giving the cookies of a service to other clients (RFC 9111 section 7.3). The backend does not know of
+/// them, and may have declared its response public. This runs after all filters, since a header modifier may set `Cache-Control`.
+pub(in crate::filters) fn keep_from_caches(response: &mut FilteredResponse<'_>) {
+    if response.extensions.get::<ServiceCookies>().is_none()
+        || !response.headers.contains_key(header::SET_COOKIE)
+    {
+        return;
+    }
+    let is_private = |it: &[u8]| it.eq_ignore_ascii_case(b"private") || it.eq_ignore_ascii_case(b"no-store");
+    if !response.headers.get_all(header::CACHE_CONTROL).iter().flat_map(list).any(is_private) {
+        response.headers.append(header::CACHE_CONTROL, HeaderValue::from_static("private=\"set-cookie\""));
+    }
+}
+
+fn has_cookie(request: &HeaderMap, wanted: &[u8]) -> bool {
+    let lines = request.get_all(header::COOKIE).iter();
+    lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';')).any(|cookie| name(cookie) == wanted)
+}
+
+fn name(cookie: &[u8]) -> &[u8] {
+    cookie.split(|byte| *byte == b'=').next().unwrap_or_default().trim_ascii()
+}
