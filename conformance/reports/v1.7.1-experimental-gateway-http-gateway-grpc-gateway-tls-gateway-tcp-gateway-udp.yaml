@@ -1,7 +1,7 @@
 apiVersion: gateway.networking.k8s.io/v1
 date: "2026-12-25T19:45:44Z"
 gatewayAPIChannel: experimental
-gatewayAPIVersion: v1.7.0
+gatewayAPIVersion: v1.7.1
 implementation:
   organization: postern
   project: postern
@@ -110,6 +110,9 @@ profiles:
     - HTTPRouteBackendURLRewrite
     - HTTPRouteCORS
     - HTTPRouteDestinationPortMatching
+    - HTTPRouteExternalAuth
+    - HTTPRouteExternalAuthForwardBody
+    - HTTPRouteExternalAuthHTTP
     - HTTPRouteHostRewrite
     - HTTPRouteMethodMatching
     - HTTPRouteNamedRouteRule

@@ -1,7 +1,7 @@
 apiVersion: gateway.networking.k8s.io/v1
 date: "2026-12-25T19:45:32Z"
 gatewayAPIChannel: standard
-gatewayAPIVersion: v1.7.0
+gatewayAPIVersion: v1.7.1
 implementation:
   organization: postern
   project: postern
@@ -130,6 +130,9 @@ profiles:
     - GatewayAddressRoutability
     - GatewayAddressRoutabilityCluster
     - GatewayListenerFilters
+    - HTTPRouteExternalAuth
+    - HTTPRouteExternalAuthForwardBody
+    - HTTPRouteExternalAuthHTTP
   name: GATEWAY-HTTP
   summary: Core tests succeeded. Extended tests succeeded.
 - core:
