@@ -448,8 +448,14 @@ spec:
                           - reason
                           - client.address
                           - client.port
+                          - network.peer.address
+                          - network.peer.port
                           - tls.protocol.version
                           - tls.server_name
+                          - tls.client.subject
+                          - tls.client.alternative_name
+                          - tls.client.issuer
+                          - tls.client.hash.sha256
                           - listener
                           - route
                           - rule
@@ -461,6 +467,7 @@ spec:
                           - bytes.received
                           - bytes.sent
                           - http.request.header
+                          - request_id
                           - trace_id
                           - duration.connect
                           - duration.first_byte

@@ -7,10 +7,11 @@ use postern_config::Scheme;
 
 use super::headers::write_header;
 use super::target::authority;
-use super::{RequestHeader, via};
+use super::{RequestHeader, client_address, via};
 use crate::net::Inbound;
+use crate::settings::Settings;
 
-const FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
+pub(crate) const FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 const HOST: HeaderName = HeaderName::from_static("x-forwarded-host");
 const PORT: HeaderName = HeaderName::from_static("x-forwarded-port");
 const PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto");
@@ -19,6 +20,8 @@ const PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto");
 pub(crate) struct Forwarding {
     /// Whether the client is a trusted proxy, whose own forwarding headers are kept.
     trusted: bool,
+    /// Whether its `X-Forwarded-For` is kept: also where hops are counted and no proxy is named.
+    keeps_for: bool,
     client: String,
     /// `client` as a node of `Forwarded` (RFC 7239 section 6).
     node: String,
@@ -29,7 +32,7 @@ pub(crate) struct Forwarding {
 }
 
 impl Forwarding {
-    pub(crate) fn new(inbound: &Inbound) -> Self {
+    pub(crate) fn new(inbound: &Inbound, settings: &Settings) -> Self {
         let client = inbound.client.ip().to_canonical();
         let (port, scheme) = (inbound.port, inbound.scheme());
         let node = match client {
@@ -40,7 +43,9 @@ impl Forwarding {
             "x-forwarded-for: {client}\r\nx-forwarded-port: {port}\r\nx-forwarded-proto: {}\r\n",
             scheme.as_str()
         );
-        Self { trusted: inbound.is_trusted_proxy, client: client.to_string(), node, scheme, port, lines }
+        let trusted = inbound.is_trusted_proxy;
+        let keeps_for = trusted || client_address::believes(settings, inbound);
+        Self { trusted, keeps_for, client: client.to_string(), node, scheme, port, lines }
     }
 
     /// Calls `put` with each forwarding header but `Via`. They replace those that the client sent; a trusted proxy's
@@ -53,7 +58,7 @@ impl Forwarding {
     ) {
         let before = |name: &HeaderName| {
             let values = request.headers.get_all(name);
-            if self.trusted { joined(values.iter()) } else { None }
+            if self.trusted || (self.keeps_for && *name == FOR) { joined(values.iter()) } else { None }
         };
         let append = |existing: Option<String>, own: &str| match existing {
             Some(existing) => format!("{existing}, {own}"),
@@ -77,7 +82,7 @@ impl Forwarding {
     /// Writes them as lines of an HTTP/1 head.
     pub(crate) fn write_http1(&self, request: &RequestHeader, host: &str, out: &mut Vec<u8>) {
         write_header(out, "via", via::entry(request.version).as_bytes());
-        if self.trusted || host.is_empty() {
+        if self.keeps_for || host.is_empty() {
             return self
                 .for_each(request, host, |name, value| write_header(out, name.as_str(), value.as_bytes()));
         }
@@ -120,7 +125,8 @@ pub(crate) fn is_forwarding_header(name: &HeaderName) -> bool {
 }
 
 fn joined<'a>(values: impl Iterator<Item = &'a HeaderValue>) -> Option<String> {
-    let texts: Vec<_> =
-        values.filter_map(|value| value.to_str().ok()).filter(|text| !text.is_empty()).collect();
+    // A proxy appends to the line that its client sent. If a byte beyond ASCII dropped the line, clients could hide their address.
+    let texts = values.map(|value| String::from_utf8_lossy(value.as_bytes()));
+    let texts: Vec<_> = texts.filter(|text| !text.is_empty()).collect();
     (!texts.is_empty()).then(|| texts.join(", "))
 }

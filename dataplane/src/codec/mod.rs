@@ -4,6 +4,7 @@
 //! crate `pingora`: the types of it that they need are re-exported here and in [`http2`].
 
 pub(crate) mod body;
+pub(crate) mod client_address;
 pub(crate) mod deadlines;
 pub(crate) mod downstream;
 pub(crate) mod fault;
@@ -11,7 +12,9 @@ pub(crate) mod forwarding;
 pub(crate) mod headers;
 pub(crate) mod http1;
 pub(crate) mod http2;
+pub(crate) mod identity;
 pub(crate) mod local_reply;
+pub(crate) mod request_id;
 pub(crate) mod sanitize;
 pub(crate) mod target;
 pub(crate) mod upgrade;

@@ -27,9 +27,10 @@ use crate::backend::{Backend, BackendIndex, Caller};
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 use crate::codec::forwarding::Forwarding;
+use crate::codec::identity::Identity;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::Rewrites;
-use crate::net::Inbound;
+use crate::net::{Client, Inbound};
 use crate::telemetry::traces::request::RequestTrace;
 
 /// A compiled filter. What it does not implement, it leaves unchanged.
@@ -83,6 +84,8 @@ pub(crate) struct FilteredRequest<'a> {
     pub(crate) rewrites: Rewrites,
     /// How many bytes at the end of the path follow the matched PathPrefix; `None` for other matches.
     pub(crate) after_prefix: Option<usize>,
+    /// The address of the client, from where `Settings::client_address` says.
+    pub(crate) client: Client,
     /// The scheme of the client's connection.
     pub(crate) scheme: Scheme,
     /// The port of the listener.
@@ -103,7 +106,13 @@ impl<'a> FilteredRequest<'a> {
         extensions: &'a mut Extensions,
     ) -> Self {
         let (scheme, port) = (inbound.scheme(), inbound.port);
-        Self { head, rewrites, after_prefix, scheme, port, mirrors: Vec::new(), extensions }
+        let client = extensions.get::<Identity>().map_or_else(|| inbound.client.into(), |it| it.client);
+        Self { head, rewrites, after_prefix, client, scheme, port, mirrors: Vec::new(), extensions }
+    }
+
+    /// Returns who sent the request, if there is more to know than its connection says.
+    pub(crate) fn identity(&self) -> Option<&Identity> {
+        self.extensions.get()
     }
 }
 
@@ -231,6 +240,12 @@ impl PassedFilters<'_> {
         self.backend_ref.into_iter().chain(self.rule).chain(self.listener.as_deref())
     }
 
+    /// See [`FilteredRequest::identity`].
+    #[inline]
+    pub(crate) fn identity(&self) -> Option<&Identity> {
+        self.extensions.get()
+    }
+
     /// Returns whether any of them changes responses.
     pub(crate) fn change_responses(&self) -> bool {
         self.iter().any(|filters| filters.change_responses)
@@ -238,10 +253,18 @@ impl PassedFilters<'_> {
 
     /// Applies the filters to the headers of a response. `is_fault` is [`FilteredResponse::is_fault`].
     pub(crate) fn response(&self, headers: &mut HeaderMap, is_fault: bool) {
+        let identity = self.identity();
+        // Before the filters, so that one of them can remove it.
+        if let Some(identity) = identity {
+            identity.return_id(headers);
+        }
         let mut response = FilteredResponse { headers, extensions: &self.extensions, is_fault };
         for filter in self.iter().flat_map(|filters| &filters.filters) {
             filter.response(&mut response);
         }
         external_auth::keep_cookies_from_caches(&mut response);
+        if let Some(identity) = identity {
+            identity.correct_vary(response.headers);
+        }
     }
 }

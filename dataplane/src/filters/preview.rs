@@ -1,5 +1,7 @@
 //! Runs filters on a request that is not sent, so that explanations come from the code that serves traffic.
 
+use std::net::Ipv4Addr;
+
 use http::request::Parts;
 use http::{Extensions, header};
 use postern_config::{Filter, Scheme};
@@ -8,6 +10,7 @@ use super::{FilteredRequest, Filters};
 use crate::backend::BackendIndex;
 use crate::codec::RequestHeader;
 use crate::codec::target::Rewrites;
+use crate::net::Client;
 
 /// A request as a client would send it to a listener.
 #[derive(Debug)]
@@ -56,6 +59,7 @@ pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Previ
         head: &mut built,
         rewrites: Rewrites::default(),
         after_prefix: *after_prefix,
+        client: Client { ip: Ipv4Addr::UNSPECIFIED.into(), port: None },
         scheme: *scheme,
         port: *port,
         mirrors: Vec::new(),

@@ -5,12 +5,14 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 
+use super::identity::ConnectionIdentity;
 use crate::backend::{Caller, Logins, OwnConnections};
 use crate::codec::forwarding::Forwarding;
 use crate::filters::FilterContext;
 use crate::net::{Drain, Inbound, Owner, Step};
 use crate::settings::Limits;
 use crate::state::{Shared, State};
+use crate::telemetry::refusals;
 use crate::telemetry::report::CommonFields;
 use crate::telemetry::traces::request::RequestTrace;
 
@@ -21,6 +23,8 @@ pub(crate) struct ConnectionContext {
     /// The drain of the port.
     pub(crate) drain: Drain,
     pub(super) forwarding: Forwarding,
+    /// `None` if the connection says all that there is to know about who sends its requests.
+    pub(super) identity: Option<Box<ConnectionIdentity>>,
     /// The client and its TLS session, as the access log writes them.
     pub(super) log_fields: CommonFields,
     own_connections: OwnConnections,
@@ -30,7 +34,8 @@ pub(crate) struct ConnectionContext {
 impl ConnectionContext {
     pub(crate) fn new(shared: Arc<Shared>, inbound: Inbound, drain: Drain) -> Self {
         Self {
-            forwarding: Forwarding::new(&inbound),
+            forwarding: Forwarding::new(&inbound, &shared.settings),
+            identity: ConnectionIdentity::new(&shared.settings, &inbound),
             shared,
             inbound,
             drain,
@@ -55,6 +60,11 @@ impl ConnectionContext {
     /// Returns whose budget the bodies of the requests count against.
     pub(super) fn owner(&self) -> Owner {
         Owner { peer: self.inbound.client, port: self.inbound.port }
+    }
+
+    /// Reports that the connection is closed because its client exceeds a limit.
+    pub(super) fn refused(&self, reason: &'static str) {
+        refusals::connection(&self.shared.metrics, reason, self.inbound.port, self.inbound.client);
     }
 
     /// Returns what it takes to connect to endpoints for this client.

@@ -54,6 +54,10 @@ pub(crate) async fn serve(shared: Arc<Shared>, connection: Connection) {
         client: connection.client,
         server_name: connection.server_name(),
         tls_version: connection.tls_version(),
+        certificate: match &connection.tls {
+            Tls::Terminated(tls) => tls.verified_certificate().map(Arc::as_ref),
+            _ => None,
+        },
         listener: &connection.listener,
         rule: record.rule.as_deref(),
         backend: record.backend.as_deref().map(|backend| &*backend.name),

@@ -12,7 +12,7 @@ use tokio::io::unix::AsyncFd;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::handshake::{self, Handshake};
+use super::handshake::{self, Handshake, HandshakeError};
 use super::proxy_protocol::{self, HeaderError, Origin};
 use super::starttls::{self, CancelTarget, Start};
 use super::worker::WorkerContext;
@@ -21,6 +21,7 @@ use crate::http::{ConnectionContext, serve_http1, serve_http2};
 use crate::layer4::tcp;
 use crate::net::{ClientPermit, Conn, Drain, Inbound, Permit, Step};
 use crate::state::Shared;
+use crate::telemetry::refusals;
 
 /// Accepts connections of a port for one worker.
 pub(crate) struct Acceptor {
@@ -107,17 +108,18 @@ fn accept(listener: &Socket) -> io::Result<(std::net::TcpStream, SocketAddr)> {
 fn admit(worker: &WorkerContext, tcp: std::net::TcpStream, client: SocketAddr, port: u16, drain: &Drain) {
     let shared = worker.shared();
     if shared.overload.stops(Step::Connections) {
-        return shared.metrics.refused("overload");
+        return refusals::connection(&shared.metrics, "overload", port, client);
     }
     let admitted = match shared.settings.proxy_protocol.contains(port) {
         false => shared.connections.admit(client.ip()),
         // Its header will say who the client is.
         true if shared.settings.trusts(client.ip()) => shared.connections.admit_any(),
+        true if shared.settings.proxy_protocol_optional => shared.connections.admit(client.ip()),
         true => return proxy_protocol::refuse(shared, client, port, &HeaderError::Untrusted),
     };
     match admitted {
         Ok(permit) => worker.dispatch(Accepted { tcp, client, port, drain: drain.clone(), permit }),
-        Err(refused) => shared.metrics.refused(refused.reason()),
+        Err(refused) => refusals::connection(&shared.metrics, refused.reason(), port, client),
     }
 }
 
@@ -200,7 +202,7 @@ async fn handshake(
         Ok(Start::Tls { tcp, is_requested }) => (tcp, is_requested),
         Ok(Start::Cancel { tcp, head }) => {
             let Some(target) = starttls::cancel_target(&shared.state.load(), port) else {
-                shared.metrics.refused("postgresql_cancel");
+                refusals::connection(&shared.metrics, "postgresql_cancel", port, client);
                 return None;
             };
             let CancelTarget { listener, server_name, is_passthrough } = target;
@@ -210,7 +212,7 @@ async fn handshake(
         }
         Err(error) => {
             tracing::debug!(port, %client, %error, "client does not begin TLS");
-            shared.metrics.handshake_failed();
+            HandshakeError::Failed(error).report(&shared.metrics, port, client);
             return None;
         }
     };
@@ -233,10 +235,12 @@ async fn handshake(
                 Opening { is_postgresql: is_requested, alpn: None },
             );
         }
-        Ok(Err(error)) => tracing::debug!(port, %client, %error, "TLS handshake failed"),
-        Err(_) => {}
+        Ok(Err(error)) => {
+            tracing::debug!(port, %client, %error, "TLS handshake failed");
+            error.report(&shared.metrics, port, client);
+        }
+        Err(_) => HandshakeError::Timeout.report(&shared.metrics, port, client),
     }
-    shared.metrics.handshake_failed();
     None
 }
 

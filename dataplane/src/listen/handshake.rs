@@ -1,6 +1,7 @@
 //! The TLS handshake with a client: its server name selects the listener, which terminates TLS or passes it through.
 
 use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,7 +16,9 @@ use tokio_rustls::server::TlsStream;
 
 use crate::net::{Socket, TlsSession};
 use crate::state::State;
-use crate::tls::{Carries, ListenerTls, TlsPort, Validation, sni};
+use crate::telemetry::metrics::Metrics;
+use crate::telemetry::refusals;
+use crate::tls::{Carries, Failure, ListenerTls, TlsPort, Validation, sni};
 
 /// A TLS connection, ready for whatever serves it.
 pub(super) enum Handshake {
@@ -31,14 +34,30 @@ pub(super) enum Handshake {
 #[derive(Debug, thiserror::Error)]
 pub(super) enum HandshakeError {
     /// No listener matches the server name, or the one that does has no certificate.
-    #[error("no listener with a certificate for the server name")]
-    UnrecognizedName,
+    #[error("no listener with a certificate for the server name {0:?}")]
+    UnrecognizedName(String),
     /// The client disconnected, or has no TLS version or cipher in common with us.
     #[error("{0}")]
     Failed(#[from] io::Error),
     /// The client has resumed a session, but its certificate is not valid anymore.
     #[error("the certificate of a resumed session: {0}")]
     Certificate(rustls::Error),
+    /// The time for the handshake is over.
+    #[error("timeout")]
+    Timeout,
+}
+
+impl HandshakeError {
+    /// Counts the failure by its cause, and logs it now and then.
+    pub(super) fn report(&self, metrics: &Metrics, port: u16, client: SocketAddr) {
+        let Failure { reason, cause } = match self {
+            Self::UnrecognizedName(_) => Failure::UNKNOWN_NAME,
+            Self::Failed(error) => Failure::of_stream(error),
+            Self::Certificate(error) => Failure::of(error),
+            Self::Timeout => Failure::TIMEOUT,
+        };
+        refusals::handshake(metrics, (reason, cause), port, client, self);
+    }
 }
 
 /// The alert fatal(2) unrecognized_name(112) in a record of its own (RFC 8446 section 6, RFC 6066 section 3).
@@ -92,7 +111,7 @@ pub(super) async fn accept(
         Some((name, ListenerTls::Terminate(termination))) => (name, termination),
         // The port had no such listener when the connection came.
         Some((_, ListenerTls::Passthrough)) if !has_passthrough => {
-            return Err(HandshakeError::UnrecognizedName);
+            return Err(HandshakeError::UnrecognizedName(host));
         }
         Some((listener, ListenerTls::Passthrough)) => {
             return Ok(Handshake::Passthrough { tcp: start.io.into_tcp(), hello, server_name, listener });
@@ -101,7 +120,7 @@ pub(super) async fn accept(
             if !has_passthrough {
                 refuse(start.io, &UNRECOGNIZED_NAME).await;
             }
-            return Err(HandshakeError::UnrecognizedName);
+            return Err(HandshakeError::UnrecognizedName(host));
         }
     };
     start.io.ignore_failed_writes(true);

@@ -35,7 +35,7 @@ pub(super) async fn start(mut tcp: TcpStream) -> io::Result<Start> {
         Greeting::Cancel(head) => Ok(Start::Cancel { tcp, head }),
         Greeting::Cleartext => {
             refuse(Socket::new(tcp), &postgresql::tls_required()).await;
-            Err(io::Error::other("a client of PostgreSQL does not ask for TLS"))
+            Err(io::Error::new(io::ErrorKind::Unsupported, "a client of PostgreSQL does not ask for TLS"))
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Keeps failures that may happen with every request from flooding the log.
 
+use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -8,6 +9,10 @@ use std::time::{Duration, Instant};
 pub(crate) struct LogLimit {
     last: Mutex<Option<Instant>>,
 }
+
+/// A [`LogLimit`] for each cause, so that a frequent one does not hide the others.
+#[derive(Debug)]
+pub(crate) struct LogLimits(Mutex<BTreeMap<&'static str, LogLimit>>);
 
 const INTERVAL: Duration = Duration::from_secs(10);
 
@@ -27,9 +32,29 @@ impl LogLimit {
     }
 }
 
+impl LogLimits {
+    pub(crate) const fn new() -> Self {
+        Self(Mutex::new(BTreeMap::new()))
+    }
+
+    /// Returns whether to log about this cause this time.
+    pub(crate) fn permits(&self, cause: &'static str) -> bool {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).entry(cause).or_default().permits()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn frequent_cause_does_not_hide_another() {
+        let limits = LogLimits::new();
+        assert_eq!(
+            ["a", "a", "b", "a", "b"].map(|cause| limits.permits(cause)),
+            [true, false, true, false, false]
+        );
+    }
 
     #[test]
     fn log_limit_permits_one_message_in_each_interval() {

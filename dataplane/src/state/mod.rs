@@ -16,7 +16,7 @@ pub(crate) use self::shared::Shared;
 use crate::backend::persistence::{Persistence, Session, SessionKeys};
 use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
-use crate::net::Inbound;
+use crate::net::{Inbound, VerifiedCertificate};
 use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
 use crate::tls::{ListenerTls, TlsId, TlsPort};
@@ -155,6 +155,20 @@ impl State {
             // A port that switched to TLS must not serve its old cleartext connections, and vice versa.
             _ => Err(NoListener::Misdirected),
         }
+    }
+
+    /// Returns the certificate of a connection's client, if the handshake has verified it and its listener still trusts it.
+    pub(crate) fn verified_certificate<'a>(
+        &self,
+        inbound: &'a Inbound,
+    ) -> Option<&'a Arc<VerifiedCertificate>> {
+        let session = inbound.tls.as_ref()?;
+        let (certificate, verified) = (session.certificate.as_ref()?, session.verified_certificate()?);
+        let server_name = session.server_name.as_deref().unwrap_or_default();
+        let (_, ListenerTls::Terminate(termination)) = self.listener_tls(inbound.port, server_name)? else {
+            return None;
+        };
+        termination.validation.as_ref()?.vouches_for(certificate).then_some(verified)
     }
 
     /// Returns the filters of the listener that takes a request for `host` on a connection, if it has any, with its name.

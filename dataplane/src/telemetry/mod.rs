@@ -9,5 +9,6 @@ pub(crate) mod grpc;
 pub(crate) mod log_level;
 pub(crate) mod metrics;
 pub(crate) mod otlp;
+pub(crate) mod refusals;
 pub(crate) mod report;
 pub(crate) mod traces;

@@ -8,7 +8,7 @@ use http::{HeaderValue, Method, Version};
 use opentelemetry::trace::TraceId;
 use postern_config::Port;
 
-use crate::net::Inbound;
+use crate::net::{Client, Inbound, VerifiedCertificate};
 
 /// A finished request.
 pub(crate) struct Report<'a> {
@@ -16,6 +16,8 @@ pub(crate) struct Report<'a> {
     pub(crate) inbound: &'a Inbound,
     /// The client and its TLS session, as the access log writes them.
     pub(crate) client_fields: &'a CommonFields,
+    /// What is known about its sender beyond the connection.
+    pub(crate) sender: Option<&'a Sender>,
     pub(crate) method: &'a Method,
     pub(crate) version: Version,
     /// The host, as used for routing.
@@ -52,6 +54,13 @@ pub(crate) struct Report<'a> {
     pub(crate) is_sampled: bool,
 }
 
+/// What the settings add to the report on a request.
+pub(crate) struct Sender {
+    /// The client, if proxies have named it in `X-Forwarded-For`.
+    pub(crate) forwarded: Option<Client>,
+    pub(crate) request_id: Option<HeaderValue>,
+}
+
 /// A finished connection or UDP session that was forwarded as it is.
 pub(crate) struct ConnectionReport<'a> {
     /// The listener port, as configured.
@@ -62,6 +71,8 @@ pub(crate) struct ConnectionReport<'a> {
     pub(crate) server_name: Option<&'a str>,
     /// The TLS version, if the gateway terminates TLS.
     pub(crate) tls_version: Option<&'static str>,
+    /// The certificate of the client, if the gateway has verified it.
+    pub(crate) certificate: Option<&'a VerifiedCertificate>,
     pub(crate) listener: &'a str,
     /// The route, under the name of its only rule.
     pub(crate) rule: Option<&'a RuleName>,
@@ -112,6 +123,16 @@ pub(crate) struct RuleName {
 pub(crate) struct CommonFields(OnceLock<Vec<u8>>);
 
 impl Report<'_> {
+    /// Returns the client, if proxies have named it in `X-Forwarded-For`.
+    pub(crate) fn forwarded_client(&self) -> Option<Client> {
+        self.sender?.forwarded
+    }
+
+    /// Returns the ID of the request, if requests get one.
+    pub(crate) fn request_id(&self) -> Option<&str> {
+        self.sender?.request_id.as_ref()?.to_str().ok()
+    }
+
     /// Returns the trace of the request, if a collector gets it.
     pub(crate) fn sampled_trace(&self) -> Option<TraceId> {
         self.trace_id.filter(|_| self.is_sampled)

@@ -5,24 +5,23 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use postern_config::ClientValidation;
-use rustls::client::danger::HandshakeSignatureValid;
-use rustls::pki_types::{CertificateDer, UnixTime};
-use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use rustls::server::{ProducesTickets, WebPkiClientVerifier};
-use rustls::{
-    CertificateError, DigitallySignedStruct, DistinguishedName, Error, RootCertStore, SignatureScheme,
-};
+use rustls::pki_types::CertificateDer;
+use rustls::server::ProducesTickets;
+use rustls::server::danger::ClientCertVerifier;
+use rustls::{Error, RootCertStore};
 
+use super::client_names::describe;
+use super::client_verifier::ClientVerifier;
 use super::credentials::{Credentials, Loaded, join_authorities};
-use crate::net::ClientCertificate;
+use super::failure::Failure;
+use crate::net::{ClientCertificate, LogLimits};
 
 /// How listeners validate their clients.
 #[derive(Debug)]
 pub(crate) struct Validation {
+    /// Counts from 1.
     id: u64,
-    /// Whether clients have to prove who they are. `AllowInsecureFallback` does not look at their certificates.
-    verifies: bool,
-    pub(super) verifier: Arc<dyn ClientCertVerifier>,
+    verifier: Arc<ClientVerifier>,
     /// Resuming a session skips the certificate. So each validation has tickets of its own, which no other accepts.
     pub(super) tickets: Arc<dyn ProducesTickets>,
 }
@@ -55,20 +54,10 @@ impl Validations {
         }
         let authorities = credentials.authorities(&settings.authorities);
         let (roots, provider) = (join_authorities(&authorities), &credentials.provider);
-        let verifier = WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(provider));
-        let schemes = provider.signature_verification_algorithms.supported_schemes();
-        let uniform = |accepts| -> Arc<dyn ClientCertVerifier> {
-            Arc::new(UniformVerifier { accepts, hints: roots.subjects(), schemes })
-        };
         self.last_id += 1;
         let validation = Arc::new(Validation {
             id: self.last_id,
-            verifies: !settings.insecure_fallback,
-            verifier: match verifier.build() {
-                Ok(_) if settings.insecure_fallback => uniform(true),
-                Ok(verifier) => verifier,
-                Err(_) => uniform(false),
-            },
+            verifier: Arc::new(ClientVerifier::new(roots, provider, settings.insecure_fallback)),
             tickets: rustls::crypto::ring::Ticketer::new()?,
         });
         self.entries.insert(settings.clone(), (authorities, Arc::clone(&validation)));
@@ -77,86 +66,57 @@ impl Validations {
 }
 
 impl Validation {
-    /// Validates a client outside of a handshake.
+    /// Returns the verifier for handshakes.
+    pub(super) fn verifier(&self) -> Arc<dyn ClientCertVerifier> {
+        Arc::<ClientVerifier>::clone(&self.verifier)
+    }
+
+    /// Checks outside of a handshake whether a client with this chain is let in.
     pub(crate) fn check(&self, chain: &[CertificateDer<'_>]) -> Result<(), Error> {
-        match chain {
-            [leaf, intermediates @ ..] => {
-                self.verifier.verify_client_cert(leaf, intermediates, UnixTime::now()).map(drop)
-            }
-            [] if self.verifier.client_auth_mandatory() => Err(Error::NoCertificatesPresented),
-            [] => Ok(()),
-        }
+        if self.verifier.client_auth_mandatory() { self.verifier.verify(chain) } else { Ok(()) }
     }
 
-    /// Keeps the certificate of a client that has passed this validation. One that was not verified is worth nothing for
-    /// another validation: the client may not even have its key.
+    /// Keeps the certificate of a client that this validation has let in, if it is verified. One that is not is worth nothing,
+    /// also for another validation: the client may not even have its key.
     pub(crate) fn keep(&self, chain: &[CertificateDer<'_>]) -> ClientCertificate {
-        let chain = if self.verifies { chain } else { &[] };
-        let chain = chain.iter().map(|certificate| certificate.clone().into_owned()).collect();
-        ClientCertificate { chain, passed: AtomicU64::new(self.id) }
+        let is_verified = self.verifier.client_auth_mandatory() || self.verify_optional(chain);
+        let chain = if is_verified { chain } else { &[] };
+        let (passed, failed) = if is_verified { (self.id, 0) } else { (0, self.id) };
+        ClientCertificate {
+            chain: chain.iter().map(|certificate| certificate.clone().into_owned()).collect(),
+            passed: AtomicU64::new(passed),
+            failed: AtomicU64::new(failed),
+            verified: chain.first().map(|leaf| Arc::new(describe(leaf))),
+            roots: Arc::clone(&self.verifier.roots),
+            algorithms: self.verifier.algorithms,
+        }
     }
 
-    /// Returns whether a connected client passes this validation. Checks its certificate only if the validation has changed.
+    /// Returns whether an optional certificate is valid. Says now and then why one is not, since its client gets no error.
+    fn verify_optional(&self, chain: &[CertificateDer<'_>]) -> bool {
+        static LOG_LIMITS: LogLimits = LogLimits::new();
+        let Err(error) = self.verifier.verify(chain) else { return true };
+        let Failure { reason, cause } = Failure::of(&error);
+        if !chain.is_empty() && LOG_LIMITS.permits(cause) {
+            tracing::warn!(reason, cause, "client is let in as if it had sent no certificate");
+        }
+        false
+    }
+
+    /// Returns whether a connected client is let in by this validation.
     pub(crate) fn admits(&self, client: &ClientCertificate) -> bool {
-        let passes = client.passed.load(Relaxed) == self.id || self.check(&client.chain).is_ok();
-        if passes {
-            client.passed.store(self.id, Relaxed);
+        !self.verifier.client_auth_mandatory() || self.vouches_for(client)
+    }
+
+    /// Returns whether the certificate of a connected client is valid by this validation. Verifies it only if the validation has
+    /// changed.
+    pub(crate) fn vouches_for(&self, client: &ClientCertificate) -> bool {
+        if client.passed.load(Relaxed) == self.id {
+            return true;
         }
+        let passes = client.failed.load(Relaxed) != self.id && self.verifier.verify(&client.chain).is_ok();
+        let outcome = if passes { &client.passed } else { &client.failed };
+        outcome.store(self.id, Relaxed);
         passes
-    }
-}
-
-/// Asks clients for a certificate without looking at it. Accepts every client (`AllowInsecureFallback`), or none if no
-/// authority can be used.
-///
-/// Does not even verify that a client has the key: nothing is derived from its certificate, and it could have sent none.
-#[derive(Debug)]
-struct UniformVerifier {
-    accepts: bool,
-    hints: Vec<DistinguishedName>,
-    schemes: Vec<SignatureScheme>,
-}
-
-impl ClientCertVerifier for UniformVerifier {
-    fn client_auth_mandatory(&self) -> bool {
-        !self.accepts
-    }
-
-    fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        &self.hints
-    }
-
-    fn verify_client_cert(
-        &self,
-        _: &CertificateDer<'_>,
-        _: &[CertificateDer<'_>],
-        _: UnixTime,
-    ) -> Result<ClientCertVerified, Error> {
-        match self.accepts {
-            true => Ok(ClientCertVerified::assertion()),
-            false => Err(CertificateError::UnknownIssuer.into()),
-        }
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        _: &[u8],
-        _: &CertificateDer<'_>,
-        _: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        Ok(HandshakeSignatureValid::assertion())
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        _: &[u8],
-        _: &CertificateDer<'_>,
-        _: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        Ok(HandshakeSignatureValid::assertion())
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.schemes.clone()
     }
 }

@@ -14,7 +14,7 @@ use rustls::server::ParsedCertificate;
 use rustls::{DigitallySignedStruct, Error, OtherError, RootCertStore, SignatureScheme};
 use webpki::EndEntityCert;
 
-use super::endpoint_leaf::{Leaf, has_name_constraints};
+use super::leaf::{Leaf, Role, has_name_constraints, verify_tls12_with_key};
 
 /// Accepts a certificate that one of the authorities has issued for one of the names.
 #[derive(Debug)]
@@ -54,7 +54,7 @@ impl EndpointVerifier {
         });
         verified.or_else(|error| {
             let leaf = Leaf::parse(end_entity).filter(|leaf| leaf.is_trusted(&self.roots, &self.algorithms));
-            Ok(leaf.ok_or(error)?.check_use(now)?)
+            Ok(leaf.ok_or(error)?.check_use(now, Role::Server)?)
         })
     }
 }
@@ -101,7 +101,12 @@ impl ServerCertVerifier for EndpointVerifier {
     ) -> Result<HandshakeSignatureValid, Error> {
         verify_tls12_signature(message, certificate, signature, &self.algorithms).or_else(|error| {
             let leaf = Leaf::parse(certificate).filter(Leaf::is_version_1).ok_or(error)?;
-            leaf.verify_handshake(message, (signature.scheme, signature.signature()), &self.algorithms)?;
+            verify_tls12_with_key(
+                &leaf.key(),
+                message,
+                (signature.scheme, signature.signature()),
+                &self.algorithms,
+            )?;
             Ok(HandshakeSignatureValid::assertion())
         })
     }

@@ -1,16 +1,21 @@
 //! TLS settings, compiled for handshakes with clients and with endpoints.
 
 mod client_auth;
+mod client_names;
+mod client_verifier;
 mod credentials;
 mod endpoint;
 pub(crate) mod endpoint_failure;
-mod endpoint_leaf;
 mod endpoint_verifier;
+mod failure;
+mod leaf;
 mod server;
 pub(crate) mod sni;
 
 pub(crate) use self::client_auth::Validation;
+pub(crate) use self::client_verifier::validated_intermediates;
 pub(crate) use self::credentials::Credentials;
 pub use self::credentials::{check_certificate, install_crypto};
 pub(crate) use self::endpoint::{EndpointTls, EndpointTlsSettings, TlsId};
+pub(crate) use self::failure::Failure;
 pub(crate) use self::server::{Carries, ListenerTls, ServerConfigs, TlsPort};

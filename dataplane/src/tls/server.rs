@@ -167,7 +167,7 @@ impl ServerConfigs {
             None => None,
         };
         let (verifier, tickets) = match &validation {
-            Some(validation) => (Arc::clone(&validation.verifier), &validation.tickets),
+            Some(validation) => (validation.verifier(), &validation.tickets),
             None => (WebPkiClientVerifier::no_client_auth(), &self.tickets),
         };
         let config = ServerConfig::builder_with_provider(Arc::clone(&credentials.provider))

@@ -5,6 +5,7 @@ mod bodies;
 mod forwarding;
 mod generated;
 mod http;
+mod identity;
 mod last_good;
 mod multiplexing;
 mod observability;

@@ -17,6 +17,7 @@ use self::messages::{
 use super::grpc_headers::{self, AddedResponseHeaders};
 use super::{FilteredRequest, names, query};
 use crate::codec::RequestHeader;
+use crate::codec::identity::{Identity, url_encoded_pem};
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::remove_header;
 use crate::filters::callout::{Callout, CalloutResponse};
@@ -49,7 +50,7 @@ impl GrpcService {
 
     pub(super) fn request(&self, request: &FilteredRequest<'_>, body: Bytes, inbound: &Inbound) -> Callout {
         let attributes = AttributeContext {
-            source: Some(peer(inbound.client)),
+            source: Some(source(request)),
             destination: Some(peer(SocketAddr::new(inbound.local.ip(), inbound.port))),
             request: Some(Request { time: Some(now()), http: Some(self.http_request(request, body)) }),
             tls_session: inbound
@@ -71,13 +72,16 @@ impl GrpcService {
         for value in request.head.headers.get_all(header::VIA) {
             let _ = head.append_header(header::VIA, value);
         }
+        if let Some((name, id)) = request.identity().and_then(|identity| identity.id.clone()) {
+            let _ = head.insert_header(name, id);
+        }
         Callout { head, host: self.authority.clone(), path_and_query: PATH.into(), body: body.freeze() }
     }
 
     fn http_request(&self, request: &FilteredRequest<'_>, body: Bytes) -> HttpRequest {
         let head = &*request.head;
         let size = size(head, &body);
-        let mut headers = self.headers(&head.headers);
+        let mut headers = self.headers(&head.headers, request.identity());
         // Policies that were written for Envoy read these, and one that denies some paths allows all of them if `:path` is missing.
         headers.extend(pseudo_headers(request).map(|(name, value)| (name.to_owned(), value.to_owned())));
         if !body.is_empty() && self.gets(&PARTIAL_BODY) {
@@ -88,8 +92,9 @@ impl GrpcService {
             Ok(text) => (text.to_owned(), Bytes::new()),
             Err(_) => (text(&body), body),
         };
+        let id = request.identity().and_then(|identity| identity.id.as_ref()?.1.to_str().ok());
         HttpRequest {
-            id: fastrand::u64(..).to_string(),
+            id: id.map_or_else(|| fastrand::u64(..).to_string(), str::to_owned),
             method: head.method.to_string(),
             headers,
             path: request.rewrites.path_and_query(head).to_owned(),
@@ -113,9 +118,10 @@ impl GrpcService {
     }
 
     /// Returns the headers that the service gets, with the values of each name in one. `Host` is sent as `:authority`.
-    fn headers(&self, headers: &HeaderMap) -> HashMap<String, String> {
-        let is_sent =
-            |name: &&HeaderName| self.gets(name) && **name != header::HOST && **name != PARTIAL_BODY;
+    fn headers(&self, headers: &HeaderMap, identity: Option<&Identity>) -> HashMap<String, String> {
+        let gets =
+            |name: &HeaderName| self.gets(name) || identity.is_some_and(|identity| identity.sets(name));
+        let is_sent = |name: &&HeaderName| gets(name) && **name != header::HOST && **name != PARTIAL_BODY;
         let join = |name: &HeaderName| {
             let values = headers.get_all(name).iter().map(|value| text(value.as_bytes()));
             // RFC 9113 section 8.2.3: cookies are joined in another way than everything else.
@@ -244,7 +250,17 @@ fn deny(denied: DeniedHttpResponse, request: &FilteredRequest<'_>) -> Result<Loc
 fn peer(address: SocketAddr) -> Peer {
     let (ip, port) = (address.ip().to_canonical(), address.port());
     let socket_address = SocketAddress { address: ip.to_string(), port_value: port.into() };
-    Peer { address: Some(Address { socket_address: Some(socket_address) }) }
+    Peer { address: Some(Address { socket_address: Some(socket_address) }), ..Peer::default() }
+}
+
+/// Describes the client, with its verified certificate as Envoy does.
+fn source(request: &FilteredRequest<'_>) -> Peer {
+    let mut source = peer(SocketAddr::new(request.client.ip, request.client.port.unwrap_or(0)));
+    if let Some(certificate) = request.identity().and_then(|identity| identity.certificate.as_ref()) {
+        source.principal = certificate.principal().to_owned();
+        source.certificate = url_encoded_pem(&certificate.der);
+    }
+    source
 }
 
 fn now() -> Timestamp {

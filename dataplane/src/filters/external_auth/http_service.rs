@@ -9,6 +9,7 @@ use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 use crate::codec::forwarding::is_forwarding_header;
 use crate::codec::headers::list;
+use crate::codec::identity::Identity;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::remove_header;
 use crate::filters::callout::{Callout, CalloutResponse};
@@ -59,7 +60,9 @@ impl HttpService {
         let mut head = RequestHeader::build(from.method.clone(), b"/", None).expect("a valid target");
         // Over HTTP/2, the client may have split its cookies.
         head.set_version(from.version);
-        for name in &self.request_headers {
+        let own = request.identity().into_iter().flat_map(Identity::headers).map(|(name, _)| name);
+        for name in self.request_headers.iter().chain(own.filter(|name| !self.request_headers.contains(name)))
+        {
             for value in from.headers.get_all(name) {
                 // Appending fails only for invalid names.
                 let _ = head.append_header(name.clone(), value.clone());
@@ -103,7 +106,10 @@ impl HttpService {
             // "If this list is empty, then no headers are to be copied from the authorization response." Before v1.7.1 all were,
             // so a backend may trust that the service has replaced them: it must not get the client's in their place.
             for name in headers.keys().filter(|name| could_describe_client(name)) {
-                remove_header(request.head, name);
+                // Many services echo the request ID. What the gateway has set itself is not the client's.
+                if !request.identity().is_some_and(|identity| identity.sets(name)) {
+                    remove_header(request.head, name);
+                }
             }
         }
         // All are removed first, since two names in the list may be spellings of each other.

@@ -102,7 +102,7 @@ async fn accept_streams(
         let (request, response) = match accepted {
             Some(Ok(stream)) => stream,
             Some(Err(error)) if is_rapid_reset(&error) => {
-                return context.shared.metrics.refused("resets");
+                return context.refused("resets");
             }
             Some(Err(_)) | None => return,
         };
@@ -139,7 +139,7 @@ async fn accept_streams(
 
 /// Closes the connection of a client that is a burden to others. The reason is for metrics.
 async fn calm(connection: &mut Connection, context: &ConnectionContext, reason: &'static str) {
-    context.shared.metrics.refused(reason);
+    context.refused(reason);
     connection.abrupt_shutdown(h2::Reason::ENHANCE_YOUR_CALM);
     // The client may have left no room for it.
     let _ = timeout(GOAWAY_TIMEOUT, poll_fn(|cx| connection.poll_closed(cx))).await;

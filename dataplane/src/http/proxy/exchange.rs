@@ -160,7 +160,7 @@ impl ResponseOptions<'_> {
     /// Returns the endpoint's headers as the client gets them, or `None` if they stay as they are.
     pub(super) fn changed(&self, headers: &HeaderMap) -> Option<HeaderMap> {
         let mut changed = None;
-        if self.filters.change_responses() {
+        if self.filters.change_responses() || self.filters.identity().is_some_and(|it| it.changes(headers)) {
             self.filters.response(changed.insert(headers.clone()), false);
         }
         // After the filters: a header modifier cannot end the session.

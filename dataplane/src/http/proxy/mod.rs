@@ -113,11 +113,21 @@ async fn route(
     filters: &mut PassedFilters<'_>,
     record: &mut RequestRecord,
 ) -> Result<ControlFlow<LocalReply, (MatchedRoute, StateGuard)>, Fault> {
+    // First of all, so that requests that are refused have their ID and their client too.
+    if let Some(connection) = &context.identity {
+        let (identity, sender) =
+            connection.identify(&downstream.request().headers, &context.shared, &context.inbound);
+        filters.extensions.insert(identity);
+        record.sender = Some(sender);
+    }
     if context.shared.overload.stops(Step::Requests) {
         return Err(Fault::Overload);
     }
     target::check(downstream.request())?;
     sanitize::sanitize(downstream.request_mut(), context.inbound.is_trusted_proxy)?;
+    if let Some(identity) = filters.identity() {
+        identity.write_into(downstream.request_mut());
+    }
     let mut rewrites = Rewrites::normalized(downstream.request());
     let mut state = context.shared.state.load();
     if let Some(tracer) = &state.tracer {

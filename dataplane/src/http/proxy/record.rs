@@ -14,7 +14,7 @@ use crate::codec::downstream::Downstream;
 use crate::codec::target;
 use crate::http::context::ConnectionContext;
 use crate::telemetry::grpc::status_name;
-use crate::telemetry::report::{Report, Times};
+use crate::telemetry::report::{Report, Sender, Times};
 use crate::telemetry::traces::request::RequestTrace;
 
 /// What the report on a request needs, collected while it is served.
@@ -37,6 +37,7 @@ pub(super) struct RequestRecord {
     /// Whether the response was broken off, or never begun.
     pub(super) is_aborted: bool,
     pub(super) trace: RequestTrace,
+    pub(super) sender: Option<Box<Sender>>,
 }
 
 impl RequestRecord {
@@ -54,6 +55,7 @@ impl RequestRecord {
         let report = Report {
             inbound: &context.inbound,
             client_fields: &context.log_fields,
+            sender: self.sender.as_deref(),
             method: &request.method,
             version: request.version,
             host: &routing::host(target::without_userinfo(target::authority(request))),

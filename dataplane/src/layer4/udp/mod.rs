@@ -23,6 +23,7 @@ use self::socket::{Client, ListenSocket};
 use super::route::{self, Fault};
 use crate::net::{Drain, Refused, Step};
 use crate::state::{Shared, State};
+use crate::telemetry::refusals;
 use crate::telemetry::report::ConnectionReport;
 
 /// Forwards the datagrams of a port for one worker.
@@ -179,7 +180,7 @@ impl Receiver {
                 self.newcomers.push_back(client);
             }
             Err(Refusal::NoRoom(reason) | Refusal::Other(reason)) => {
-                self.shared.metrics.datagram_dropped(reason)
+                refusals::datagram(&self.shared.metrics, reason, self.port.number, client.address);
             }
         }
     }
@@ -257,6 +258,7 @@ fn report(shared: &Shared, port: Port, (client, session): &(Client, Session)) {
         client: client.address,
         server_name: None,
         tls_version: None,
+        certificate: None,
         listener: session.listener(),
         rule: record.rule.as_deref(),
         backend: record.backend.as_deref().map(|backend| &*backend.name),

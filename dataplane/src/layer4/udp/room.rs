@@ -9,6 +9,7 @@ use tokio::time::Instant;
 
 use super::socket::Client;
 use super::{Receiver, report};
+use crate::telemetry::refusals;
 
 /// Datagrams of clients without a session, in the order of their arrival.
 #[derive(Default)]
@@ -34,7 +35,7 @@ impl Receiver {
     pub(super) fn wait(&mut self, client: Client, datagram: &[u8]) {
         let waiting = &mut self.waiting;
         if waiting.datagrams.len() >= MAX_WAITING || waiting.bytes >= MAX_WAITING_BYTES {
-            return self.shared.metrics.datagram_dropped("connections");
+            return refusals::datagram(&self.shared.metrics, "connections", self.port.number, client.address);
         }
         if waiting.until.is_none() {
             waiting.until = Some(Instant::now() + WAIT);

@@ -1,12 +1,14 @@
 //! The lines of a worker: one of JSON per request, or per connection that is forwarded as it is.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::SystemTime;
 
 use http::HeaderMap;
 use postern_config::{AccessLogSettings, CREDENTIAL_HEADERS};
 
 use super::json::{address, digits, key, number, seconds, text};
+use crate::net::{Client, VerifiedCertificate};
 use crate::telemetry::metrics::version;
 use crate::telemetry::report::{ConnectionReport, Report, RuleName};
 use crate::telemetry::traces::hexadecimal;
@@ -38,11 +40,18 @@ impl Lines {
         if let Some(reason) = report.reason {
             text(out, key!("reason"), reason);
         }
-        report.client_fields.copy(out, |out| {
-            let tls = inbound.tls.as_ref();
-            let server_name = tls.and_then(|tls| tls.server_name.as_deref());
-            client(out, inbound.client, tls.map(|tls| tls.version), server_name);
-        });
+        let write_client = |out: &mut Vec<u8>| {
+            client(out, inbound.client, report.forwarded_client());
+            if let Some(tls) = &inbound.tls {
+                let certificate = tls.verified_certificate().map(Arc::as_ref);
+                encryption(out, Some(tls.version), tls.server_name.as_deref(), certificate);
+            }
+        };
+        match report.forwarded_client() {
+            // A proxy sends the requests of many clients over one connection.
+            Some(_) => write_client(out),
+            None => report.client_fields.copy(out, write_client),
+        }
         if let Some(listener) = report.listener {
             text(out, key!("listener"), listener);
         }
@@ -51,6 +60,9 @@ impl Lines {
         number(out, key!("http.response.body.size"), report.response_bytes);
         for name in settings.iter().flat_map(|settings| &settings.request_headers) {
             request_header(out, report.headers, name);
+        }
+        if let Some(id) = report.request_id() {
+            text(out, key!("request_id"), id);
         }
         if let Some(id) = report.trace_id {
             let mut quoted = [b'"'; 34];
@@ -76,7 +88,8 @@ impl Lines {
         if let Some(reason) = report.reason {
             text(out, key!("reason"), reason);
         }
-        client(out, report.client, report.tls_version, report.server_name);
+        client(out, report.client, None);
+        encryption(out, report.tls_version, report.server_name, report.certificate);
         text(out, key!("listener"), report.listener);
         destination(out, report.rule, report.backend, report.endpoint, report.tries);
         number(out, key!("bytes.received"), report.received);
@@ -118,20 +131,42 @@ fn request_header(out: &mut Vec<u8>, headers: &HeaderMap, name: &str) {
     text(out, b"\":", &String::from_utf8_lossy(&list));
 }
 
-/// Writes who the client is, and how it encrypts.
-fn client(
+/// Writes who the client is: the peer of the connection, unless that is a proxy and has named another.
+fn client(out: &mut Vec<u8>, peer: SocketAddr, forwarded: Option<Client>) {
+    let client = forwarded.unwrap_or_else(|| peer.into());
+    address(out, key!("client.address"), client.ip, None);
+    if let Some(port) = client.port {
+        number(out, key!("client.port"), port.into());
+    }
+    if forwarded.is_some() {
+        address(out, key!("network.peer.address"), peer.ip().to_canonical(), None);
+        number(out, key!("network.peer.port"), peer.port().into());
+    }
+}
+
+/// Writes how the client encrypts, and whom its certificate names.
+fn encryption(
     out: &mut Vec<u8>,
-    client: SocketAddr,
     tls_version: Option<&'static str>,
     server_name: Option<&str>,
+    certificate: Option<&VerifiedCertificate>,
 ) {
-    address(out, key!("client.address"), client.ip().to_canonical(), None);
-    number(out, key!("client.port"), client.port().into());
     if let Some(version) = tls_version {
         text(out, key!("tls.protocol.version"), version);
     }
     if let Some(name) = server_name {
         text(out, key!("tls.server_name"), name);
+    }
+    let Some(certificate) = certificate else { return };
+    for (key, value) in [
+        (key!("tls.client.subject"), certificate.subject.as_str()),
+        (key!("tls.client.alternative_name"), certificate.alternative_name.as_deref().unwrap_or_default()),
+        (key!("tls.client.issuer"), &certificate.issuer),
+        (key!("tls.client.hash.sha256"), &certificate.sha256),
+    ] {
+        if !value.is_empty() {
+            text(out, key, value);
+        }
     }
 }
 

@@ -152,6 +152,11 @@ impl Metrics {
         }
         for (name, help, reasons) in [
             ("postern_connections_refused", "Client connections that were refused", &counts.refused),
+            (
+                "postern_tls_handshake_errors",
+                "TLS handshakes with clients that failed, by cause",
+                &counts.handshake_errors,
+            ),
             ("postern_requests_malformed", "Requests that could not be parsed", &counts.malformed),
             (
                 "postern_datagrams_dropped",

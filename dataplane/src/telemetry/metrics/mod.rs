@@ -49,6 +49,7 @@ struct Counts {
     mirrors_skipped: AtomicU64,
     log_lines_dropped: AtomicU64,
     spans_lost: AtomicU64,
+    handshake_errors: Mutex<BTreeMap<&'static str, u64>>,
     refused: Mutex<BTreeMap<&'static str, u64>>,
     malformed: Mutex<BTreeMap<&'static str, u64>>,
     datagrams_dropped: Mutex<BTreeMap<&'static str, u64>>,
@@ -142,6 +143,7 @@ impl Metrics {
             mirrors_skipped: AtomicU64::new(0),
             log_lines_dropped: AtomicU64::new(0),
             spans_lost: AtomicU64::new(0),
+            handshake_errors: Mutex::default(),
             refused: Mutex::default(),
             malformed: Mutex::default(),
             datagrams_dropped: Mutex::default(),
@@ -209,7 +211,8 @@ impl Metrics {
     }
 
     /// Counts a failed TLS handshake.
-    pub(crate) fn handshake_failed(&self) {
+    pub(crate) fn handshake_failed(&self, reason: &'static str) {
+        *lock(&self.0.handshake_errors).entry(reason).or_default() += 1;
         self.0.handshakes_failed.fetch_add(1, Relaxed);
     }
 

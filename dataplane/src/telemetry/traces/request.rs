@@ -250,7 +250,14 @@ fn describe_way(span: &mut Span, report: &Report<'_>, gateway: &str) {
     let Report { inbound, rule, .. } = report;
     span.text("server.address", report.host);
     span.number("server.port", inbound.port);
-    span.text("client.address", &inbound.client.ip().to_canonical().to_string());
+    let peer = inbound.client.ip().to_canonical().to_string();
+    match report.forwarded_client() {
+        Some(client) => {
+            span.text("client.address", &client.ip.to_string());
+            span.text("network.peer.address", &peer);
+        }
+        None => span.text("client.address", &peer),
+    }
     span.text("network.protocol.version", version(report.version));
     span.text("postern.gateway", gateway);
     let endpoint = report.endpoint.map(|endpoint| endpoint.to_string());
@@ -260,6 +267,7 @@ fn describe_way(span: &mut Span, report: &Report<'_>, gateway: &str) {
         ("postern.backend", report.backend),
         ("postern.endpoint", endpoint.as_deref()),
         ("postern.reason", report.reason),
+        ("postern.request_id", report.request_id()),
     ] {
         if let Some(value) = value {
             span.text(key, value);

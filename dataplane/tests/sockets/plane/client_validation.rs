@@ -229,19 +229,18 @@ async fn open_connection_is_misdirected_once_its_client_is_not_trusted() {
 #[tokio::test]
 async fn certificate_that_was_not_verified_is_worth_nothing_once_one_is_required() {
     let world = World::new().await;
-    let right = world.clients.certificate(&["me"]);
     let builder = world.builder(&["web"]).https("web", 443, "", &["server"]);
-    let with = |insecure_fallback| {
-        let validation = ClientValidation { authorities: vec!["clients".into()], insecure_fallback };
-        builder.clone().validation("web", validation).build()
+    let with = |authorities: &[&str], insecure_fallback| {
+        let authorities = authorities.iter().map(|name| (*name).into()).collect();
+        builder.clone().validation("web", ClientValidation { authorities, insecure_fallback }).build()
     };
-    let (plane, applied) = serve(settings([443]), with(true)).await;
-    // This client has the key of its certificate. Until now, it did not have to.
-    let config = world.client(&rustls::version::TLS13, Some(&right));
-    let stream = within("a handshake", client::tls(applied.open[&443.into()], &config, "a.test")).await;
-    let mut connection = Http1::over(stream.expect("any client"));
-    for (insecure_fallback, status) in [(true, 200), (false, 421)] {
-        apply(&plane, with(insecure_fallback)).await;
+    for (authority, status) in [(&world.clients, 200), (&world.others, 421)] {
+        let (plane, applied) = serve(settings([443]), with(&["clients"], true)).await;
+        let config = world.client(&rustls::version::TLS13, Some(&authority.certificate(&["me"])));
+        let stream = within("a handshake", client::tls(applied.open[&443.into()], &config, "a.test")).await;
+        let mut connection = Http1::over(stream.expect("any client"));
+        assert_eq!(within("a response", connection.get("a.test", "/")).await.expect("answered").status, 200);
+        apply(&plane, with(&["clients", "others"], false)).await;
         let answer = within("a response", connection.get("a.test", "/")).await.expect("answered");
         assert_eq!(answer.status, status);
     }

@@ -1,4 +1,4 @@
-//! Certificates of endpoints that OpenSSL accepts and webpki does not, as the shortest `openssl` commands make them.
+//! Certificates of endpoints and clients that OpenSSL accepts and webpki does not, as the shortest `openssl` commands make them.
 //!
 //! `openssl req -x509` marks a certificate as a CA, and `openssl x509 -req` makes one of X.509 version 1, whose only name is its
 //! common name. No chain is built here: such a certificate has to be trusted itself, or to be issued directly by a trusted CA.
@@ -9,10 +9,18 @@ use rustls::crypto::WebPkiSupportedAlgorithms;
 use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer, TrustAnchor, UnixTime};
 use rustls::{CertificateError, Error, RootCertStore, SignatureScheme};
 use webpki::{EndEntityCert, RawPublicKeyEntity};
+use x509_parser::asn1_rs::Any;
 use x509_parser::oid_registry::{OID_X509_EXT_NAME_CONSTRAINTS, OID_X509_EXT_SUBJECT_ALT_NAME};
 use x509_parser::prelude::{ASN1Time, FromDer, X509Certificate, X509Version};
 
-/// The certificate of an endpoint.
+/// What a peer uses its certificate for.
+#[derive(Clone, Copy)]
+pub(super) enum Role {
+    Client,
+    Server,
+}
+
+/// The certificate of an endpoint or a client.
 pub(super) struct Leaf<'a> {
     der: &'a CertificateDer<'a>,
     x509: X509Certificate<'a>,
@@ -35,13 +43,15 @@ impl<'a> Leaf<'a> {
             root.subject == own.subject && root.subject_public_key_info == own.subject_public_key_info
         };
         let is_issuer = |root: &TrustAnchor<'_>| {
-            // A trust anchor has the content of its name, without tag and length.
-            let issuer = x509_parser::asn1_rs::Any::from_der(self.x509.issuer().as_raw());
-            issuer.is_ok_and(|(_, issuer)| issuer.data == root.subject.as_ref())
-                && self.is_signed_by(&webpki::spki_for_anchor(root), algorithms)
+            self.names_as_issuer(root) && self.is_signed_by(&webpki::spki_for_anchor(root), algorithms)
         };
         let mut roots = roots.roots.iter().filter(|root| root.name_constraints.is_none());
         roots.any(|root| is_itself(root) || is_issuer(root))
+    }
+
+    /// Returns whether the certificate claims to be issued by this CA.
+    pub(super) fn names_as_issuer(&self, root: &TrustAnchor<'_>) -> bool {
+        content(self.x509.issuer().as_raw()) == Some(root.subject.as_ref())
     }
 
     fn is_signed_by(
@@ -55,8 +65,8 @@ impl<'a> Leaf<'a> {
         })
     }
 
-    /// Fails unless the certificate is valid at this time, and may be used by a server.
-    pub(super) fn check_use(&self, time: UnixTime) -> Result<(), CertificateError> {
+    /// Fails unless the certificate is valid at this time, and may be used in this role.
+    pub(super) fn check_use(&self, time: UnixTime, role: Role) -> Result<(), CertificateError> {
         let unix = |date: ASN1Time| {
             UnixTime::since_unix_epoch(Duration::from_secs(date.timestamp().try_into().unwrap_or(0)))
         };
@@ -68,11 +78,12 @@ impl<'a> Leaf<'a> {
         if time > not_after {
             return Err(CertificateError::ExpiredContext { time, not_after });
         }
-        match self.x509.extended_key_usage() {
-            Ok(None) => Ok(()),
-            Ok(Some(usage)) if usage.value.server_auth => Ok(()),
-            Ok(Some(_)) => Err(CertificateError::InvalidPurpose),
-            Err(_) => Err(CertificateError::BadEncoding),
+        match (self.x509.extended_key_usage(), role) {
+            (Ok(None), _) => Ok(()),
+            (Ok(Some(usage)), Role::Client) if usage.value.client_auth => Ok(()),
+            (Ok(Some(usage)), Role::Server) if usage.value.server_auth => Ok(()),
+            (Ok(Some(_)), _) => Err(CertificateError::InvalidPurpose),
+            (Err(_), _) => Err(CertificateError::BadEncoding),
         }
     }
 
@@ -80,20 +91,6 @@ impl<'a> Leaf<'a> {
     pub(super) fn only_name(&self) -> Option<&str> {
         let has_names = self.x509.extensions().iter().any(|it| it.oid == OID_X509_EXT_SUBJECT_ALT_NAME);
         self.x509.subject().iter_common_name().last().filter(|_| !has_names)?.as_str().ok()
-    }
-
-    /// Verifies the endpoint's signature of a handshake with the key of the certificate.
-    pub(super) fn verify_handshake(
-        &self,
-        message: &[u8],
-        (scheme, signature): (SignatureScheme, &[u8]),
-        algorithms: &WebPkiSupportedAlgorithms,
-    ) -> Result<(), Error> {
-        let key = self.key();
-        let key = RawPublicKeyEntity::try_from(&key).map_err(|_| CertificateError::BadEncoding)?;
-        let of_scheme = algorithms.mapping.iter().filter(|(it, _)| *it == scheme).flat_map(|(_, all)| *all);
-        let is_valid = of_scheme.into_iter().any(|it| key.verify_signature(*it, message, signature).is_ok());
-        if is_valid { Ok(()) } else { Err(CertificateError::BadSignature.into()) }
     }
 
     /// Returns the public key.
@@ -105,6 +102,24 @@ impl<'a> Leaf<'a> {
     pub(super) fn is_version_1(&self) -> bool {
         self.x509.version() == X509Version::V1
     }
+}
+
+/// Verifies the peer's signature of a handshake in TLS 1.2, where a scheme names no curve and so stands for several algorithms.
+pub(super) fn verify_tls12_with_key(
+    key: &SubjectPublicKeyInfoDer<'_>,
+    message: &[u8],
+    (scheme, signature): (SignatureScheme, &[u8]),
+    algorithms: &WebPkiSupportedAlgorithms,
+) -> Result<(), Error> {
+    let key = RawPublicKeyEntity::try_from(key).map_err(|_| CertificateError::BadEncoding)?;
+    let mut of_scheme = algorithms.mapping.iter().filter(|(it, _)| *it == scheme).flat_map(|(_, all)| *all);
+    let is_valid = of_scheme.any(|it| key.verify_signature(*it, message, signature).is_ok());
+    if is_valid { Ok(()) } else { Err(CertificateError::BadSignature.into()) }
+}
+
+/// Returns the first element of DER without its tag and length, which is the form that webpki compares.
+pub(super) fn content(der: &[u8]) -> Option<&[u8]> {
+    Any::from_der(der).ok().map(|(_, element)| element.data)
 }
 
 /// Returns whether any of these CAs may issue certificates for some names only. webpki does not apply that to common names.

@@ -1,0 +1,58 @@
+//! Finds the address of a client in the `X-Forwarded-For` of the proxies in front of the gateway.
+//!
+//! Each proxy appends the address of its own peer, so the list is read from the right. Whatever stands to the left of the entry
+//! of the outermost proxy was written by the client.
+
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+
+use http::HeaderMap;
+
+use super::forwarding::FOR;
+use crate::net::{Client, Inbound};
+use crate::settings::{ClientAddress, Settings};
+
+/// The most entries that are compared with the trusted proxies. Real chains have a handful.
+const MAX_ENTRIES: usize = 64;
+
+/// Returns whether the `X-Forwarded-For` of a connection says who the client is.
+pub(crate) fn believes(settings: &Settings, inbound: &Inbound) -> bool {
+    match settings.client_address {
+        ClientAddress::Connection => false,
+        ClientAddress::TrustedProxies => inbound.is_trusted_proxy,
+        // Counting hops is for proxies whose addresses are not known. Where they are known, nobody else counts as one.
+        ClientAddress::Hops(_) => inbound.is_trusted_proxy || settings.trusted_proxies.is_empty(),
+    }
+}
+
+/// Returns the client that the headers name, on a connection that is [believed](believes). Returns `None` if they name none, so
+/// that the peer of the connection is the client.
+pub(crate) fn find(settings: &Settings, headers: &HeaderMap) -> Option<Client> {
+    let lines = headers.get_all(FOR).into_iter().rev();
+    let entries = lines.flat_map(|line| line.as_bytes().rsplit(|byte| b", \t".contains(byte)));
+    let mut entries = entries.filter(|entry| !entry.is_empty());
+    match settings.client_address {
+        ClientAddress::Connection => None,
+        ClientAddress::Hops(hops) => parse(entries.nth(usize::from(hops.get()) - 1)?),
+        ClientAddress::TrustedProxies => {
+            let mut last = None;
+            // Nobody vouches for what precedes an entry that is no address.
+            for client in entries.take(MAX_ENTRIES).map_while(parse) {
+                last = Some(client);
+                if !settings.trusts(client.ip) {
+                    break;
+                }
+            }
+            last
+        }
+    }
+}
+
+/// Reads `192.0.2.1`, `2001:db8::1` or `[2001:db8::1]`. The first and the last may have a port, which Azure's proxies add.
+fn parse(entry: &[u8]) -> Option<Client> {
+    let text = std::str::from_utf8(entry).ok()?;
+    let in_brackets = || text.strip_prefix('[')?.strip_suffix(']')?.parse::<Ipv6Addr>().ok();
+    match text.parse::<IpAddr>().ok().or_else(|| in_brackets().map(IpAddr::from)) {
+        Some(ip) => Some(Client { ip: ip.to_canonical(), port: None }),
+        None => text.parse::<SocketAddr>().ok().map(Client::from),
+    }
+}

@@ -1,0 +1,187 @@
+//! Verifies the certificate of a client, and the signature with which the client proves that it has the key.
+
+use std::sync::Arc;
+
+use rustls::client::danger::HandshakeSignatureValid;
+use rustls::crypto::{
+    CryptoProvider, WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature,
+    verify_tls13_signature_with_raw_key,
+};
+use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer, UnixTime};
+use rustls::server::WebPkiClientVerifier;
+use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
+use rustls::{
+    CertificateError, DigitallySignedStruct, DistinguishedName, Error, RootCertStore, SignatureScheme,
+};
+use webpki::{EndEntityCert, KeyUsage};
+use x509_parser::prelude::{FromDer as _, X509Certificate};
+use x509_parser::public_key::PublicKey;
+
+use super::leaf::{Leaf, Role, content, verify_tls12_with_key};
+use crate::net::ClientCertificate;
+
+/// The sizes of the RSA keys whose signatures the crypto provider verifies, in bits.
+const RSA_BITS: std::ops::RangeInclusive<usize> = 2048..=8192;
+
+/// The verifier of one validation.
+#[derive(Debug)]
+pub(super) struct ClientVerifier {
+    /// `None` if no CA can be used. No client passes then.
+    webpki: Option<Arc<dyn ClientCertVerifier>>,
+    /// Whether clients without a valid certificate are let in (`AllowInsecureFallback`).
+    is_optional: bool,
+    pub(super) roots: Arc<RootCertStore>,
+    pub(super) algorithms: WebPkiSupportedAlgorithms,
+    hints: Vec<DistinguishedName>,
+}
+
+impl ClientVerifier {
+    pub(super) fn new(roots: Arc<RootCertStore>, provider: &Arc<CryptoProvider>, is_optional: bool) -> Self {
+        let webpki = WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(provider));
+        let webpki = webpki.build().ok();
+        Self {
+            is_optional: is_optional && webpki.is_some(),
+            webpki,
+            hints: roots.subjects(),
+            roots,
+            algorithms: provider.signature_verification_algorithms,
+        }
+    }
+
+    /// Verifies the certificate of a client that has completed a handshake, also where the handshake lets anybody in.
+    pub(super) fn verify(&self, chain: &[CertificateDer<'_>]) -> Result<(), Error> {
+        let [leaf, intermediates @ ..] = chain else { return Err(Error::NoCertificatesPresented) };
+        if self.skips_proof(leaf) {
+            return Err(CertificateError::ApplicationVerificationFailure.into());
+        }
+        self.verify_chain(leaf, intermediates, UnixTime::now())
+    }
+
+    fn verify_chain(
+        &self,
+        leaf: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<(), Error> {
+        let webpki = self.webpki.as_ref().ok_or(CertificateError::UnknownIssuer)?;
+        let Err(error) = webpki.verify_client_cert(leaf, intermediates, now) else { return Ok(()) };
+        let Some(leaf) = Leaf::parse(leaf) else { return Err(error) };
+        if leaf.is_trusted(&self.roots, &self.algorithms) {
+            return Ok(leaf.check_use(now, Role::Client)?);
+        }
+        if !intermediates.is_empty() {
+            return Err(error);
+        }
+        // webpki stops at the version or the CA flag, which are not what is wrong with this certificate.
+        Err(match self.roots.roots.iter().find(|root| leaf.names_as_issuer(root)) {
+            None => CertificateError::UnknownIssuer.into(),
+            Some(root) if root.name_constraints.is_none() => CertificateError::BadSignature.into(),
+            Some(_) => error,
+        })
+    }
+
+    /// Returns whether the handshake lets a client in without a proof that it has the key of this certificate, because signatures
+    /// of that key cannot be verified. Such a certificate never counts as verified.
+    ///
+    /// The answer depends on the certificate alone. If it depended on the signature, a client could present the certificate of
+    /// somebody else with a signature of the wrong kind. It is also the same for a resumed session, which has no signature.
+    fn skips_proof(&self, leaf: &CertificateDer<'_>) -> bool {
+        let is_verifiable = || {
+            let (_, certificate) = X509Certificate::from_der(leaf).ok()?;
+            let key = certificate.public_key();
+            let algorithm = content(content(key.raw)?)?;
+            let has_size =
+                !matches!(key.parsed().ok()?, PublicKey::RSA(rsa) if !RSA_BITS.contains(&bits(rsa.modulus)));
+            Some(
+                has_size && self.algorithms.all.iter().any(|it| it.public_key_alg_id().as_ref() == algorithm),
+            )
+        };
+        self.is_optional && is_verifiable() != Some(true)
+    }
+}
+
+/// Returns the number of bits of a big-endian integer.
+fn bits(integer: &[u8]) -> usize {
+    let first = integer.iter().position(|byte| *byte != 0);
+    first.map_or(0, |first| (integer.len() - first) * 8 - integer[first].leading_zeros() as usize)
+}
+
+/// Returns the key of a certificate that webpki does not read, such as one of version 1.
+fn key_beyond_webpki(leaf: &CertificateDer<'_>) -> Option<SubjectPublicKeyInfoDer<'static>> {
+    EndEntityCert::try_from(leaf).err()?;
+    let (_, certificate) = X509Certificate::from_der(leaf).ok()?;
+    Some(certificate.public_key().raw.to_vec().into())
+}
+
+/// Returns the certificates between a verified one and its trusted CA, beginning with its issuer. The client may have sent others
+/// too, which nobody has verified.
+pub(crate) fn validated_intermediates(client: &ClientCertificate) -> Vec<CertificateDer<'static>> {
+    let [leaf, sent @ ..] = client.chain.as_slice() else { return Vec::new() };
+    let Some(leaf) = EndEntityCert::try_from(leaf).ok().filter(|_| !sent.is_empty()) else {
+        return Vec::new();
+    };
+    let (algorithms, roots, usage) = (client.algorithms.all, &client.roots.roots, KeyUsage::client_auth());
+    match leaf.verify_for_usage(algorithms, roots, sent, UnixTime::now(), usage, None, None) {
+        Ok(path) => path.intermediate_certificates().map(|it| it.der().into_owned()).collect(),
+        Err(_) => Vec::new(),
+    }
+}
+
+impl ClientCertVerifier for ClientVerifier {
+    fn client_auth_mandatory(&self) -> bool {
+        !self.is_optional
+    }
+
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        &self.hints
+    }
+
+    fn verify_client_cert(
+        &self,
+        leaf: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<ClientCertVerified, Error> {
+        // An optional certificate is verified after the handshake, when there is a connection to record the result in.
+        if !self.is_optional {
+            self.verify_chain(leaf, intermediates, now)?;
+        }
+        Ok(ClientCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        leaf: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        if self.skips_proof(leaf) {
+            return Ok(HandshakeSignatureValid::assertion());
+        }
+        let Some(key) = key_beyond_webpki(leaf) else {
+            return verify_tls12_signature(message, leaf, signed, &self.algorithms);
+        };
+        // rustls has this for TLS 1.3 only.
+        verify_tls12_with_key(&key, message, (signed.scheme, signed.signature()), &self.algorithms)?;
+        Ok(HandshakeSignatureValid::assertion())
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        leaf: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        if self.skips_proof(leaf) {
+            return Ok(HandshakeSignatureValid::assertion());
+        }
+        match key_beyond_webpki(leaf) {
+            Some(key) => verify_tls13_signature_with_raw_key(message, &key, signed, &self.algorithms),
+            None => verify_tls13_signature(message, leaf, signed, &self.algorithms),
+        }
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.algorithms.supported_schemes()
+    }
+}

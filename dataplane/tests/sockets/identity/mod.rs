@@ -1,0 +1,9 @@
+//! Who the client is: its address, its certificate and the ID of its request, and what is said when it is refused.
+
+mod certificates;
+mod client_address;
+mod client_certificate;
+mod handshake_failures;
+mod optional_proxy_protocol;
+mod request_id;
+mod world;
