@@ -128,6 +128,9 @@ pub struct Share {
     /// The filters of the backendRef.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub filters: Vec<String>,
+    /// What the backend sees of one request, if the filters of the backendRef change its host or path.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub forwarded: Option<Forwarded>,
     /// How clients stay on one of the endpoints.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub session_persistence: Option<String>,
@@ -147,6 +150,33 @@ pub struct Share {
     /// The response, if the gateway responds itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Answer>,
+}
+
+/// The host and the path that a backend sees, where they are not those of the request.
+#[derive(Debug, Eq, PartialEq, Serialize)]
+pub struct Forwarded {
+    /// The host, if it is rewritten.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// The path and the query, if they are rewritten.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub path: Option<String>,
+}
+
+impl Forwarded {
+    /// Returns `None` if nothing is changed.
+    pub fn new(host: Option<String>, path: Option<String>) -> Option<Self> {
+        (host.is_some() || path.is_some()).then_some(Self { host, path })
+    }
+}
+
+/// Formats `path /api/users, host app.internal`.
+impl std::fmt::Display for Forwarded {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let path = self.path.iter().map(|path| format!("path {path}"));
+        let parts = path.chain(self.host.iter().map(|host| format!("host {host}")));
+        f.write_str(&parts.collect::<Vec<_>>().join(", "))
+    }
 }
 
 /// A response that does not come from a backend, or the end of a connection or datagram.
@@ -249,6 +279,7 @@ fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BT
         weight,
         percent,
         filters: Vec::new(),
+        forwarded: None,
         session_persistence: None,
         endpoints,
         tls,

@@ -58,6 +58,43 @@ fn route_names_the_proxy_protocol_of_a_backend() {
 }
 
 #[test]
+fn route_applies_the_filters_of_rules_and_backend_refs_in_their_order() {
+    let manifests = "
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: web, namespace: shop}
+spec: {gatewayClassName: postern, listeners: [{name: http, port: 80, protocol: HTTP}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: app, namespace: shop}
+spec: {ports: [{port: 80}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: app, namespace: shop}
+spec:
+  parentRefs: [{name: web}]
+  rules:
+  - matches: [{path: {value: /moved}}]
+    filters:
+    - {type: CORS, cors: {allowOrigins: ['https://a.example']}}
+    - {type: RequestRedirect, requestRedirect: {hostname: b.example}}
+  - matches: [{path: {value: /api}}]
+    filters: [{type: URLRewrite, urlRewrite: {hostname: app.internal}}]
+    backendRefs:
+    - {name: app, port: 80}
+    - name: app
+      port: 80
+      filters: [{type: URLRewrite, urlRewrite: {path: {type: ReplacePrefixMatch, replacePrefixMatch: /v2}}}]
+";
+    check_input("route-backend-ref-rewrite", "route -f - GET http://x.example/api/users", manifests);
+    let preflight = "-H Origin:https://a.example -H Access-Control-Request-Method:PUT";
+    let line = format!("route -f - OPTIONS http://x.example/moved {preflight}");
+    check_input("route-preflight-before-redirect", &line, manifests);
+}
+
+#[test]
 fn status_filters_by_namespace() {
     check("status-namespace", "status -f shop.yaml -f edge.yaml -n edge");
     check("status-other-namespace", "status -f shop.yaml -n nowhere");

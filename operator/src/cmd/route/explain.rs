@@ -5,12 +5,14 @@ use std::collections::BTreeSet;
 use postern_config::routing::{
     Candidate, ExplainedCandidate, Explanation, ListenerTable, PortTable, RouteTable,
 };
-use postern_config::{Config, ObjectKey, Port, Scheme};
+use postern_config::{Config, Filter, ObjectKey, Port, RuleAction, Scheme};
 use postern_dataplane::{Preview, PreviewRequest};
 
 use super::request::ExplainRequest;
-use super::view::{Asked, CandidateView, Explained, Forwarded, ListenerView, Winner};
-use crate::describe::{self, Answer, Share};
+use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
+use crate::describe::{self, Answer, Forwarded, Share};
+
+const FILTER_RESPONDS: &str = "a filter responds";
 
 /// Explains what happens to the request at one Gateway.
 pub fn explain(
@@ -56,12 +58,21 @@ pub fn explain(
     let rule = winner.rule().rule();
     explained.filters = describe::filters(rule).iter().map(ToString::to_string).collect();
     explained.backends = describe::shares(config, rule, unknown);
-    let preview = preview(winner, request).unwrap_or_default();
-    let responded =
-        preview.response.as_ref().map(|response| Answer::new(response.status, "a filter responds"));
-    explained.location = preview.response.and_then(|response| response.location);
-    explained.forwarded = Forwarded::new(preview.host, preview.path_and_query);
-    match describe::answer(rule).or(responded).or_else(|| no_backend(&explained.backends)) {
+    let Preview { response, host, path_and_query } = preview(describe::filters(rule), winner, request);
+    explained.forwarded = Forwarded::new(host, path_and_query);
+    let answer = match response {
+        // The first filter that responds decides: CORS answers a preflight request before a later redirect is reached.
+        Some(response) if response.location.is_none() => Some(Answer::new(response.status, FILTER_RESPONDS)),
+        Some(response) => {
+            explained.location = response.location;
+            describe::answer(rule)
+        }
+        None => {
+            preview_backends(&mut explained, winner, request);
+            describe::answer(rule)
+        }
+    };
+    match answer.or_else(|| no_backend(&explained.backends)) {
         Some(answer) => explained.answer(answer),
         None => {
             Explained { is_served: true, retry: describe::retry(rule).map(ToString::to_string), ..explained }
@@ -69,15 +80,36 @@ pub fn explain(
     }
 }
 
-/// Applies the rule's filters to the request.
-fn preview(winner: &Candidate<()>, request: &ExplainRequest) -> Option<Preview> {
+/// Applies filters to the request.
+fn preview(filters: &[Filter], winner: &Candidate<()>, request: &ExplainRequest) -> Preview {
+    let Some(head) = request.head() else { return Preview::default() };
     let request = PreviewRequest {
-        head: &request.head()?,
+        head: &head,
         scheme: request.scheme,
         port: request.port,
         after_prefix: winner.after_prefix(&request.path).map(str::len),
     };
-    postern_dataplane::preview(describe::filters(winner.rule().rule()), &request)
+    postern_dataplane::preview(filters, &request).unwrap_or_default()
+}
+
+/// Adds to each valid backendRef what its own filters make of the request, after those of the rule.
+fn preview_backends(explained: &mut Explained, winner: &Candidate<()>, request: &ExplainRequest) {
+    let RuleAction::Forward { filters, backends, .. } = &winner.rule().rule().action else { return };
+    let shares = explained.backends.iter_mut().zip(backends);
+    for (share, backend) in shares.filter(|(share, it)| share.backend.is_some() && !it.filters.is_empty()) {
+        let both = [&filters[..], &backend.filters[..]].concat();
+        let Preview { response, host, path_and_query } = preview(&both, winner, request);
+        match response {
+            Some(response) if response.location.is_none() => {
+                share.answer = Some(Answer::new(response.status, FILTER_RESPONDS));
+            }
+            Some(_) => {}
+            None => {
+                let forwarded = Forwarded::new(host, path_and_query);
+                share.forwarded = forwarded.filter(|own| Some(own) != explained.forwarded.as_ref());
+            }
+        }
+    }
 }
 
 /// Returns the response if no backend with a weight can be reached.

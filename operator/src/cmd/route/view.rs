@@ -5,7 +5,7 @@ use postern_config::{Config, Hostname, Port, Transport};
 use serde::Serialize;
 
 use super::request::ExplainRequest;
-use crate::describe::{self, Answer, Share};
+use crate::describe::{self, Answer, Forwarded, Share};
 use crate::output::columns::Columns;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
 
@@ -23,7 +23,7 @@ pub struct Explained {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub winner: Option<Winner>,
     pub filters: Vec<String>,
-    /// What filters change in the request that the backend sees.
+    /// What the rule's filters change in the request that the backend sees.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forwarded: Option<Forwarded>,
     /// The target of a redirect.
@@ -106,15 +106,6 @@ pub struct Winner {
     pub beats_the_next_on: Option<String>,
 }
 
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Forwarded {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub host: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub path: Option<String>,
-}
-
 impl Asked {
     /// Returns the view of a request.
     pub fn request(request: &ExplainRequest) -> Self {
@@ -180,13 +171,6 @@ impl CandidateView {
     }
 }
 
-impl Forwarded {
-    /// Returns `None` if nothing is changed.
-    pub fn new(host: Option<String>, path: Option<String>) -> Option<Self> {
-        (host.is_some() || path.is_some()).then_some(Self { host, path })
-    }
-}
-
 impl Explained {
     /// Starts an explanation that has nothing but the question.
     pub fn new(asked: Asked) -> Self {
@@ -247,7 +231,8 @@ impl Explained {
         }
         text += &filter_lines("filters", Some(&self.filters));
         if !self.backends.is_empty() {
-            text += &format!("forward{}:\n{}", self.changes(), self.backend_lines());
+            let changes = self.forwarded.as_ref().map(|changes| format!(" as {changes}"));
+            text += &format!("forward{}:\n{}", changes.unwrap_or_default(), self.backend_lines());
         }
         if let Some(retry) = &self.retry {
             text += &format!("retry: {retry}\n");
@@ -264,14 +249,6 @@ impl Explained {
             text += &format!("answer: {}, {because}\n", paint(BAD, "none"));
         }
         text
-    }
-
-    /// Formats ` as path /api/users, host app.internal`.
-    fn changes(&self) -> String {
-        let Some(Forwarded { host, path }) = &self.forwarded else { return String::new() };
-        let path = path.iter().map(|path| format!("path {path}"));
-        let parts = path.chain(host.iter().map(|host| format!("host {host}")));
-        format!(" as {}", parts.collect::<Vec<_>>().join(", "))
     }
 
     fn candidate_lines(&self) -> String {
@@ -305,6 +282,7 @@ impl Explained {
                 .for_each(|version| columns.line(format!("PROXY protocol: {version}")));
             share.retry_budget.iter().for_each(|budget| columns.line(format!("retries: {budget}")));
             share.filters.iter().for_each(|filter| columns.line(filter.as_str()));
+            share.forwarded.iter().for_each(|changes| columns.line(format!("forward as {changes}")));
             if let Some(persistence) = &share.session_persistence {
                 columns.line(format!("SessionPersistence: {persistence}; a client stays on one endpoint"));
             }
