@@ -4,6 +4,8 @@
 //! request wait (decision 53).
 
 mod share;
+#[cfg(test)]
+mod tests;
 
 use std::future::poll_fn;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
