@@ -349,7 +349,7 @@ mod tests {
 
     #[test]
     fn connections_are_balanced_and_wake_few_workers_and_idle_workers_sleep() {
-        const WORKERS: usize = 16;
+        const WORKERS: usize = 64;
         let pause = |milliseconds| std::thread::sleep(Duration::from_millis(milliseconds));
         let shared = Shared::start(Settings::default()).expect("threads");
         let workers = Workers::start(WORKERS, &shared).expect("threads");

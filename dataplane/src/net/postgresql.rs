@@ -68,6 +68,6 @@ pub(crate) fn tls_required() -> Vec<u8> {
 
 /// Asks a server for TLS. Returns whether it agrees, in which case the ClientHello has to follow.
 pub(crate) async fn request_tls(tcp: &mut TcpStream) -> io::Result<bool> {
-    tcp.write_u64(u64::from(EMPTY) << 32 | u64::from(SSL_REQUEST)).await?;
+    tcp.write_u64((u64::from(EMPTY) << 32) | u64::from(SSL_REQUEST)).await?;
     Ok(tcp.read_u8().await? == b'S')
 }
