@@ -208,6 +208,11 @@ fn settings(arguments: &Arguments, drain: Duration) -> Settings {
         limits: Limits {
             connections,
             connections_per_client: arguments.connections_per_client.unwrap_or(connections),
+            // Idle connections count against a limit that was chosen for the shorter time.
+            proxy_keep_alive: match arguments.connections.or(arguments.connections_per_client) {
+                Some(_) => defaults.limits.keep_alive,
+                None => defaults.limits.proxy_keep_alive,
+            },
             ..defaults.limits
         },
         dns: Dns { allow_loopback: false, ..defaults.dns },

@@ -132,12 +132,18 @@ pub struct Limits {
     pub head_bytes: u32,
     /// Time from the first to the last byte of a request head. Slower ones get 408.
     pub head_time: Duration,
-    /// How long a connection may stay without a request, and an exchange without progress.
-    pub idle: Duration,
-    /// Bytes of a body that a client has to send or to take within `idle` while the gateway waits for it. Upgraded
+    /// How long a connection may stay without a request.
+    pub keep_alive: Duration,
+    /// The same for connections of trusted proxies. A load balancer has to close first, or its requests meet our close.
+    pub proxy_keep_alive: Duration,
+    /// How long a client may take to send more of a request body, or to take more of a response.
+    pub client_idle: Duration,
+    /// How long a backend may take to read more of a request, or to send more of a response, unless its rule has timeouts.
+    pub backend_idle: Duration,
+    /// Bytes of a body that a client has to send or to take within `client_idle` while the gateway waits for it. Upgraded
     /// connections, gRPC calls to HTTP/2 backends, and requests that are answered before they end need a single one.
     pub idle_bytes: u64,
-    /// How long an upgraded connection may stay without a byte.
+    /// How long an upgraded or forwarded connection, or a gRPC call, may stay without a byte. Timeouts of a rule can extend it.
     pub tunnel_idle: Duration,
     /// Open UDP sessions in total. They have a limit of their own, since source addresses can be forged.
     pub udp_sessions: usize,
@@ -251,7 +257,11 @@ impl Default for Limits {
             handshake: Duration::from_secs(10),
             head_bytes: 64 * 1024,
             head_time: Duration::from_secs(10),
-            idle: Duration::from_secs(60),
+            keep_alive: Duration::from_secs(60),
+            // Google's load balancers keep idle connections for a fixed 600 s.
+            proxy_keep_alive: Duration::from_secs(620),
+            client_idle: Duration::from_secs(60),
+            backend_idle: Duration::from_secs(60),
             // Less than a packet a minute is no slow network.
             idle_bytes: 1200,
             tunnel_idle: Duration::from_secs(3600),

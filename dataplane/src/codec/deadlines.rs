@@ -1,41 +1,67 @@
 //! The timeouts of an exchange, watched by a single timer.
 //!
-//! The timer is reset only when it fires, or when an earlier deadline is set: recording activity costs no
-//! system call, no lock and no look at the clock.
+//! The idle timeout depends on whose turn it is: the client and the backend each have their own. Recording progress or a change of
+//! turn only sets a field. The clock is read when the task goes on waiting afterwards, which a plain request never does.
 
 use std::future::poll_fn;
 use std::pin::Pin;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering::Relaxed};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
+use postern_config::Timeouts;
 use tokio::time::{Instant, Sleep, sleep_until};
 
 use crate::settings::Limits;
 
-/// The current deadlines in nanoseconds since `created`; `u64::MAX` is never.
+/// The current deadlines in nanoseconds since `created`, and timeouts in nanoseconds; `u64::MAX` is never. Only one task uses
+/// them, so nothing changes between a load and a store.
 #[derive(Debug)]
 pub(crate) struct Deadlines {
     created: Instant,
     request: AtomicU64,
     attempt: AtomicU64,
     attempt_timeout: AtomicU64,
-    idle: AtomicU64,
-    idle_timeout: AtomicU64,
-    /// Bytes that have moved since the idle timeout began, or [`ENOUGH`].
+    client_timeout: AtomicU64,
+    backend_timeout: AtomicU64,
+    /// How much longer the backend may take, because a connection is being made.
+    connect_time: AtomicU64,
+    /// When the current turn began, or last made progress.
+    since: AtomicU64,
+    /// What the client has used of its timeout in earlier turns. A turn of the backend in between does not excuse a trickle.
+    client_waited: AtomicU64,
+    /// Bytes that have moved since the last progress, or [`ENOUGH`].
     moved: AtomicU64,
-    /// How many of them defer it.
+    /// How many of them are progress.
     least: AtomicU64,
+    /// The [`Turn`] that `since` belongs to.
+    turn: AtomicU8,
     /// Whether the response goes on only when the client has taken more of it.
     awaits_reader: AtomicBool,
+    /// Whether the backend has taken all that the client has sent of an unfinished request.
+    awaits_sender: AtomicBool,
+    /// Whether request and response are both open, and neither side owes the next message.
+    is_duplex: AtomicBool,
 }
 
-/// How long an exchange may go without progress. Made from a plain duration, it counts a single byte as progress.
+/// How long an exchange may go without progress, in nanoseconds. Made from a plain duration, it is the same for both sides, and
+/// counts a single byte as progress.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct IdleTimeout {
-    time: Duration,
+    client: u64,
+    backend: u64,
     /// How many bytes have to move in that time, if only bytes are recorded.
     min_bytes: u64,
+}
+
+/// Who has to act for the exchange to go on.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+enum Turn {
+    Backend,
+    /// The backend, which has yet to accept a connection.
+    Connect,
+    Client,
+    Either,
 }
 
 /// Which timeout expired.
@@ -47,22 +73,57 @@ pub(crate) enum Expired {
     Idle,
 }
 
+/// Keeps the idle timeout from cutting the time to connect short, until it is dropped.
+pub(crate) struct Connecting<'a>(&'a Deadlines);
+
 const NEVER: u64 = u64::MAX;
-/// Defers the idle timeout, however many bytes it takes.
+/// Counts as progress, however many bytes it takes.
 const ENOUGH: u64 = u64::MAX;
+/// About thirty years in nanoseconds: no timer needs more, and an `Instant` can hold it.
+const FAR: u64 = 1_000_000_000_000_000_000;
+/// The steps of connecting, each of which has `Limits::connect`: TCP, TLS and HTTP/2.
+const CONNECT_STEPS: u64 = 3;
+
+#[inline]
+fn nanoseconds(time: Duration) -> u64 {
+    time.as_secs().saturating_mul(1_000_000_000).saturating_add(time.subsec_nanos().into())
+}
+
+/// Returns the idle timeout of a backend: none if its rule has timeouts, since these say how long it may take.
+#[inline]
+fn of_backend(default: Duration, rule: &Timeouts) -> u64 {
+    if rule.is_set() { NEVER } else { nanoseconds(default) }
+}
 
 impl IdleTimeout {
-    /// Returns the timeout of an ordinary request, which a trickle of bytes does not defer.
+    /// Returns the timeout of a request that has no backend yet. Filters that wait for other services have a limit of their own.
     #[inline]
-    pub(crate) fn with_min_bytes(limits: &Limits) -> Self {
-        Self { time: limits.idle, min_bytes: limits.idle_bytes.max(1) }
+    pub(crate) fn of_client(limits: &Limits) -> Self {
+        Self { client: nanoseconds(limits.client_idle), backend: NEVER, min_bytes: limits.idle_bytes.max(1) }
+    }
+
+    /// Returns the timeout of an ordinary request, which a trickle of bytes does not defer.
+    pub(crate) fn of_request(limits: &Limits, rule: &Timeouts) -> Self {
+        Self { backend: of_backend(limits.backend_idle, rule), ..Self::of_client(limits) }
+    }
+
+    /// Returns the timeout of a gRPC call, whose messages may be as far apart as its application likes.
+    pub(crate) fn of_grpc_call(limits: &Limits, rule: &Timeouts) -> Self {
+        Self { backend: of_backend(limits.tunnel_idle, rule), ..limits.tunnel_idle.into() }
     }
 }
 
 impl From<Duration> for IdleTimeout {
     #[inline]
     fn from(time: Duration) -> Self {
-        Self { time, min_bytes: 1 }
+        Self { client: nanoseconds(time), backend: nanoseconds(time), min_bytes: 1 }
+    }
+}
+
+impl Drop for Connecting<'_> {
+    #[inline]
+    fn drop(&mut self) {
+        self.0.connect_time.store(0, Relaxed);
     }
 }
 
@@ -74,63 +135,74 @@ impl Deadlines {
             request: never(),
             attempt: never(),
             attempt_timeout: never(),
-            idle: never(),
-            idle_timeout: never(),
+            client_timeout: never(),
+            backend_timeout: never(),
+            connect_time: AtomicU64::new(0),
+            since: AtomicU64::new(0),
+            client_waited: AtomicU64::new(0),
             moved: AtomicU64::new(0),
             least: AtomicU64::new(1),
+            turn: AtomicU8::new(Turn::Backend as u8),
             awaits_reader: AtomicBool::new(false),
+            awaits_sender: AtomicBool::new(false),
+            is_duplex: AtomicBool::new(false),
         }
     }
 
-    fn nanoseconds(&self, at: Instant) -> u64 {
-        u64::try_from(at.duration_since(self.created).as_nanos()).unwrap_or(NEVER)
-    }
-
-    fn after(&self, from: Instant, limit: Option<Duration>) -> u64 {
-        let limit = limit.and_then(|limit| from.checked_add(limit));
-        limit.map_or(NEVER, |until| self.nanoseconds(until))
+    fn elapsed(&self, at: Instant) -> u64 {
+        nanoseconds(at.duration_since(self.created))
     }
 
     /// Starts a new exchange with a timeout for all of it, if there is one, and an idle timeout.
     pub(crate) fn start(&self, now: Instant, whole: Option<Duration>, idle: impl Into<IdleTimeout>) {
-        self.request.store(self.after(now, whole), Relaxed);
+        self.set_request(now, whole);
         self.start_attempt(None);
-        self.moved.store(0, Relaxed);
-        self.set_awaits_reader(false);
+        self.is_duplex.store(false, Relaxed);
         self.set_idle(now, idle);
     }
 
     /// Changes the idle timeout, which counts from now.
     pub(crate) fn set_idle(&self, now: Instant, idle: impl Into<IdleTimeout>) {
-        let IdleTimeout { time, min_bytes } = idle.into();
+        let IdleTimeout { client, backend, min_bytes } = idle.into();
         self.least.store(min_bytes, Relaxed);
-        self.idle_timeout.store(u64::try_from(time.as_nanos()).unwrap_or(NEVER), Relaxed);
-        self.idle.store(self.after(now, Some(time)), Relaxed);
+        self.client_timeout.store(client, Relaxed);
+        self.backend_timeout.store(backend, Relaxed);
+        self.pause(now);
+    }
+
+    /// Sets the idle timeout of the backend, once the request has one.
+    #[inline]
+    pub(crate) fn set_backend_idle(&self, limits: &Limits, rule: &Timeouts) {
+        self.backend_timeout.store(of_backend(limits.backend_idle, rule), Relaxed);
     }
 
     /// Sets the timeout of the whole exchange.
+    #[inline]
     pub(crate) fn set_request(&self, now: Instant, whole: Option<Duration>) {
-        self.request.store(self.after(now, whole), Relaxed);
+        let until = whole.map_or(NEVER, |whole| self.elapsed(now).saturating_add(nanoseconds(whole)));
+        self.request.store(until, Relaxed);
     }
 
     /// Starts an attempt, whose response has to be complete within a timeout if there is one.
     pub(crate) fn start_attempt(&self, timeout: Option<Duration>) {
-        let nanoseconds = timeout.map_or(NEVER, |it| u64::try_from(it.as_nanos()).unwrap_or(NEVER));
-        self.attempt_timeout.store(nanoseconds, Relaxed);
+        self.attempt_timeout.store(timeout.map_or(NEVER, nanoseconds), Relaxed);
+        self.set_awaits_reader(false);
         self.attempt.store(NEVER, Relaxed);
         self.restart_attempt();
     }
 
-    /// Stops the clock of the attempt while the client has to act.
+    /// Stops the clock of the attempt while the client has to send more of the request.
     pub(crate) fn suspend_attempt(&self) {
+        self.set_awaits_sender(true);
         self.attempt.store(NEVER, Relaxed);
     }
 
     /// Gives the attempt its whole time again, because the client has sent more of the request.
     pub(crate) fn restart_attempt(&self) {
+        self.set_awaits_sender(false);
         let timeout = self.attempt_timeout.load(Relaxed);
         if timeout != NEVER {
-            self.attempt.store(self.nanoseconds(Instant::now()).saturating_add(timeout), Relaxed);
+            self.attempt.store(self.elapsed(Instant::now()).saturating_add(timeout), Relaxed);
         }
     }
 
@@ -141,7 +213,7 @@ impl Deadlines {
         poll_fn(|cx| match self.attempt.load(Relaxed) {
             NEVER => Poll::Pending,
             until => {
-                let at = self.created + Duration::from_nanos(until.min(FAR));
+                let at = self.instant(until);
                 if timer.deadline() != at {
                     timer.as_mut().reset(at);
                 }
@@ -151,20 +223,28 @@ impl Deadlines {
         .await;
     }
 
-    /// Defers the idle timeout by a pause in which nothing is expected to move.
-    pub(crate) fn pause(&self, until: Instant) {
-        let idle = self.nanoseconds(until).saturating_add(self.idle_timeout.load(Relaxed));
-        self.idle.store(idle, Relaxed);
+    /// Lets a connection to the backend take as long as `Limits::connect` allows. The idle timeout starts anew afterwards.
+    #[inline]
+    pub(crate) fn connecting(&self, limits: &Limits) -> Connecting<'_> {
+        self.connect_time.store(nanoseconds(limits.connect).saturating_mul(CONNECT_STEPS), Relaxed);
+        Connecting(self)
     }
 
-    /// Records that the exchange goes on, which defers the idle timeout.
+    /// Starts the idle timeout anew at the end of a pause in which nothing is expected to move.
+    pub(crate) fn pause(&self, until: Instant) {
+        self.since.store(self.elapsed(until), Relaxed);
+        self.turn.store(self.current_turn() as u8, Relaxed);
+        self.client_waited.store(0, Relaxed);
+        self.moved.store(0, Relaxed);
+    }
+
+    /// Records that the exchange goes on, which starts the idle timeout anew.
     pub(crate) fn record_activity(&self) {
         self.moved.store(ENOUGH, Relaxed);
     }
 
-    /// Records that a peer has sent or taken a part of what the gateway waits for. Only enough of it defers the idle timeout.
+    /// Records that a peer has sent or taken a part of what the gateway waits for. Only enough of it starts the idle timeout anew.
     pub(crate) fn record_bytes(&self, count: u64) {
-        // Only one task records.
         self.moved.store(self.moved.load(Relaxed).saturating_add(count), Relaxed);
     }
 
@@ -177,28 +257,84 @@ impl Deadlines {
         self.awaits_reader.load(Relaxed)
     }
 
-    /// Ready when a timeout has expired.
+    /// Says whether the exchange waits for the client to send more of the request body.
+    pub(crate) fn set_awaits_sender(&self, awaits: bool) {
+        self.awaits_sender.store(awaits, Relaxed);
+    }
+
+    /// Records that the response has begun while a request of unknown length is open. The client may then be waiting for the
+    /// backend as well as the other way round, so that the longer of their timeouts applies.
+    pub(crate) fn set_duplex(&self) {
+        self.is_duplex.store(true, Relaxed);
+    }
+
+    #[inline]
+    fn current_turn(&self) -> Turn {
+        if self.awaits_reader() {
+            Turn::Client
+        } else if self.awaits_sender.load(Relaxed) {
+            if self.is_duplex.load(Relaxed) { Turn::Either } else { Turn::Client }
+        } else if self.connect_time.load(Relaxed) > 0 {
+            Turn::Connect
+        } else {
+            Turn::Backend
+        }
+    }
+
+    /// Returns when the idle timeout expires, after accounting for what was recorded since the last call.
+    #[inline]
+    fn idle_deadline(&self) -> u64 {
+        let turn = self.current_turn();
+        let has_progress = self.moved.load(Relaxed) >= self.least.load(Relaxed);
+        if has_progress || self.turn.load(Relaxed) != turn as u8 {
+            self.begin_turn(turn, has_progress);
+        }
+        let (client, backend) = (self.client_timeout.load(Relaxed), self.backend_timeout.load(Relaxed));
+        let timeout = match turn {
+            Turn::Backend => backend,
+            Turn::Connect => backend.saturating_add(self.connect_time.load(Relaxed)),
+            Turn::Client => client.saturating_sub(self.client_waited.load(Relaxed)),
+            // The clock of the attempt stands still, so its timeout has to bound the silence here.
+            Turn::Either => client.max(backend.min(self.attempt_timeout.load(Relaxed))),
+        };
+        self.since.load(Relaxed).saturating_add(timeout)
+    }
+
+    fn begin_turn(&self, turn: Turn, has_progress: bool) {
+        let (now, since) = (self.elapsed(Instant::now()), self.since.load(Relaxed));
+        if has_progress {
+            self.moved.store(0, Relaxed);
+            self.client_waited.store(0, Relaxed);
+        } else if self.turn.load(Relaxed) == Turn::Client as u8 {
+            let waited = self.client_waited.load(Relaxed).saturating_add(now.saturating_sub(since));
+            self.client_waited.store(waited, Relaxed);
+        }
+        self.since.store(now, Relaxed);
+        self.turn.store(turn as u8, Relaxed);
+    }
+
+    fn instant(&self, nanoseconds: u64) -> Instant {
+        self.created + Duration::from_nanos(nanoseconds.min(FAR))
+    }
+
+    /// Ready when a timeout has expired. Has to be polled after the exchange each time that its task is woken.
     pub(super) fn poll_expired(&self, mut timer: Pin<&mut Sleep>, cx: &mut Context<'_>) -> Poll<Expired> {
+        let (limit, idle) = (self.request.load(Relaxed), self.idle_deadline());
+        let at = self.instant(limit.min(idle));
+        // A timer that is too early is left to fire: resetting it for each request would cost more.
+        if timer.deadline() > at {
+            timer.as_mut().reset(at);
+        }
         loop {
-            let limit = self.request.load(Relaxed);
-            let due = limit.min(self.idle.load(Relaxed));
-            let at = self.created + Duration::from_nanos(due.min(FAR));
-            if timer.deadline() > at {
-                timer.as_mut().reset(at);
-            }
             ready!(timer.as_mut().poll(cx));
-            let now = self.nanoseconds(Instant::now());
+            let now = self.elapsed(Instant::now());
             if now >= limit {
                 return Poll::Ready(Expired::Deadline);
             }
-            if now >= self.idle.load(Relaxed) {
-                if self.moved.swap(0, Relaxed) < self.least.load(Relaxed) {
-                    return Poll::Ready(Expired::Idle);
-                }
-                self.idle.store(now.saturating_add(self.idle_timeout.load(Relaxed)), Relaxed);
+            if now >= idle {
+                return Poll::Ready(Expired::Idle);
             }
-            let next = limit.min(self.idle.load(Relaxed)).min(FAR);
-            timer.as_mut().reset(self.created + Duration::from_nanos(next));
+            timer.as_mut().reset(at);
         }
     }
 
@@ -208,5 +344,82 @@ impl Deadlines {
     }
 }
 
-/// About thirty years in nanoseconds: no timer needs more, and an `Instant` can hold it.
-const FAR: u64 = 1_000_000_000_000_000_000;
+#[cfg(test)]
+mod tests {
+    use std::pin::pin;
+
+    use tokio::time::sleep;
+
+    use super::*;
+
+    const NO_TIMEOUT: Timeouts = Timeouts { request: Some(Timeouts::UNLIMITED), backend_request: None };
+
+    fn seconds(count: u64) -> Duration {
+        Duration::from_secs(count)
+    }
+
+    /// Runs an exchange whose client has 10 s and whose backend has 60 s. Returns the second in which it expires, if it does
+    /// within a day.
+    async fn expiry(rule: Timeouts, exchange: impl AsyncFnOnce(&Deadlines, &Limits)) -> Option<u64> {
+        let limits = Limits { client_idle: seconds(10), connect: seconds(100), ..Limits::default() };
+        let (deadlines, began) = (Deadlines::new(), Instant::now());
+        deadlines.start(began, rule.request, IdleTimeout::of_request(&limits, &rule));
+        let then_silence = async {
+            exchange(&deadlines, &limits).await;
+            sleep(seconds(86_400)).await;
+        };
+        let timer = pin!(sleep(Duration::ZERO));
+        tokio::select! {
+            biased;
+            () = then_silence => None,
+            _ = deadlines.expired(timer) => Some(began.elapsed().as_secs()),
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn idle_timeout_counts_from_the_last_progress() {
+        let upload = async |deadlines: &Deadlines, _: &Limits| {
+            sleep(seconds(1)).await;
+            deadlines.record_activity();
+        };
+        assert_eq!(expiry(Timeouts::default(), upload).await, Some(61));
+        assert_eq!(expiry(NO_TIMEOUT, upload).await, None);
+        assert_eq!(expiry(Timeouts { request: Some(seconds(600)), ..NO_TIMEOUT }, upload).await, Some(600));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn turns_of_the_backend_neither_count_for_the_client_nor_excuse_its_trickle() {
+        let trickle = async |deadlines: &Deadlines, _: &Limits| {
+            for _ in 0..5 {
+                deadlines.suspend_attempt();
+                sleep(seconds(4)).await;
+                deadlines.record_bytes(1);
+                deadlines.restart_attempt();
+                sleep(seconds(100)).await;
+            }
+        };
+        assert_eq!(expiry(NO_TIMEOUT, trickle).await, Some(210));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn connecting_may_take_longer_than_the_idle_timeout() {
+        let slow = async |deadlines: &Deadlines, limits: &Limits| {
+            let _connecting = deadlines.connecting(limits);
+            sleep(seconds(90)).await;
+        };
+        assert_eq!(expiry(Timeouts::default(), slow).await, Some(150));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn silence_of_both_sides_has_the_longer_timeout() {
+        let attempt = Timeouts { request: None, backend_request: Some(seconds(30)) };
+        for (rule, expected) in [(Timeouts::default(), Some(60)), (attempt, Some(30)), (NO_TIMEOUT, None)] {
+            let duplex = async |deadlines: &Deadlines, _: &Limits| {
+                deadlines.start_attempt(rule.backend_request);
+                deadlines.set_duplex();
+                deadlines.suspend_attempt();
+            };
+            assert_eq!(expiry(rule, duplex).await, expected, "{rule:?}");
+        }
+    }
+}

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -48,6 +49,13 @@ impl ConnectionContext {
     #[inline]
     pub(crate) fn limits(&self) -> &Limits {
         &self.shared.settings.limits
+    }
+
+    /// Returns how long the connection may stay without a request.
+    #[inline]
+    pub(crate) fn keep_alive(&self) -> Duration {
+        let limits = self.limits();
+        if self.inbound.is_trusted_proxy { limits.proxy_keep_alive } else { limits.keep_alive }
     }
 
     /// Returns whether the current request should be the last one on this connection.

@@ -7,6 +7,7 @@ mod generated;
 mod http;
 mod identity;
 mod last_good;
+mod limits;
 mod multiplexing;
 mod observability;
 mod plane;

@@ -69,6 +69,8 @@ struct Entry {
     filters: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     backends: Vec<Share>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    timeouts: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<Answer>,
     #[serde(skip)]
@@ -145,6 +147,7 @@ fn entry(config: &Config, unknown: &BTreeSet<ObjectKey>, candidate: &Candidate<(
         r#match: candidate.match_index(),
         filters: describe::filters(rule).iter().map(ToString::to_string).collect(),
         backends: describe::shares(config, rule, unknown),
+        timeouts: describe::timeouts(rule),
         answer: describe::answer(rule),
         label: describe::rule(candidate.route(), rule.index),
     }
@@ -185,12 +188,13 @@ fn table_text(table: &Table) -> String {
     format!("{}\n{}", paint(TITLE, title), columns.render())
 }
 
-/// Formats the backends with their shares, or the response that Postern sends itself.
+/// Formats the backends with their shares and timeouts, or the response that Postern sends itself.
 fn target(entry: &Entry) -> String {
     if let Some(answer) = &entry.answer {
         return answer.short();
     }
-    shares(&entry.backends)
+    let timeouts = entry.timeouts.iter().cloned();
+    std::iter::once(shares(&entry.backends)).chain(timeouts).collect::<Vec<_>>().join("; ")
 }
 
 /// Returns the backends with their shares: `shop/blue:8080 90.0%, shop/green:8080 10.0%`.

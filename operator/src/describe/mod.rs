@@ -5,12 +5,13 @@ pub mod sample;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use postern_config::routing::Candidate;
 use postern_config::{
     Backend, BackendKey, BackendKind, BackendRef, BackendTls, Config, Fault, Filter, HeaderMatch, Hostname,
     Layer4Route, Listener, ObjectKey, PathMatch, Protocol, ProxyProtocol, Retry, RetryBudget, RouteKind,
-    RouteMatch, RouteName, RouteRule, RuleAction, SessionPersistence, Target, ValueMatch,
+    RouteMatch, RouteName, RouteRule, RuleAction, SessionPersistence, Target, Timeouts, ValueMatch,
 };
 use postern_translate::snapshot::CONTROLLER_NAME;
 use postern_translate::workload::pod_selector_name;
@@ -112,6 +113,17 @@ pub fn retry(rule: &RouteRule) -> Option<&Retry> {
         RuleAction::Forward { retry, .. } => retry.as_ref(),
         RuleAction::Fail(_) => None,
     }
+}
+
+/// Returns the timeouts that a rule sets: `request timeout 10s`, `no backend request timeout (0s)`.
+pub fn timeouts(rule: &RouteRule) -> Vec<String> {
+    let RuleAction::Forward { timeouts, .. } = &rule.action else { return Vec::new() };
+    let describe = |(name, timeout): (&str, Option<Duration>)| match timeout? {
+        timeout if timeout == Timeouts::UNLIMITED => Some(format!("no {name} timeout (0s)")),
+        timeout => Some(format!("{name} timeout {timeout:?}")),
+    };
+    let both = [("request", timeouts.request), ("backend request", timeouts.backend_request)];
+    both.into_iter().filter_map(describe).collect()
 }
 
 /// A backendRef of a rule with its share of the requests.

@@ -240,7 +240,9 @@ impl Target {
     }
 }
 
-/// Timeouts of an exchange; `None` means no limit.
+/// The timeouts of a rule. `None` is one that the rule does not set, and [`Timeouts::UNLIMITED`] one that it disables with `0s`.
+///
+/// A rule that sets one decides how long its backends may take. Without any, the idle timeout of the data plane does.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Timeouts {
@@ -254,4 +256,23 @@ pub struct Timeouts {
     #[cfg(feature = "next")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub idle: Option<u64>,
+}
+
+impl Timeouts {
+    /// Stands for a disabled timeout: the largest number of milliseconds that every reader of JSON keeps exact.
+    ///
+    /// Older data planes would refuse a field for it, and would take zero for a timeout that expires at once. They serve this as
+    /// the long time that it is.
+    pub const UNLIMITED: Duration = Duration::from_millis((1 << 53) - 1);
+
+    /// Returns whether the rule sets or disables a timeout.
+    #[inline]
+    pub fn is_set(&self) -> bool {
+        self.request.is_some() || self.backend_request.is_some()
+    }
+
+    /// Returns how long the rule lets a backend take for a response; `None` if it does not say.
+    pub fn shortest(&self) -> Option<Duration> {
+        self.request.into_iter().chain(self.backend_request).min()
+    }
 }

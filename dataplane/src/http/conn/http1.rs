@@ -31,14 +31,14 @@ const FIRST_FLIGHT: u64 = 14_600;
 /// Serves HTTP/1 until the connection ends. The head of the first request has been arriving for `waited`.
 pub(crate) async fn serve_http1(conn: Conn, context: Arc<ConnectionContext>, waited: Duration) {
     let deadlines = Deadlines::new();
-    let mut timer = pin!(sleep(context.limits().idle));
+    let mut timer = pin!(sleep(context.keep_alive()));
     let mut drain = pin!(context.drain.grace_elapsed());
     let mut next = BytesMut::new();
     let mut remaining = request_limit(&context);
     let mut now = Instant::now();
     let mut first = Some(waited);
     loop {
-        deadlines.start(now, None, context.limits().idle);
+        deadlines.start(now, None, context.keep_alive());
         tokio::select! {
             biased;
             has_begun = await_request(&conn, &mut next) => if !has_begun { return },
@@ -80,7 +80,7 @@ async fn serve_requests(
         if first.is_some() {
             return Some((next, now));
         }
-        deadlines.start(now, None, PAUSE.min(context.limits().idle));
+        deadlines.start(now, None, PAUSE.min(context.keep_alive()));
         tokio::select! {
             biased;
             has_begun = await_request(conn, &mut next) => if !has_begun { return None },

@@ -62,7 +62,7 @@ async fn accept_streams(
     let mut goaway_sent: Option<Instant> = None;
     let mut idle_since = Instant::now();
     let mut drain = pin!(context.drain.started());
-    let mut timer = pin!(sleep(limits.idle));
+    let mut timer = pin!(sleep(context.keep_alive()));
     loop {
         let accepted = tokio::select! {
             biased;
@@ -83,14 +83,14 @@ async fn accept_streams(
                 }
                 if streams.is_empty() {
                     idle_since = Instant::now();
-                    let pause = if goaway_sent.is_some() { GOAWAY_TIMEOUT } else { limits.idle };
+                    let pause = if goaway_sent.is_some() { GOAWAY_TIMEOUT } else { context.keep_alive() };
                     timer.as_mut().reset(idle_since + pause);
                 }
                 continue;
             }
             () = &mut timer, if streams.is_empty() => {
                 // The client may still be reading the end of a response, which h2 has buffered.
-                let is_reading = connection.has_streams() && idle_since.elapsed() < limits.idle;
+                let is_reading = connection.has_streams() && idle_since.elapsed() < limits.client_idle;
                 match goaway_sent {
                     None => goaway_sent = Some(go_away(connection, timer.as_mut())),
                     Some(_) if is_reading => timer.as_mut().reset(Instant::now() + GOAWAY_TIMEOUT),
@@ -164,7 +164,7 @@ fn go_away(connection: &mut Connection, timer: Pin<&mut Sleep>) -> Instant {
 /// Serves a request. Returns whether the client has reset the stream.
 async fn serve_stream(stream: Box<Http2Downstream>, context: Arc<ConnectionContext>) -> bool {
     let deadlines = Deadlines::new();
-    let mut timer = pin!(sleep(context.limits().idle));
+    let mut timer = pin!(sleep(context.limits().backend_idle));
     let mut downstream = Downstream::H2(stream);
     serve(&mut downstream, &context, &deadlines, timer.as_mut()).await.is_abandoned
 }

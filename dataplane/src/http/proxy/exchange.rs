@@ -6,12 +6,13 @@ use std::pin::pin;
 use std::task::Poll;
 
 use http::{HeaderMap, StatusCode};
+use postern_config::Timeouts;
 
 use super::tunnel;
 use super::upload::Upload;
 use crate::backend::persistence::Session;
 use crate::backend::upstream::{Upstream, is_interim};
-use crate::codec::body::BodyWriter;
+use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::deadlines::{Deadlines, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
@@ -34,6 +35,8 @@ pub(super) struct ResponseOptions<'a> {
     /// response.
     pub(super) connection: &'a ConnectionContext,
     pub(super) limits: &'a Limits,
+    /// The timeouts of the rule.
+    pub(super) timeouts: &'a Timeouts,
 }
 
 /// How far a response got, including one that broke off.
@@ -75,7 +78,9 @@ pub(super) async fn receive_head(
             return Ok(());
         }
         if downstream.accepts_interim() {
+            deadlines.set_awaits_reader(true);
             downstream.interim(&head).await?;
+            deadlines.set_awaits_reader(false);
         }
     }
 }
@@ -93,7 +98,10 @@ pub(super) async fn respond(
     progress.first_byte = Some(now);
     if progress.is_grpc && !is_grpc(upstream.head().headers) {
         // Any client may claim to make a call, and only a backend makes it one.
-        deadlines.set_idle(now, IdleTimeout::with_min_bytes(options.limits));
+        deadlines.set_idle(now, IdleTimeout::of_request(options.limits, options.timeouts));
+    }
+    if !upload.is_read() && downstream.framing() == Framing::Chunked {
+        deadlines.set_duplex();
     }
     upload.answered();
     if upstream.head().status == StatusCode::SWITCHING_PROTOCOLS {

@@ -70,7 +70,7 @@ pub(super) async fn serve(
 ) -> Ended {
     let began = Instant::now();
     let _active = context.shared.metrics.active();
-    deadlines.start(began, None, IdleTimeout::with_min_bytes(context.limits()));
+    deadlines.start(began, None, IdleTimeout::of_client(context.limits()));
     let mut record =
         RequestRecord { upload: Upload::new(downstream.has_body(), context), ..RequestRecord::default() };
     record.progress.is_grpc = is_grpc(&downstream.request().headers);
@@ -249,11 +249,19 @@ async fn forward<'a>(
     };
     let backend = Arc::clone(state.backend(backend_index));
     if !mirrors.is_empty() {
-        record.upload.copy_to(mirror::start(mirrors, downstream.framing(), &state, context, &record.trace));
+        let idle = mirror::idle_timeout(context.limits(), &rule.timeouts, downstream.is_grpc_call());
+        record.upload.copy_to(mirror::start(
+            mirrors,
+            downstream.framing(),
+            idle,
+            &state,
+            context,
+            &record.trace,
+        ));
     }
+    deadlines.set_backend_idle(context.limits(), &rule.timeouts);
     if backend_ref.protocol == AppProtocol::H2c && downstream.is_grpc_call() {
-        // The messages of a stream may be as far apart as its application likes.
-        deadlines.set_idle(Instant::now(), context.limits().tunnel_idle);
+        deadlines.set_idle(Instant::now(), IdleTimeout::of_grpc_call(context.limits(), &rule.timeouts));
     }
     // A tunnel may live for hours and must not keep a whole configuration alive.
     drop(state);
@@ -276,6 +284,7 @@ async fn forward<'a>(
             route: matched.label(context),
             connection: context,
             limits: context.limits(),
+            timeouts: &rule.timeouts,
         },
     };
     call.run(downstream, record).await.map(|()| None)

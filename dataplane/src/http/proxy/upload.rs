@@ -54,7 +54,9 @@ impl Upload {
         if self.is_read {
             return kept.replay().ok_or(Fault::BufferFull);
         }
+        deadlines.set_awaits_sender(true);
         let body = kept.read_whole(downstream, limit, deadlines, &mut self.bytes).await?;
+        deadlines.set_awaits_sender(false);
         self.is_read = true;
         Ok(body)
     }

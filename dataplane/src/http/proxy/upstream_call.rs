@@ -204,16 +204,22 @@ impl UpstreamCall<'_> {
     ) -> Result<Upstream, Fault> {
         let can_cancel = downstream.can_cancel();
         let connecting = backend::connect(&self.backend, endpoint, self.protocol, is_resent, self.caller());
+        let connect_time = self.deadlines.connecting(self.context.limits());
         let connection = tokio::select! {
             biased;
             connected = connecting => connected?,
             () = downstream.closed(), if can_cancel => return Err(Fault::ClientGone),
         };
+        drop(connect_time);
         let body = downstream.framing();
         match &connection {
             Connection::Http1 { connect_time, .. } => record.connect = *connect_time,
             // Many HTTP/2 servers ignore `Expect`, so the gateway sends the 100 itself.
-            Connection::Http2 { .. } if body != Framing::None => downstream.send_continue().await?,
+            Connection::Http2 { .. } if body != Framing::None => {
+                self.deadlines.set_awaits_reader(true);
+                downstream.send_continue().await?;
+                self.deadlines.set_awaits_reader(false);
+            }
             Connection::Http2 { .. } => {}
         }
         record.is_sent = true;

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use http::Request;
 use postern_dataplane_support::blocking::{Backend, Gateway, TIMEOUT, config, filtered, h2c};
+use postern_dataplane_support::set_idle;
 use serde_json::{Value, json};
 
 pub const ALLOWED: &str = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
@@ -217,7 +218,7 @@ fn idle_timeout_of_the_backend_begins_after_the_decision() {
     let filter = json!({ "type": "externalAuth", "backend": "shop/auth:80", "service": { "type": "http" } });
     let backends = [("shop/web:80", backend.address()), ("shop/auth:80", auth.address())];
     let idle = |settings: &mut postern_dataplane::Settings| {
-        settings.limits.idle = Duration::from_millis(1500);
+        set_idle(settings, Duration::from_millis(1500));
     };
     let gateway = Gateway::with(idle, config(&[filtered("/", "shop/web:80", json!([filter]))], &backends));
     assert_eq!(gateway.ask(GET).status, 200);
@@ -351,7 +352,7 @@ fn client_that_stops_sending_its_body_gets_408() {
         "type": "externalAuth", "backend": "shop/auth:80", "service": { "type": "http" }, "maxBody": 100,
     });
     let rules = [filtered("/", "shop/auth:80", json!([filter]))];
-    let idle = |settings: &mut postern_dataplane::Settings| settings.limits.idle = Duration::from_millis(200);
+    let idle = |settings: &mut postern_dataplane::Settings| set_idle(settings, Duration::from_millis(200));
     let gateway = Gateway::with(idle, config(&rules, &[("shop/auth:80", auth.address())]));
     assert_eq!(gateway.ask("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nab").status, 408);
 }

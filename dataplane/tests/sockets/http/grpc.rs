@@ -6,6 +6,7 @@ use bytes::Bytes;
 use h2::Reason;
 use http::{HeaderMap, Request, Response};
 use postern_dataplane_support::blocking::{self, Gateway, h2c, h2c_rule};
+use postern_dataplane_support::set_idle;
 use serde_json::json;
 
 use super::http2::h2c_gateway;
@@ -127,7 +128,7 @@ fn grpc_stream_outlives_the_idle_timeout() {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
     let runtime = runtime.expect("a runtime");
     let address = runtime.block_on(h2c::serve(repeat));
-    let idle = |settings: &mut postern_dataplane::Settings| settings.limits.idle = Duration::from_millis(200);
+    let idle = |settings: &mut postern_dataplane::Settings| set_idle(settings, Duration::from_millis(200));
     let config = blocking::config(&[h2c_rule("/", "shop/web:80")], &[("shop/web:80", address)]);
     let gateway = Gateway::with(idle, config);
     gateway.runtime().block_on(async {

@@ -11,6 +11,7 @@ use postern_dataplane_support::frames::{
     DATA, END_HEADERS, END_STREAM_AND_HEADERS, GET, HEADERS, HTTP, POST, PREFACE, ROOT, RST_STREAM, SETTINGS,
     WINDOW_UPDATE, frame, literal,
 };
+use postern_dataplane_support::set_idle;
 
 /// Reads a frame: its type, its stream and its payload. `None` if the gateway has closed.
 pub fn read_frame(client: &mut Client) -> Option<(u8, u32, Vec<u8>)> {
@@ -77,7 +78,8 @@ fn response_that_is_taken_below_the_minimum_rate_is_reset() {
         }
     });
     let limits = |settings: &mut Settings| {
-        (settings.limits.idle, settings.limits.idle_bytes) = (Duration::from_millis(500), 200);
+        set_idle(settings, Duration::from_millis(500));
+        settings.limits.idle_bytes = 200;
     };
     let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
     let gateway = Gateway::with(limits, config);
@@ -120,7 +122,8 @@ fn response_that_is_not_taken_is_reset_while_the_request_body_trickles() {
         peer.closed();
     });
     let limits = |settings: &mut Settings| {
-        (settings.limits.idle, settings.limits.idle_bytes) = (Duration::from_millis(500), 200);
+        set_idle(settings, Duration::from_millis(500));
+        settings.limits.idle_bytes = 200;
     };
     let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
     let gateway = Gateway::with(limits, config);

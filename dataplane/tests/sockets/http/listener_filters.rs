@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::{Backend, Gateway, config, filtered, rule};
+use postern_dataplane_support::set_idle;
 use serde_json::{Value, json};
 
 const DENIED: &str = "HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n";
@@ -159,7 +160,7 @@ fn client_that_stops_sending_its_body_to_a_listener_filter_gets_408() {
     let service = allowing("X-A: a");
     let mut filter = ask("shop/auth:80");
     filter["maxBody"] = 100.into();
-    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(200);
+    let idle = |settings: &mut Settings| set_idle(settings, Duration::from_millis(200));
     let rules = [rule("/", "shop/auth:80")];
     let gateway = gateway_with(idle, json!([filter]), &rules, &[("shop/auth:80", service.address())]);
     assert_eq!(gateway.ask("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nab").status, 408);

@@ -8,6 +8,7 @@ use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::{
     self, Answer, Backend, Gateway, TIMEOUT, config, h2c, h2c_rule, rule,
 };
+use postern_dataplane_support::set_idle;
 use serde_json::{Value, json};
 
 fn limited(timeouts: Value, handler: impl Fn(blocking::Peer) + Send + Sync + 'static) -> (Gateway, Backend) {
@@ -85,7 +86,7 @@ fn idle_request_body_is_408() {
         peer.head();
         assert!(peer.closed());
     });
-    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(200);
+    let idle = |settings: &mut Settings| set_idle(settings, Duration::from_millis(200));
     let gateway =
         Gateway::with(idle, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
     // A client that has begun to send waits for no 100 (Continue) any more.
@@ -112,7 +113,7 @@ fn idle_backend_is_504_and_a_slow_one_is_not() {
             }
         }
     });
-    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(800);
+    let idle = |settings: &mut Settings| set_idle(settings, Duration::from_millis(800));
     let gateway =
         Gateway::with(idle, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
     assert_eq!(gateway.ask("GET /trickle HTTP/1.1\r\nHost: a\r\n\r\n").body, "xxxxxxxxxx");
@@ -125,7 +126,7 @@ fn grpc_content_type_does_not_extend_the_idle_timeout() {
         peer.head();
         assert!(peer.closed());
     });
-    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(200);
+    let idle = |settings: &mut Settings| set_idle(settings, Duration::from_millis(200));
     let gateway =
         Gateway::with(idle, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
     let mut client = gateway.client();
@@ -150,7 +151,7 @@ fn grpc_content_type_does_not_extend_the_idle_timeout_of_other_h2c_backends() {
         let _body = is_post.then(|| respond.send_response(http::Response::new(()), false));
         std::future::pending::<()>().await;
     }));
-    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(500);
+    let idle = |settings: &mut Settings| set_idle(settings, Duration::from_millis(500));
     let gateway = Gateway::with(idle, config(&[h2c_rule("/", "shop/web:80")], &[("shop/web:80", address)]));
     gateway.runtime().block_on(async {
         let sender = h2c::connect(gateway.address(80)).await;
@@ -170,7 +171,7 @@ fn backend_that_neither_responds_nor_continues_is_504() {
         peer.head();
         assert!(peer.closed());
     });
-    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(200);
+    let idle = |settings: &mut Settings| set_idle(settings, Duration::from_millis(200));
     for timeouts in [json!({}), json!({ "backendRequest": 200 })] {
         let mut rule = rule("/", "shop/web:80");
         rule["action"]["timeouts"] = timeouts;
@@ -189,7 +190,7 @@ fn idle_request_body_is_504_if_the_backend_stops_reading() {
         sleep(2 * TIMEOUT);
     });
     backend.accept_little();
-    let idle = |settings: &mut Settings| settings.limits.idle = Duration::from_millis(400);
+    let idle = |settings: &mut Settings| set_idle(settings, Duration::from_millis(400));
     let gateway =
         Gateway::with(idle, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
     let mut client = gateway.client();
@@ -231,7 +232,8 @@ fn request_body_below_the_minimum_rate_is_408_unless_it_is_answered() {
         }
     });
     let limits = |settings: &mut Settings| {
-        (settings.limits.idle, settings.limits.idle_bytes) = (Duration::from_millis(500), 200);
+        set_idle(settings, Duration::from_millis(500));
+        settings.limits.idle_bytes = 200;
     };
     let gateway =
         Gateway::with(limits, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));

@@ -228,7 +228,7 @@ fn request_head_timeout_starts_with_a_first_byte_that_could_be_http2() {
 fn idle_timeout_closes_the_connection() {
     let backend = blocking::Backend::echo();
     let limited = |settings: &mut postern_dataplane::Settings| {
-        settings.limits.idle = Duration::from_secs(1);
+        settings.limits.keep_alive = Duration::from_secs(1);
     };
     let gateway =
         Gateway::with(limited, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));

@@ -9,6 +9,7 @@ use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::{
     Backend, Client, Gateway, Peer, TIMEOUT, config, filtered, gateway_with, rule,
 };
+use postern_dataplane_support::set_idle;
 use serde_json::json;
 
 const HANDSHAKE: &str = "GET /ws HTTP/1.1\r\nHost: a\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\n\
@@ -182,7 +183,7 @@ fn rejected_upgrade_gets_the_backends_response() {
 fn tunnel_has_its_own_idle_timeout() {
     let backend = Backend::start(accepting);
     let limits = |settings: &mut Settings| {
-        settings.limits.idle = Duration::from_millis(500);
+        set_idle(settings, Duration::from_millis(500));
         settings.limits.tunnel_idle = Duration::from_millis(2000);
     };
     let gateway =

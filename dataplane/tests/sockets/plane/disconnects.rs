@@ -31,8 +31,11 @@ async fn web(limits: Limits) -> (Origin, Plane, SocketAddr) {
 /// that there is more.
 #[tokio::test]
 async fn idle_timeout_after_post_closes_without_408() {
-    let limits =
-        Limits { idle: Duration::from_secs(1), head_time: Duration::from_millis(200), ..Limits::default() };
+    let limits = Limits {
+        keep_alive: Duration::from_secs(1),
+        head_time: Duration::from_millis(200),
+        ..Limits::default()
+    };
     let (_origin, plane, address) = web(limits).await;
     // Some clients add an empty line to a body (RFC 9112 section 2.2).
     for body in ["body", "body\r\n"] {
@@ -175,7 +178,7 @@ async fn ignore_all(mut read: impl AsyncReadExt + Unpin) {
 
 #[tokio::test]
 async fn idle_http2_client_that_ignores_ping_is_closed() {
-    let limits = Limits { idle: Duration::from_millis(200), ..Limits::default() };
+    let limits = Limits { keep_alive: Duration::from_millis(200), ..Limits::default() };
     let (_origin, _plane, address) = web(limits).await;
     let mut tcp = TcpStream::connect(address).await.expect("open");
     tcp.write_all(HTTP2_PREFACE).await.expect("open");

@@ -128,7 +128,8 @@ async fn upload_is_504_if_a_backend_over_tls_stops_reading() {
     })
     .await;
     let builder = routes(&ca, &["web"]).tls_backend("web", [origin.address], trust("a.test"));
-    let limits = Limits { idle: Duration::from_millis(500), ..Limits::default() };
+    let idle = Duration::from_millis(500);
+    let limits = Limits { client_idle: idle, backend_idle: idle, ..Limits::default() };
     let (_plane, applied) = serve(Settings { limits, ..settings([80]) }, builder.build()).await;
     let tcp = TcpStream::connect(applied.open[&80.into()]).await.expect("open");
     let (mut read, mut write) = tcp.into_split();

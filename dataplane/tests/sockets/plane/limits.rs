@@ -107,7 +107,7 @@ async fn requests_beyond_the_limit_on_upstream_connections_get_503() {
 async fn idle_timeout_closes_silent_connections() {
     let (origin, ca) = (Origin::http1("web").await, CertificateAuthority::new());
     let short = Duration::from_millis(300);
-    let limits = Limits { handshake: short, idle: short, ..Limits::default() };
+    let limits = Limits { handshake: short, keep_alive: short, ..Limits::default() };
     let builder =
         builder(&origin).certificate("any", ca.certificate(&["a.test"])).https("secure", 443, "", &["any"]);
     let (plane, applied) = serve(limited(limits), builder.build()).await;

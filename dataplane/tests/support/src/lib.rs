@@ -69,6 +69,11 @@ pub fn settings(ports: impl IntoIterator<Item = impl Into<Port>>) -> Settings {
     Settings { workers: 2, binds: Binds { overrides, ..Binds::default() }, ..Settings::default() }
 }
 
+/// Gives clients and backends the same idle timeout.
+pub fn set_idle(settings: &mut Settings, timeout: Duration) {
+    (settings.limits.client_idle, settings.limits.backend_idle) = (timeout, timeout);
+}
+
 /// Applies a configuration. Panics unless all of it is served.
 pub async fn apply(plane: &Plane, config: Arc<Config>) -> Applied {
     let applied = within("the configuration", plane.apply(config)).await;

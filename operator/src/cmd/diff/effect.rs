@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 use postern_config::routing::{Layer4Table, RouteTable};
-use postern_config::{Backend, BackendKey, Config, Layer4Route, Listener, RouteRule, RuleAction, Timeouts};
+use postern_config::{Backend, BackendKey, Config, Layer4Route, Listener, RouteRule, RuleAction};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -46,11 +46,7 @@ impl Effect {
         let mut parts = vec![answer.unwrap_or_else(|| table::shares(&shares))];
         parts.extend(describe::filters(rule).iter().map(ToString::to_string));
         parts.extend(shares.iter().flat_map(backend_parts));
-        if let RuleAction::Forward { timeouts: Timeouts { request, backend_request, .. }, .. } = &rule.action
-        {
-            parts.extend(request.map(|timeout| format!("request timeout {timeout:?}")));
-            parts.extend(backend_request.map(|timeout| format!("backend request timeout {timeout:?}")));
-        }
+        parts.extend(describe::timeouts(rule));
         parts.extend(describe::retry(rule).map(|retry| format!("retries {retry}")));
         Self { parts, settings: settings(&rule.action, config, rule.backends()) }
     }

@@ -75,7 +75,8 @@ pub fn explain(
     match answer.or_else(|| no_backend(&explained.backends)) {
         Some(answer) => explained.answer(answer),
         None => {
-            Explained { is_served: true, retry: describe::retry(rule).map(ToString::to_string), ..explained }
+            let retry = describe::retry(rule).map(ToString::to_string);
+            Explained { is_served: true, timeouts: describe::timeouts(rule), retry, ..explained }
         }
     }
 }

@@ -30,6 +30,9 @@ pub struct Explained {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub location: Option<String>,
     pub backends: Vec<Share>,
+    /// The timeouts that the rule sets or disables.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub timeouts: Vec<String>,
     /// How often and when a request that failed is sent again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retry: Option<String>,
@@ -184,6 +187,7 @@ impl Explained {
             forwarded: None,
             location: None,
             backends: Vec::new(),
+            timeouts: Vec::new(),
             retry: None,
             answer: None,
             refused: None,
@@ -233,6 +237,9 @@ impl Explained {
         if !self.backends.is_empty() {
             let changes = self.forwarded.as_ref().map(|changes| format!(" as {changes}"));
             text += &format!("forward{}:\n{}", changes.unwrap_or_default(), self.backend_lines());
+        }
+        if !self.timeouts.is_empty() {
+            text += &format!("timeouts: {}\n", self.timeouts.join(", "));
         }
         if let Some(retry) = &self.retry {
             text += &format!("retry: {retry}\n");

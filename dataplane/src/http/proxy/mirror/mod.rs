@@ -6,9 +6,10 @@ use std::cell::Cell;
 use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::time::Duration;
 
 use http::StatusCode;
-use postern_config::AppProtocol;
+use postern_config::{AppProtocol, Timeouts};
 use tokio::time::{Instant, sleep};
 
 pub(super) use self::queue::MirrorBody;
@@ -22,6 +23,7 @@ use crate::codec::fault::Fault;
 use crate::codec::headers::RequestHead;
 use crate::filters::MirrorCopy;
 use crate::http::context::ConnectionContext;
+use crate::settings::Limits;
 use crate::state::State;
 use crate::telemetry::traces::TraceHeaders;
 use crate::telemetry::traces::request::{ClientSpan, RequestTrace};
@@ -36,6 +38,8 @@ struct MirroredRequest {
     backend: Arc<Backend>,
     slot: Slot,
     protocol: AppProtocol,
+    /// How long it may go without progress.
+    idle: Duration,
     /// The client whose request is copied.
     context: Arc<ConnectionContext>,
     span: ClientSpan,
@@ -55,6 +59,7 @@ const MAX_EXCESS: usize = 64 * 1024;
 pub(super) fn start(
     copies: Vec<MirrorCopy>,
     framing: Framing,
+    idle: Duration,
     state: &State,
     context: &Arc<ConnectionContext>,
     trace: &RequestTrace,
@@ -80,6 +85,7 @@ pub(super) fn start(
             backend: Arc::clone(backend),
             slot,
             protocol,
+            idle,
             context: Arc::clone(context),
             sent: AtomicUsize::new(0),
             is_sent: AtomicBool::new(false),
@@ -87,6 +93,14 @@ pub(super) fn start(
         request.start()
     };
     copies.into_iter().filter_map(start).collect()
+}
+
+/// Returns how long a mirror may be silent: as long as the backend of its rule. Where that has no limit, the mirror has that of
+/// tunnels, since no client ends the wait by leaving, and it keeps a slot from the mirrors of other rules.
+pub(super) fn idle_timeout(limits: &Limits, rule: &Timeouts, is_grpc_call: bool) -> Duration {
+    let default = if is_grpc_call { limits.tunnel_idle } else { limits.backend_idle };
+    let timeout = rule.shortest().map_or(default, |timeout| timeout.max(default));
+    if timeout == Timeouts::UNLIMITED { limits.tunnel_idle } else { timeout }
 }
 
 thread_local! {
@@ -234,9 +248,8 @@ impl MirroredRequest {
         step: impl Future<Output = Result<T, Fault>>,
     ) -> Result<T, Fault> {
         let expired = async {
-            let idle = self.context.limits().idle;
-            deadlines.start(Instant::now(), None, idle);
-            deadlines.expired(pin!(sleep(idle))).await
+            deadlines.start(Instant::now(), None, self.idle);
+            deadlines.expired(pin!(sleep(self.idle))).await
         };
         tokio::select! {
             biased;

@@ -36,8 +36,7 @@ const MIRROR: &str = "requests are not copied: put a RequestMirror filter into t
 const RETRY: &str = "requests are sent again only where that is safe: add retry to the rules";
 const SNIPPET: &str = "put what it does into filters";
 const SOURCES: &str = "limit the addresses of clients in the Service of the Gateway, or by a NetworkPolicy";
-const TIMEOUT: &str =
-    "there is no limit between two reads or writes: set timeouts.backendRequest for the whole answer";
+const TIMEOUT: &str = "a backend may be silent for 60 s: set timeouts.backendRequest for the whole response (0s for no limit), or dataPlane.timeouts.backendIdle of PosternParameters";
 
 /// The annotations by name. Those that are not here are not known to ingress-nginx 1.15, either.
 const ANNOTATIONS: &[(&str, Treatment)] = &[
@@ -132,7 +131,10 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("proxy-buffering", Tuning),
     ("proxy-buffers-number", Tuning),
     ("proxy-busy-buffers-size", Tuning),
-    ("proxy-connect-timeout", Changed("connecting to a pod has a fixed time limit")),
+    (
+        "proxy-connect-timeout",
+        Changed("connecting to a pod may take 5 s: set dataPlane.timeouts.connect of PosternParameters"),
+    ),
     ("proxy-cookie-domain", Changed("cookies keep the domain that the backend gives them")),
     ("proxy-cookie-path", Changed("cookies keep the path that the backend gives them")),
     ("proxy-http-version", Tuning),

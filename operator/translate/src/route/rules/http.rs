@@ -192,12 +192,15 @@ fn keep<T>(refusals: &mut Vec<Refusal>, result: Result<T, Refusal>) -> Option<T>
 fn timeouts(refusals: &mut Vec<Refusal>, wanted: &HttpRouteTimeouts) -> Timeouts {
     unknown(refusals, &wanted.unknown);
     // HTTPRouteTimeouts: "a zero-valued timeout (\"0s\") SHOULD be interpreted as disabling the timeout"
+    let or_unlimited = |timeout: Duration| if timeout.is_zero() { Timeouts::UNLIMITED } else { timeout };
     let timeouts = Timeouts {
-        request: duration(refusals, "timeouts.request", &wanted.request),
-        backend_request: duration(refusals, "timeouts.backendRequest", &wanted.backend_request),
+        request: duration(refusals, "timeouts.request", &wanted.request).map(or_unlimited),
+        backend_request: duration(refusals, "timeouts.backendRequest", &wanted.backend_request)
+            .map(or_unlimited),
     };
     if let (Some(request), Some(backend_request)) = (timeouts.request, timeouts.backend_request)
         && backend_request > request
+        && backend_request != Timeouts::UNLIMITED
     {
         let message =
             "`timeouts.backendRequest` is longer than `timeouts.request`, of which it is a part: shorten it";
@@ -206,21 +209,21 @@ fn timeouts(refusals: &mut Vec<Refusal>, wanted: &HttpRouteTimeouts) -> Timeouts
     timeouts
 }
 
-/// Reads a duration; `None` if it is zero or absent.
+/// Reads a duration; `None` if it is absent or invalid.
 fn duration(refusals: &mut Vec<Refusal>, field: &str, text: &Option<String>) -> Option<Duration> {
     let text = text.as_ref()?;
     let parsed = durations::parse(text).ok_or_else(|| {
         Reason::UnsupportedValue
             .because(format!("`{field}` is `{text}`, which is no duration: write 500ms, 10s or 1m30s"))
     });
-    keep(refusals, parsed).filter(|duration| !duration.is_zero())
+    keep(refusals, parsed)
 }
 
 /// Reads the retries; `None` if they are disabled. A `backoff` of zero is the default one: without any pause, retries would
 /// add to the load that made the first attempt fail.
 fn retry(refusals: &mut Vec<Refusal>, wanted: &HttpRouteRetry) -> Option<Retry> {
     unknown(refusals, &wanted.unknown);
-    let backoff = duration(refusals, "retry.backoff", &wanted.backoff);
+    let backoff = duration(refusals, "retry.backoff", &wanted.backoff).filter(|pause| !pause.is_zero());
     let codes: BTreeSet<u16> = wanted.codes.iter().copied().collect();
     if let Some(code) = codes.iter().find(|code| !(400..600).contains(*code)) {
         let message = format!("responses with status {code} cannot be retried: use 400 to 599");
