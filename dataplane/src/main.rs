@@ -8,12 +8,11 @@ use std::time::Duration;
 
 use clap::Parser;
 use http::Uri;
-use ipnet::IpNet;
 use postern_config::Config;
 use postern_dataplane::admin::{self, Readiness};
 use postern_dataplane::{
-    AccessLogOutput, Binds, Channel, Dns, Limits, LogHandle, Plane, ProxyProtocolPorts, Settings, Subscriber,
-    install_crypto, log_filter, own_cgroups,
+    AccessLogOutput, Binds, Channel, Dns, LogHandle, Options, Plane, Settings, Subscriber, install_crypto,
+    log_filter, own_cgroups,
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{oneshot, watch};
@@ -26,7 +25,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Serve one Gateway, configured by the operator
 #[derive(Debug, Parser)]
-#[command(version)]
+#[command(version, about = "Serve one Gateway, configured by the operator", long_about = None)]
 struct Arguments {
     /// Address of the operator
     #[arg(long, env = "POSTERN_CHANNEL", value_name = "https://HOST:PORT")]
@@ -43,9 +42,6 @@ struct Arguments {
     /// Address that serves /healthz/ready, /healthz/live and /metrics
     #[arg(long, env = "POSTERN_ADMIN", value_name = "ADDRESS:PORT", default_value = "[::]:15021")]
     admin: SocketAddr,
-    /// Number of worker threads (default: one per core)
-    #[arg(long, env = "POSTERN_WORKERS", value_name = "N")]
-    workers: Option<usize>,
     /// Address to bind listener ports to
     #[arg(long, env = "POSTERN_BIND", value_name = "ADDRESS", default_value_t = IpAddr::V6(Ipv6Addr::UNSPECIFIED))]
     bind: IpAddr,
@@ -55,25 +51,12 @@ struct Arguments {
     /// Seconds to keep accepting connections after a termination signal, while clients may still be sent here
     #[arg(long, env = "POSTERN_LEAVE", value_name = "SECONDS", default_value_t = 0)]
     leave: u64,
-    /// Seconds that open connections may take to finish after that
-    #[arg(long, env = "POSTERN_DRAIN", value_name = "SECONDS", default_value_t = 10)]
-    drain: u64,
-    /// Maximum number of client connections (default: half of the file descriptors)
-    #[arg(long, env = "POSTERN_CONNECTIONS", value_name = "N")]
-    connections: Option<usize>,
-    /// Maximum number of connections per client (default: no limit of its own)
-    #[arg(long, env = "POSTERN_CONNECTIONS_PER_CLIENT", value_name = "N")]
-    connections_per_client: Option<usize>,
-    /// Networks of proxies that are trusted to say who the client is
-    #[arg(long, env = "POSTERN_TRUSTED_PROXIES", value_name = "NETWORK", value_delimiter = ',')]
-    trusted_proxies: Vec<IpNet>,
-    /// Listener ports that require the PROXY protocol, which trusted proxies alone may speak: `all`, or PORT,...
-    #[arg(long, env = "POSTERN_PROXY_PROTOCOL", value_name = "PORTS", requires = "trusted_proxies")]
-    proxy_protocol: Option<ProxyProtocolPorts>,
-    /// Disable the access log on standard output
-    #[arg(long, env = "POSTERN_NO_ACCESS_LOG")]
-    no_access_log: bool,
+    #[command(flatten)]
+    options: Options,
 }
+
+/// How long open connections may take to finish, unless `--drain` says otherwise.
+const DRAIN: Duration = Duration::from_secs(10);
 
 fn main() -> ExitCode {
     install_crypto();
@@ -95,8 +78,9 @@ fn main() -> ExitCode {
 async fn run(arguments: Arguments, log: LogHandle) -> std::io::Result<()> {
     let mut signals =
         Signals { terminate: signal(SignalKind::terminate())?, interrupt: signal(SignalKind::interrupt())? };
-    let drain = Duration::from_secs(arguments.drain);
-    let plane = Arc::new(Plane::start(settings(&arguments, drain))?);
+    let settings = settings(&arguments);
+    let drain = settings.drain;
+    let plane = Arc::new(Plane::start(settings)?);
     let (readiness, ready) = watch::channel(Readiness::Starting);
     serve_admin(arguments.admin, Arc::downgrade(&plane), ready).await?;
     let mut subscriber = Subscriber::new(Arc::clone(&plane)).with_log(log);
@@ -195,28 +179,16 @@ async fn serve_admin(
     started.await.map_err(std::io::Error::other)?.map(drop)
 }
 
-fn settings(arguments: &Arguments, drain: Duration) -> Settings {
+fn settings(arguments: &Arguments) -> Settings {
     let defaults = Settings::default();
-    let connections = arguments.connections.unwrap_or(defaults.limits.connections);
-    Settings {
-        workers: arguments.workers.unwrap_or(defaults.workers).max(1),
+    let mut settings = Settings {
         binds: Binds { ip: arguments.bind, offset: arguments.port_offset, ..Binds::default() },
-        access_log: if arguments.no_access_log { AccessLogOutput::Off } else { AccessLogOutput::Stdout },
-        drain,
-        trusted_proxies: arguments.trusted_proxies.clone(),
-        proxy_protocol: arguments.proxy_protocol.clone().unwrap_or_default(),
-        limits: Limits {
-            connections,
-            connections_per_client: arguments.connections_per_client.unwrap_or(connections),
-            // Idle connections count against a limit that was chosen for the shorter time.
-            proxy_keep_alive: match arguments.connections.or(arguments.connections_per_client) {
-                Some(_) => defaults.limits.keep_alive,
-                None => defaults.limits.proxy_keep_alive,
-            },
-            ..defaults.limits
-        },
+        access_log: AccessLogOutput::Stdout,
+        drain: DRAIN,
         dns: Dns { allow_loopback: false, ..defaults.dns },
         cgroups: own_cgroups(),
         ..defaults
-    }
+    };
+    arguments.options.clone().apply(&mut settings);
+    settings
 }

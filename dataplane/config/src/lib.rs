@@ -3,7 +3,9 @@
 //! A [`Config`] is plain data. Its resources mirror the objects that users write, each under its own key, and children
 //! refer to parents (a route names its listeners), so that editing an object changes one resource.
 
+pub mod durations;
 mod model;
+pub mod parameters;
 mod resource;
 pub mod routing;
 mod secret;

@@ -124,6 +124,15 @@ impl Plane {
         self.control.lock().await.binds = binds;
     }
 
+    /// Passes all ports to a plane with other settings, which has no configuration yet. New TCP connections wait until it has
+    /// one, and none is refused. Open connections stay here and are drained; [`Plane::drain`] waits for them.
+    pub async fn hand_over(&self, successor: &mut Self) {
+        let (mut own, mut next) = (self.control.lock().await, successor.control.lock().await);
+        let Control { ports, workers, compiler, .. } = &mut *own;
+        next.compiler.inherit_session_keys(compiler);
+        ports.hand_over(&mut next.ports, workers, self.shared.settings.drain).await;
+    }
+
     /// Returns the metrics in OpenMetrics text format.
     pub fn metrics(&self) -> String {
         String::from_utf8(self.shared.metrics.encode(Format::Text)).expect("the format is text")

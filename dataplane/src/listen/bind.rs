@@ -15,12 +15,24 @@ use crate::settings::Binds;
 
 /// The open ports.
 #[derive(Debug, Default)]
-pub(crate) struct Ports(BTreeMap<Port, Open>);
+pub(crate) struct Ports {
+    open: BTreeMap<Port, Open>,
+    /// What another plane has handed over, until the next configuration takes it or turns out not to need it.
+    inherited: BTreeMap<Port, Bound>,
+}
+
+/// Where a port is bound.
+#[derive(Debug)]
+struct Bound {
+    address: SocketAddr,
+    /// The listening socket of a TCP port. While it is open, connections wait in its queue although no worker accepts them.
+    listening: Option<Socket>,
+}
 
 /// An open port.
 #[derive(Debug)]
 struct Open {
-    local: SocketAddr,
+    bound: Bound,
     drainer: Drainer,
 }
 
@@ -37,7 +49,7 @@ const LAST_ANSWERS: Duration = Duration::from_millis(100);
 impl Ports {
     /// Returns whether no port is open.
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.open.is_empty()
     }
 
     /// Closes ports that are not in `wanted`. Returns when they take nothing new.
@@ -47,12 +59,16 @@ impl Ports {
         workers: &Workers,
         drain: Duration,
     ) {
-        let gone = self.0.extract_if(.., |port, _| !wanted.contains(port)).collect();
-        let drain = |port: &Port| match port.transport {
-            Transport::Tcp => drain,
-            Transport::Udp => drain.min(LAST_ANSWERS),
-        };
-        close(gone, workers, drain).await;
+        self.inherited.retain(|port, _| wanted.contains(port));
+        let gone = self.open.extract_if(.., |port, _| !wanted.contains(port)).collect();
+        close(&without_sockets(gone), workers, |port| drain_while_serving(port, drain)).await;
+    }
+
+    /// Stops serving all ports, and lets `successor` open them at the same addresses. TCP ports refuse no connection meanwhile.
+    pub(crate) async fn hand_over(&mut self, successor: &mut Self, workers: &Workers, drain: Duration) {
+        let ports = std::mem::take(&mut self.open);
+        close(&ports, workers, |port| drain_while_serving(port, drain)).await;
+        successor.inherited.extend(ports.into_iter().map(|(port, open)| (port, open.bound)));
     }
 
     /// Opens ports that are not open yet. An open port keeps its socket, whatever its listeners have become.
@@ -74,41 +90,61 @@ impl Ports {
 
     /// Closes all ports. Returns when they take nothing new.
     pub(crate) async fn close_all(&mut self, workers: &Workers, drain: Duration) {
-        close(std::mem::take(&mut self.0), workers, |_| drain).await;
+        close(&without_sockets(std::mem::take(&mut self.open)), workers, |_| drain).await;
     }
 
     fn open(&mut self, port: Port, binds: &Binds, workers: &Workers) -> Result<SocketAddr, String> {
-        if let Some(open) = self.0.get(&port) {
-            return Ok(open.local);
+        if let Some(open) = self.open.get(&port) {
+            return Ok(open.bound.address);
         }
-        let wanted = binds.address(port).ok_or_else(|| {
-            format!(
-                "port {port} plus the offset {} is above 65535: bind it to an address of its own",
-                binds.offset
-            )
-        })?;
+        let inherited = self.inherited.remove(&port);
+        let wanted =
+            inherited.as_ref().map(|it| it.address).or_else(|| binds.address(port)).ok_or_else(|| {
+                format!(
+                    "port {port} plus the offset {} is above 65535: bind it to an address of its own",
+                    binds.offset
+                )
+            })?;
         let drainer = Drainer::new();
-        let bind = match port.transport {
-            Transport::Tcp => listen_tcp,
-            Transport::Udp => bind_udp,
+        let bind = || -> io::Result<_> {
+            let (local, sockets) = match (port.transport, inherited.and_then(|it| it.listening)) {
+                (Transport::Tcp, Some(socket)) => share(&socket, workers.count())?,
+                (Transport::Tcp, None) => listen_tcp(wanted, workers.count())?,
+                (Transport::Udp, _) => bind_udp(wanted, workers.count())?,
+            };
+            let listening = sockets.first().filter(|_| port.transport == Transport::Tcp);
+            Ok((local, listening.map(Socket::try_clone).transpose()?, sockets))
         };
-        let (local, sockets) =
-            bind(wanted, workers.count()).map_err(|error| explain(port, wanted, &error))?;
+        let (local, listening, sockets) = bind().map_err(|error| explain(port, wanted, &error))?;
         workers.listen(port, sockets, &drainer);
         tracing::info!(%port, address = %local, "opened port");
-        self.0.insert(port, Open { local, drainer });
+        self.open.insert(port, Open { bound: Bound { address: local, listening }, drainer });
         Ok(local)
     }
 }
 
+/// Leaves the listening sockets to the workers alone, so that no connection is queued after they have stopped accepting.
+fn without_sockets(mut ports: BTreeMap<Port, Open>) -> BTreeMap<Port, Open> {
+    ports.values_mut().for_each(|open| open.bound.listening = None);
+    ports
+}
+
+/// Returns how long a port may take to close while the process goes on.
+fn drain_while_serving(port: &Port, drain: Duration) -> Duration {
+    match port.transport {
+        Transport::Tcp => drain,
+        Transport::Udp => drain.min(LAST_ANSWERS),
+    }
+}
+
 /// Closes ports, all at the same time. Returns when they take nothing new.
-async fn close(ports: BTreeMap<Port, Open>, workers: &Workers, drain: impl Fn(&Port) -> Duration) {
-    for (port, open) in &ports {
+async fn close(ports: &BTreeMap<Port, Open>, workers: &Workers, drain: impl Fn(&Port) -> Duration) {
+    for (port, open) in ports {
         open.drainer.start(drain(port));
     }
     join_all(ports.iter().map(|(port, open)| workers.close(*port, open.drainer.drain()))).await;
-    for (port, open) in &ports {
-        tracing::info!(%port, address = %open.local, "closed port");
+    for (port, open) in ports {
+        tracing::info!(%port, address = %open.bound.address, "closed port");
     }
 }
 
@@ -125,8 +161,13 @@ fn listen_tcp(address: SocketAddr, workers: usize) -> io::Result<(SocketAddr, Ve
     limit_unsent(&SockRef::from(&socket));
     socket.bind(&address.into())?;
     socket.listen(ACCEPT_BACKLOG)?;
+    share(&socket, workers)
+}
+
+/// Returns the address of a listening socket, and a handle of it for each worker that accepts.
+fn share(socket: &Socket, workers: usize) -> io::Result<(SocketAddr, Vec<Socket>)> {
     let clones = (0..workers.min(ACCEPTORS)).map(|_| socket.try_clone()).collect::<io::Result<_>>()?;
-    Ok((local_address(&socket)?, clones))
+    Ok((local_address(socket)?, clones))
 }
 
 /// Returns the address that is bound, and a socket of its own for each worker. The kernel gives all datagrams of a client to the

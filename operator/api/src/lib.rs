@@ -2,9 +2,10 @@
 //!
 //! The crate is pure, like translation: it has no clock, file, client or channel.
 
-pub mod durations;
 pub mod ingress;
 pub mod kinds;
 pub mod manifest;
 pub mod nearest;
 pub mod types;
+
+pub use postern_config::durations;

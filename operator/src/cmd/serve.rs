@@ -42,6 +42,10 @@ pub struct Args {
     /// Write an access log to standard output, one JSON object per request
     #[arg(long)]
     access_log: bool,
+    /// Also honor the PosternParameters that describe a deployment: trustedProxies, proxyProtocol, workers, connections,
+    /// connectionsPerClient, drainSeconds, accessLog, and the CPU of pod.resources
+    #[arg(long)]
+    all_parameters: bool,
 }
 
 /// Serves until SIGTERM or SIGINT.
@@ -69,6 +73,7 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
     let mut reloader = Reloader::new(
         endpoints,
         args.dev.then(DevMode::default),
+        args.all_parameters,
         gateways.clone(),
         args.admin.is_some().then(|| pages.clone()),
     );

@@ -1,4 +1,4 @@
-//! Runs one data plane per Gateway, started and drained as Gateways come and go.
+//! Runs one data plane per Gateway, started and drained as Gateways come and go, and replaced when its settings change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -6,22 +6,31 @@ use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::join_all;
 use postern_config::{ObjectKey, SharedMap};
-use postern_dataplane::{AccessLogOutput, Applied, Binds, Plane, Settings};
-use postern_translate::Plan;
+use postern_dataplane::{AccessLogOutput, Applied, Binds, Options, Plane, Settings};
+use postern_translate::{Plan, Variables};
+use tokio::task::JoinSet;
 
 use super::addresses::{Addresses, PortConflict};
 
-/// How long open requests may take when a Gateway is removed or `serve` stops.
+/// How long open requests may take when a Gateway is removed or `serve` stops, unless `drainSeconds` counts.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The running data planes by Gateway.
 pub struct DataPlanes {
-    planes: BTreeMap<ObjectKey, Plane>,
+    planes: BTreeMap<ObjectKey, Running>,
+    /// The drains of those that are gone or replaced.
+    draining: JoinSet<()>,
     addresses: Addresses,
     route_header: bool,
     access_log: bool,
+}
+
+/// A data plane, with what it was started with.
+struct Running {
+    plane: Plane,
+    variables: Variables,
+    drain: Duration,
 }
 
 /// The result of applying plans.
@@ -35,17 +44,15 @@ pub struct AppliedPlans {
 impl DataPlanes {
     /// Creates an empty set.
     pub fn new(addresses: Addresses, route_header: bool, access_log: bool) -> Self {
-        Self { planes: BTreeMap::new(), addresses, route_header, access_log }
+        Self { planes: BTreeMap::new(), draining: JoinSet::new(), addresses, route_header, access_log }
     }
 
-    /// Applies the plans. Data planes of Gateways that are gone are drained in the background.
+    /// Applies the plans. Data planes that are replaced, or whose Gateway is gone, are drained in the background.
     ///
-    /// Fails if a thread cannot be started.
+    /// Fails if a thread cannot be started, or a data plane does not take its settings.
     pub async fn apply(&mut self, plans: &SharedMap<ObjectKey, Plan>) -> io::Result<AppliedPlans> {
         let gone = Vec::from_iter(self.planes.extract_if(.., |gateway, _| !plans.contains_key(gateway)));
-        for (_, plane) in gone {
-            tokio::spawn(plane.drain(DRAIN_TIMEOUT));
-        }
+        gone.into_iter().for_each(|(_, running)| self.retire(running));
         let ports = |(gateway, plan): (&ObjectKey, &Plan)| {
             let ports = plan.config.listeners.values().map(|listener| listener.port);
             BTreeSet::from_iter(ports.map(|port| (gateway.clone(), port)))
@@ -53,10 +60,15 @@ impl DataPlanes {
         let conflicts = self.addresses.assign(&plans.iter().flat_map(ports).collect());
         let mut applied = BTreeMap::new();
         for (gateway, plan) in plans {
-            if !self.planes.contains_key(gateway) {
-                self.planes.insert(gateway.clone(), Plane::start(self.settings())?);
+            if self.planes.get(gateway).is_none_or(|running| running.variables != plan.variables) {
+                let mut next = self.start(&plan.variables)?;
+                if let Some(previous) = self.planes.remove(gateway) {
+                    previous.plane.hand_over(&mut next.plane).await;
+                    self.retire(previous);
+                }
+                self.planes.insert(gateway.clone(), next);
             }
-            let plane = &self.planes[gateway];
+            let plane = &self.planes[gateway].plane;
             plane.rebind(Binds { overrides: self.addresses.for_gateway(gateway), ..Binds::default() }).await;
             applied.insert(gateway.clone(), plane.apply(Arc::clone(&plan.config)).await);
         }
@@ -65,19 +77,30 @@ impl DataPlanes {
 
     /// Returns the metrics of each data plane by Gateway.
     pub fn metrics(&self) -> Vec<(String, String)> {
-        self.planes.iter().map(|(gateway, plane)| (gateway.to_string(), plane.metrics())).collect()
+        self.planes.iter().map(|(gateway, it)| (gateway.to_string(), it.plane.metrics())).collect()
     }
 
     /// Stops accepting connections, and returns once all requests are answered or the drain timeout is over.
     pub async fn drain(&mut self) {
-        join_all(mem::take(&mut self.planes).into_values().map(|plane| plane.drain(DRAIN_TIMEOUT))).await;
+        mem::take(&mut self.planes).into_values().for_each(|running| self.retire(running));
+        while self.draining.join_next().await.is_some() {}
     }
 
-    fn settings(&self) -> Settings {
-        Settings {
+    /// Starts a data plane that has no ports yet.
+    fn start(&self, variables: &Variables) -> io::Result<Running> {
+        let mut settings = Settings {
             route_header: self.route_header,
             access_log: if self.access_log { AccessLogOutput::Stdout } else { AccessLogOutput::Off },
             ..Settings::default()
-        }
+        };
+        Options::from_variables(variables).map_err(io::Error::other)?.apply(&mut settings);
+        let is_chosen = variables.iter().any(|(name, _)| *name == "POSTERN_DRAIN");
+        let drain = if is_chosen { settings.drain } else { DRAIN_TIMEOUT };
+        Ok(Running { plane: Plane::start(settings)?, variables: variables.clone(), drain })
+    }
+
+    fn retire(&mut self, Running { plane, drain, .. }: Running) {
+        while self.draining.try_join_next().is_some() {}
+        self.draining.spawn(plane.drain(drain));
     }
 }

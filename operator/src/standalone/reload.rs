@@ -31,6 +31,7 @@ use crate::status::stamp;
 pub struct Reloader {
     endpoints: Vec<ServiceEndpoints>,
     dev: Option<DevMode>,
+    all_parameters: bool,
     gateways: Arc<Mutex<DataPlanes>>,
     pages: Option<SharedPages>,
     statuses: Statuses,
@@ -73,12 +74,14 @@ impl Reloader {
     pub fn new(
         endpoints: Vec<ServiceEndpoints>,
         dev: Option<DevMode>,
+        all_parameters: bool,
         gateways: Arc<Mutex<DataPlanes>>,
         pages: Option<SharedPages>,
     ) -> Self {
         Self {
             endpoints,
             dev,
+            all_parameters,
             gateways,
             pages,
             statuses: Statuses::default(),
@@ -96,6 +99,7 @@ impl Reloader {
         let mut lines = Vec::from_iter(warnings.iter().map(output::as_warning));
         lines.extend(input::load_messages(&loaded));
         let mut snapshot = input::snapshot(loaded, Observed::Assumed);
+        snapshot.settings.all_parameters = self.all_parameters;
         lines.extend(self.add_stand_ins(&mut snapshot).await);
         let plans = postern_translate::translate(&snapshot).plans;
         let served = self.gateways.lock().await.apply(&plans).await?;

@@ -27,6 +27,25 @@ fn diff_shows_requests_whose_answer_changes() {
 }
 
 #[test]
+fn disabled_timeout_differs_from_none_in_diff_route_and_table() {
+    let rules = "  hostnames: [\"app.shop.test\"]\n  rules:\n  - ";
+    let timeouts = "timeouts: {request: 0s, backendRequest: 10m}\n    ";
+    let new = changed("shop.yaml", &[]).replacen(rules, &format!("{rules}{timeouts}"), 1);
+    for line in [
+        "diff shop.yaml -",
+        "route -f - GET http://app.shop.test/api/health",
+        "table -f -",
+        "table -f - -o json",
+    ] {
+        let text = transcript(line, &run(line, &new));
+        assert!(
+            text.contains("no request timeout (0s)") && text.contains("backend request timeout 600s"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
 fn diff_names_what_precedes_a_match() {
     let rule = "  - matches: [{path: {type: Exact, value: /api/users}}]\n    backendRefs: [{name: green, port: 8080}]\n";
     let rules = "  hostnames: [\"app.shop.test\"]\n  rules:\n";

@@ -6,5 +6,6 @@ mod echo;
 mod explain;
 mod live;
 mod metrics;
+mod parameters;
 mod serve;
 mod tls;

@@ -29,6 +29,7 @@ pub use crate::gateway::releases::minor_version;
 pub use crate::ingress::live::ingress_of;
 pub use crate::inputs::parents::listener_set_of;
 pub use crate::notes::{Note, Notes};
+pub use crate::parameters::variables::Variables;
 pub use crate::telemetry::HEADERS_ENTRY;
 pub use crate::tls::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 pub use crate::tls::certificates::{CERTIFICATE_ENTRIES, MAX_CERTIFICATE_ENTRY};

@@ -89,6 +89,8 @@ pub struct Settings {
     pub claim: Claim,
     /// What workloads are made of; `None` makes none.
     pub infrastructure: Option<Infrastructure>,
+    /// Without `infrastructure`: whether the parameters count that describe a deployment, such as `workers` and `trustedProxies`.
+    pub all_parameters: bool,
     /// Which fields objects can have.
     pub channel: Channel,
     /// The release of the Gateway API that the CRD of each kind is from, such as `v1.7.0`; empty where it names none. `None` without a
@@ -233,6 +235,7 @@ impl Default for Settings {
             controller_name: CONTROLLER_NAME.into(),
             claim: Claim::default(),
             infrastructure: None,
+            all_parameters: false,
             channel: Channel::default(),
             crds: None,
             quotas: Quotas::default(),

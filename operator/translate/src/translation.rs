@@ -12,6 +12,7 @@ use postern_api::types::{
 use postern_config::{Config, ObjectKey, RouteKind, RouteName, SharedMap};
 
 use crate::notes::Notes;
+use crate::parameters::variables::Variables;
 use crate::workload::Workload;
 
 /// All that follows from a snapshot.
@@ -37,6 +38,9 @@ pub struct Plan {
     /// What runs it on a cluster. `None` where nothing is to be made or changed: without a cluster, and while the Gateway is
     /// refused.
     pub workload: Option<Arc<Workload>>,
+    /// The settings of its data plane where no pod runs it: the environment variables that its parameters would give a pod, as far as
+    /// they have an effect. Empty on a cluster.
+    pub variables: Variables,
 }
 
 /// The statuses that we want, without times and without what other controllers wrote.

@@ -62,7 +62,7 @@ impl HeadScanner {
             return Ok(None);
         }
         let length = if self.absolute { to_origin_form(buffer, self.line)? } else { self.line };
-        Ok(Some((request_head::parse(&buffer.split_to(length).freeze())?, self.framing())))
+        Ok(Some((request_head::parse(&buffer.split_to(length).freeze(), limit)?, self.framing())))
     }
 
     /// Checks the lines that are complete. Returns whether the head is.

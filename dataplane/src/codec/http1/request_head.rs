@@ -7,13 +7,18 @@ use super::head_scanner::{line_end, split_header};
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 
-/// Maximum number of headers.
+/// Maximum number of headers, unless heads may be larger than 64 KiB.
 const MAX_HEADERS: usize = 256;
+/// A larger limit on heads allows another header for each so many bytes.
+const BYTES_PER_HEADER: usize = 256;
+/// The longest target that a [`Uri`] holds, in bytes.
+const MAX_TARGET: usize = 65_534;
 /// The room that most requests need.
 const USUAL_HEADERS: usize = 12;
 
 /// Parses a whole head, whose lines [`super::head_scanner`] has accepted. Names, values and the target share its memory.
-pub(crate) fn parse(bytes: &Bytes) -> Result<RequestHeader, Fault> {
+/// `limit` is the largest size of a head.
+pub(crate) fn parse(bytes: &Bytes, limit: usize) -> Result<RequestHeader, Fault> {
     const INVALID: Fault = Fault::Malformed("invalid request head");
     let mut rest = &bytes[..];
     let mut next_line = || -> Result<&[u8], Fault> {
@@ -37,7 +42,7 @@ pub(crate) fn parse(bytes: &Bytes) -> Result<RequestHeader, Fault> {
         if line.is_empty() {
             break;
         }
-        if parts.headers.len() == MAX_HEADERS {
+        if parts.headers.len() >= MAX_HEADERS && parts.headers.len() >= limit / BYTES_PER_HEADER {
             return Err(Fault::Malformed("too many headers"));
         }
         let (name, value) = split_header(line).map_err(Fault::Malformed)?;
@@ -51,6 +56,9 @@ pub(crate) fn parse(bytes: &Bytes) -> Result<RequestHeader, Fault> {
         parts.uri = uri;
         return Ok(parts.into());
     }
+    if target.len() > MAX_TARGET {
+        return Err(Fault::HeadTooLarge);
+    }
     // Only `*` is served of all others, but they are logged.
     let mut head = RequestHeader::from(parts);
     head.set_raw_path(target).map_err(|_| INVALID)?;
@@ -62,7 +70,7 @@ mod tests {
     use super::*;
 
     fn parse_text(text: &str) -> Result<RequestHeader, Fault> {
-        parse(&Bytes::copy_from_slice(text.as_bytes()))
+        parse(&Bytes::copy_from_slice(text.as_bytes()), 64 * 1024)
     }
 
     #[test]

@@ -66,9 +66,9 @@ const RESET_WEIGHT: u32 = 16;
 impl Http2Conn {
     /// Wraps a connection from a client. Whoever accepts its streams has to look at its frames each time that h2 has read something,
     /// and to close the connection when there were too many.
-    pub(crate) fn from_client(conn: Conn) -> (Self, Arc<ClientFrames>) {
+    pub(crate) fn from_client(conn: Conn, streams: u32) -> (Self, Arc<ClientFrames>) {
         let received = FrameHeads { skip: PREFACE_LENGTH, ..FrameHeads::default() };
-        let limit = FrameLimit::new(false);
+        let limit = FrameLimit::new(false).for_streams(streams);
         let frames = Arc::clone(limit.shared());
         (Self::new(conn, received, FrameHeads::default(), limit), frames)
     }

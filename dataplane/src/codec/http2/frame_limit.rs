@@ -40,7 +40,9 @@ const GOAWAY: u8 = 7;
 /// The most tokens, and how many a second adds. Most frames cost one.
 const MAX: u32 = 10_000;
 const PER_SECOND: u32 = 1000;
-/// The same for SETTINGS. gRPC clients change their windows with each measurement, ten times a second at most.
+/// The most tokens for each concurrent stream, where that makes more.
+const PER_STREAM: u32 = 100;
+/// The most tokens for SETTINGS, and how many a second adds. gRPC clients change their windows with each measurement, ten times a second at most.
 const MAX_SETTINGS: u32 = 100;
 const SETTINGS_PER_SECOND: u32 = 10;
 /// What a field section costs. It may be malformed, too large, or compressed so well that it takes long to read. A client that opens
@@ -65,6 +67,11 @@ impl FrameLimit {
             has_data: false,
             shared: Arc::default(),
         }
+    }
+
+    /// Makes room for a client that opens all of its streams at once, before any of them has made up for its frames.
+    pub(super) fn for_streams(self, streams: u32) -> Self {
+        Self { frames: AbuseLimit::new(MAX.max(streams.saturating_mul(PER_STREAM)), PER_SECOND), ..self }
     }
 
     pub(super) fn is_endpoint(&self) -> bool {

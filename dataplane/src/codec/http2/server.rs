@@ -51,7 +51,7 @@ pub(crate) async fn handshake(
         .max_local_error_reset_streams(Some(MAX_LIBRARY_RESETS))
         // `OpenBodies` bounds the memory of small frames, and `FrameLimit` those that nobody reads (decision 49).
         .data_frame_budget(usize::MAX);
-    let (conn, frames) = Http2Conn::from_client(conn);
+    let (conn, frames) = Http2Conn::from_client(conn, limits.streams);
     let bodies = Arc::clone(conn.bodies());
     Some((server::handshake(Box::new(conn), Some(options)).await.ok()?, frames, bodies))
 }

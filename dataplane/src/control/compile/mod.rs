@@ -67,6 +67,13 @@ impl Compiler {
         })
     }
 
+    /// Takes over the keys that another compiler has made up, so that the sessions of its clients go on. Has to come before the
+    /// first configuration.
+    pub(crate) fn inherit_session_keys(&mut self, other: &Self) {
+        self.own_session_keys = Arc::clone(&other.own_session_keys);
+        self.session_keys = Arc::clone(&other.own_session_keys);
+    }
+
     /// Returns the state for the latest configuration with other addresses of external hostnames.
     pub(crate) fn update_hosts(&mut self, hosts: Arc<HostAddresses>) -> State {
         let config = Arc::clone(&self.config);

@@ -44,6 +44,9 @@ use crate::telemetry::traces::request::RequestTrace;
 
 type StateGuard = arc_swap::Guard<Arc<State>>;
 
+/// The most header names of a request. A large HTTP/2 header list could fill a `HeaderMap`, which panics when it cannot grow.
+const MAX_HEADER_NAMES: usize = 4096;
+
 /// How a request has ended.
 pub(super) struct Ended {
     pub(super) at: Instant,
@@ -122,6 +125,9 @@ async fn route(
     }
     if context.shared.overload.stops(Step::Requests) {
         return Err(Fault::Overload);
+    }
+    if downstream.request().headers.keys_len() > MAX_HEADER_NAMES {
+        return Err(Fault::HeadTooLarge);
     }
     target::check(downstream.request())?;
     sanitize::sanitize(downstream.request_mut(), context.inbound.is_trusted_proxy)?;

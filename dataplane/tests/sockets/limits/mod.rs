@@ -2,6 +2,7 @@
 
 mod backends;
 mod clients;
+mod sizes;
 
 use std::net::SocketAddr;
 use std::time::Duration;

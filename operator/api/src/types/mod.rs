@@ -46,13 +46,14 @@ pub use layer4_routes::{Layer4BackendRef, Layer4RouteRule, TcpRouteSpec, TlsRout
 pub use listener_set::{ListenerSetSpec, ParentGatewayReference};
 pub use parameters::{
     AccessLog, AccessLogFilter, AccessLogFormat, AccessLogParameters, AutoscalingParameters,
-    DataPlaneParameters, DisruptionParameters, ExternalTrafficPolicy, IpFamily, IpFamilyPolicy, LogLevel,
-    MetricsParameters, OWN_GROUP, OtlpProtocol, OtlpProvider, Parameters, ParentBasedSampling,
+    BufferedBodiesParameters, ClientAddressParameters, ClientAddressSource, DataPlaneParameters,
+    DisruptionParameters, ExternalTrafficPolicy, ForwardClientCertificate, IpFamily, IpFamilyPolicy,
+    LogLevel, MetricsParameters, OWN_GROUP, OtlpProtocol, OtlpProvider, Parameters, ParentBasedSampling,
     ParentBasedSamplingMode, PodParameters, PosternParameters, PosternParametersSpec,
-    ProxyProtocolParameters, Quantity, Resources, RouteSampling, ServiceKind, ServiceParameters, TaintEffect,
-    TelemetryParameters, Toleration, TolerationOperator, TopologySpread, TracePropagation, TracingMode,
-    TracingParameters, WhenUnsatisfiable, billionths, crd, has_field as has_parameter, is_network,
-    is_safe_for_pods,
+    ProxyProtocolParameters, Quantity, RequestIdParameters, Resources, RouteSampling, ServiceKind,
+    ServiceParameters, TaintEffect, TelemetryParameters, TimeoutParameters, Toleration, TolerationOperator,
+    TopologySpread, TracePropagation, TracingMode, TracingParameters, WhenUnsatisfiable, billionths, crd,
+    has_field as has_parameter, is_network, is_safe_for_pods,
 };
 pub use policy::backend_tls::{
     BackendTlsPolicySpec, BackendTlsValidation, SubjectAltName, SubjectAltNameType,

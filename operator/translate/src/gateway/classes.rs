@@ -118,7 +118,7 @@ pub(crate) fn resolve<'a>(inputs: &Inputs<'a>) -> Classes<'a> {
         if class.spec.controller_name == inputs.settings.controller_name {
             let reference = class.spec.parameters_ref.as_ref();
             let refusal = reference.and_then(|reference| parameters::of_class(inputs, reference).err());
-            classes.notes.extend(reference.filter(|_| refusal.is_none()).and_then(|it| {
+            classes.notes.extend(reference.filter(|_| refusal.is_none()).into_iter().flat_map(|it| {
                 parameters::without_effect(inputs, it.namespace.as_deref().unwrap_or_default(), &it.name)
             }));
             classes.ours.insert(&key.name, (class, refusal));

@@ -150,7 +150,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     notes.extend(
         reference(spec)
             .filter(|_| refusal.is_none())
-            .and_then(|reference| parameters::without_effect(inputs, &key.namespace, &reference.name)),
+            .into_iter()
+            .flat_map(|reference| parameters::without_effect(inputs, &key.namespace, &reference.name)),
     );
     // Without it, backends that ask for one refuse the Gateway by themselves.
     let (client_certificate, unresolved) = match certificates::of_client(inputs, key, spec) {
@@ -172,6 +173,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         let class = class.ok().flatten().map(|found| found.spec);
         Arc::new(workload::of(inputs.settings, given, object, class, &parameters.spec, &config))
     });
+    let (variables, ignored) = parameters::without_cluster::variables(inputs, key, &parameters.spec);
+    notes.extend(ignored.into_iter().filter(|_| refusal.is_none()));
     Some(OurGateway {
         object: object.clone(),
         refusal,
@@ -180,7 +183,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         listeners,
         listener_sets,
         telemetry_policy,
-        plan: Plan { config: Arc::new(config), workload },
+        plan: Plan { config: Arc::new(config), workload, variables },
         notes,
     })
 }

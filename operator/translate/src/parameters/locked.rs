@@ -25,7 +25,13 @@ fn counterpart(field: &str) -> Option<&'static str> {
     match field.split('.').next() {
         Some("replicas") => Some("autoscaling"),
         Some("autoscaling") => Some("replicas"),
-        _ => (field == "telemetry.tracing.samplingRate").then_some("telemetry.tracing.routes"),
+        _ => match field {
+            "telemetry.tracing.samplingRate" => Some("telemetry.tracing.routes"),
+            // These would let in, or believe, those whom the class keeps out.
+            "dataPlane.proxyProtocol.ports" => Some("dataPlane.proxyProtocol.optional"),
+            "dataPlane.trustedProxies" => Some("dataPlane.clientAddress.hops"),
+            _ => None,
+        },
     }
 }
 
@@ -68,6 +74,13 @@ mod tests {
         assert_eq!(violation("autoscaling.maxReplicas", many).as_deref(), Some("replicas"));
         let few = json!({ "autoscaling": { "minReplicas": 2 } });
         assert_eq!(violation("autoscaling.maxReplicas", few), None);
+        let of_data_plane = |field: &str, value: Value| json!({ "dataPlane": { field: value } });
+        let optional = of_data_plane("proxyProtocol", json!({ "optional": true }));
+        assert!(violation("dataPlane.proxyProtocol.ports", optional).is_some());
+        let hops = of_data_plane("clientAddress", json!({ "from": "Hops", "hops": 1 }));
+        assert!(violation("dataPlane.trustedProxies", hops).is_some());
+        let connection = of_data_plane("clientAddress", json!({ "from": "Connection" }));
+        assert!(violation("dataPlane.clientAddress.hops", connection).is_some());
         let tracing = |field: &str| json!({ "telemetry": { "tracing": { field: {} } } });
         assert!(violation("telemetry.tracing.samplingRate.numerator", tracing("routes")).is_some());
         assert!(violation("telemetry.tracing.provider.protocol", tracing("provider")).is_some());

@@ -1,19 +1,21 @@
 //! `PosternParameters` of GatewayClasses and Gateways: found, validated and merged, the Gateway's over the class's.
 
+mod data_plane;
 mod locked;
+pub(crate) mod variables;
+pub(crate) mod without_cluster;
 
 use k8s_openapi::api::core::v1::Affinity;
 use postern_api::types::{
-    DataPlaneParameters, LogLevel, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec,
-    ProxyProtocolParameters, has_parameter, is_network,
+    LogLevel, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec, has_parameter, is_network,
 };
 use postern_config::ObjectKey;
 use serde::Deserialize;
 use serde::de::IntoDeserializer;
 use serde_json::{Map, Value};
 
+pub(crate) use self::without_cluster::without_effect;
 use crate::inputs::{Input, Inputs};
-use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 
@@ -22,14 +24,14 @@ pub(crate) const KIND: &str = Parameters::KIND;
 /// How the kind gets into a cluster.
 const INSTALL: &str = "helm install postern-crds charts/postern-crds";
 
-/// The field that has an effect also where nothing is run for a Gateway.
+/// The field with the settings of logs, traces and metrics.
 const TELEMETRY: &str = "telemetry";
 /// The log level of data planes.
 const LOG_LEVEL: &str = "telemetry.logLevel";
 /// Its earlier spelling, which stored objects still have.
 const DEPRECATED_LOG_LEVEL: &str = "dataPlane.logLevel";
 /// Mappings that are one value, and replaced as a whole. The headers for one collector must not reach another.
-const ATOMIC: [&str; 2] = ["provider", "samplingRate"];
+const ATOMIC: [&str; 3] = ["clientAddress", "provider", "samplingRate"];
 
 /// Parameters that are well-formed.
 #[derive(Clone, Debug)]
@@ -122,11 +124,7 @@ pub(crate) fn merged(
     if let Some(level) = gateway.iter().chain(&class).find_map(|it| log_level(it.spec)) {
         merged.telemetry.get_or_insert_default().log_level = Some(level);
     }
-    if merged.data_plane.as_ref().is_some_and(admits_nobody) {
-        return Err(refuse(format!(
-            "`spec.dataPlane.proxyProtocol` of {KIND} lets nobody connect, since `trustedProxies` is empty: add the networks of the load balancers"
-        )));
-    }
+    merged.data_plane.as_ref().map_or(Ok(()), data_plane::check_merged).map_err(refuse)?;
     if merged.autoscaling.as_ref().is_some_and(|it| it.min() > it.max()) {
         return Err(refuse(format!(
             "`spec.autoscaling` of {KIND} has a greater `minReplicas` than `maxReplicas`: change one of them"
@@ -142,13 +140,6 @@ fn log_level(spec: &Value) -> Option<LogLevel> {
     level(LOG_LEVEL).or_else(|| level(DEPRECATED_LOG_LEVEL))
 }
 
-/// Returns whether ports require the PROXY protocol while nobody is trusted to speak it.
-fn admits_nobody(data_plane: &DataPlaneParameters) -> bool {
-    let DataPlaneParameters { proxy_protocol, trusted_proxies, .. } = data_plane;
-    let is_required = |it: &ProxyProtocolParameters| it.ports.as_ref().is_none_or(|ports| !ports.is_empty());
-    proxy_protocol.as_ref().is_some_and(is_required) && trusted_proxies.as_ref().is_none_or(Vec::is_empty)
-}
-
 /// Merges mappings key by key, unless they are one value; everything else is replaced, lists too.
 fn merge(below: &mut Map<String, Value>, above: &Map<String, Value>) {
     for (field, value) in above.iter().filter(|(_, value)| !value.is_null()) {
@@ -161,20 +152,6 @@ fn merge(below: &mut Map<String, Value>, above: &Map<String, Value>) {
             }
         }
     }
-}
-
-/// Notes that parameters have little to act on where nothing is run for a Gateway.
-pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -> Option<Note> {
-    let object = ObjectKey::new(namespace, name);
-    let fields = inputs.get::<Parameters>(&object)?.as_object()?;
-    let is_moot = inputs.settings.infrastructure.is_none() && fields.keys().any(|field| field != TELEMETRY);
-    is_moot.then(|| Note {
-        kind: KIND,
-        object,
-        message: format!(
-            "only `{TELEMETRY}` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
-        ),
-    })
 }
 
 fn refuse(message: impl Into<String>) -> Refusal {
@@ -222,6 +199,7 @@ fn check(spec: &Value) -> Result<(), String> {
             let path = if path == "." { String::new() } else { format!(".{path}") };
             format!("`spec{path}`: {}", error.into_inner())
         })?;
+    spec.data_plane.as_ref().map_or(Ok(()), data_plane::check)?;
     let lists = [
         ("service.loadBalancerSourceRanges", spec.service.and_then(|it| it.load_balancer_source_ranges)),
         ("dataPlane.trustedProxies", spec.data_plane.and_then(|it| it.trusted_proxies)),

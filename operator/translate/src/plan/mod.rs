@@ -79,7 +79,8 @@ impl Plans {
                 .map(|previous| previous.workload)
                 .filter(|previous| *previous == gateway.plan.workload);
             let workload = same.unwrap_or_else(|| gateway.plan.workload.clone());
-            self.of_gateways.insert(key, Plan { config, workload });
+            let variables = gateway.plan.variables.clone();
+            self.of_gateways.insert(key, Plan { config, workload, variables });
         }
     }
 

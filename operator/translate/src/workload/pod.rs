@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{
-    AccessLog, DataPlaneParameters, PodParameters, PosternParametersSpec, ProxyProtocolParameters, Quantity,
-    Resources, TopologySpread, is_safe_for_pods,
+    PodParameters, PosternParametersSpec, Quantity, Resources, TopologySpread, is_safe_for_pods,
 };
 use serde_json::{Value, json};
 
 use super::{AUDIENCE, CA_KEY, laid_under, selector, typed};
+use crate::parameters::variables::{self, Variables};
 use crate::snapshot::Infrastructure;
 
 /// The port for readiness and metrics of a data plane.
@@ -56,9 +56,7 @@ fn pod(
     of_pod: &PodParameters,
     name: &str,
 ) -> Value {
-    let own = DataPlaneParameters::default();
-    let data_plane = parameters.data_plane.as_ref().unwrap_or(&own);
-    let drain = data_plane.drain_seconds.unwrap_or(DRAIN);
+    let drain = parameters.data_plane.as_ref().and_then(|it| it.drain_seconds).unwrap_or(DRAIN);
     let mut pod = json!({
         "serviceAccountName": name,
         "automountServiceAccountToken": false,
@@ -73,7 +71,7 @@ fn pod(
             // Listeners open their own ports, 80 and 443 among them.
             "sysctls": [{ "name": "net.ipv4.ip_unprivileged_port_start", "value": "0" }],
         },
-        "containers": [container(infrastructure, data_plane, of_pod.resources.as_ref())],
+        "containers": [container(infrastructure, parameters, of_pod.resources.as_ref())],
         "volumes": [
             { "name": "ca", "configMap": { "name": name, "items": [{ "key": CA_KEY, "path": CA_KEY }] } },
             { "name": "token", "projected": { "sources": [{ "serviceAccountToken": {
@@ -128,7 +126,7 @@ fn spread(wanted: Option<&[TopologySpread]>, name: &str) -> Vec<Value> {
 
 fn container(
     infrastructure: &Infrastructure,
-    parameters: &DataPlaneParameters,
+    parameters: &PosternParametersSpec,
     resources: Option<&Resources>,
 ) -> Value {
     let mut container = json!({
@@ -162,33 +160,21 @@ fn container(
     container
 }
 
-fn environment(infrastructure: &Infrastructure, parameters: &DataPlaneParameters) -> Vec<Value> {
-    let number = |number: Option<i32>| number.map(|number| number.to_string());
-    let is_silent = parameters.access_log == Some(AccessLog::None);
-    let variables = [
-        ("POSTERN_CHANNEL", Some(infrastructure.channel.clone())),
-        ("POSTERN_CA", Some(format!("/etc/postern/{CA_KEY}"))),
-        ("POSTERN_TOKEN", Some("/var/run/secrets/postern/token".into())),
-        ("POSTERN_STATE", Some("/var/lib/postern/config.json".into())),
-        ("POSTERN_WORKERS", number(parameters.workers)),
-        ("POSTERN_LEAVE", number(Some(LEAVE))),
-        ("POSTERN_DRAIN", number(parameters.drain_seconds)),
-        ("POSTERN_CONNECTIONS", number(parameters.connections)),
-        ("POSTERN_CONNECTIONS_PER_CLIENT", number(parameters.connections_per_client)),
-        ("POSTERN_TRUSTED_PROXIES", parameters.trusted_proxies.as_ref().map(|networks| networks.join(","))),
-        ("POSTERN_PROXY_PROTOCOL", parameters.proxy_protocol.as_ref().map(ports)),
-        ("POSTERN_NO_ACCESS_LOG", is_silent.then(|| "true".into())),
+fn environment(infrastructure: &Infrastructure, parameters: &PosternParametersSpec) -> Vec<Value> {
+    let own = [
+        ("POSTERN_CHANNEL", infrastructure.channel.clone()),
+        ("POSTERN_CA", format!("/etc/postern/{CA_KEY}")),
+        ("POSTERN_TOKEN", "/var/run/secrets/postern/token".into()),
+        ("POSTERN_STATE", "/var/lib/postern/config.json".into()),
     ];
-    let set = variables.into_iter().filter_map(|(name, value)| Some((name, value?)));
-    set.filter(|(_, value)| !value.is_empty())
+    // A pod finds its CPU limit in its control group.
+    let chosen = variables::of(parameters).into_iter().filter(|(name, _)| *name != variables::CPU_LIMIT);
+    // Another order would replace all pods.
+    let (workers, others): (Variables, Variables) = chosen.partition(|(name, _)| *name == variables::WORKERS);
+    let all = own.into_iter().chain(workers).chain([("POSTERN_LEAVE", LEAVE.to_string())]).chain(others);
+    all.filter(|(_, value)| !value.is_empty())
         .map(|(name, value)| json!({ "name": name, "value": value }))
         .collect()
-}
-
-/// Returns the ports that require the PROXY protocol, as data planes read them.
-fn ports(proxy_protocol: &ProxyProtocolParameters) -> String {
-    let list = |ports: &Vec<i32>| ports.iter().map(i32::to_string).collect::<Vec<_>>().join(",");
-    proxy_protocol.ports.as_ref().map_or_else(|| "all".into(), list)
 }
 
 fn amounts(resources: &Resources) -> Value {

@@ -31,6 +31,9 @@ spec:
   - matches: [{path: {value: /5}}]
     timeouts: {request: 1s, idle: 2s}
     backendRefs: [{name: v1, port: 8080}]
+  - matches: [{path: {value: /6}}]
+    timeouts: {request: 10s, backendRequest: 0s}
+    backendRefs: [{name: v1, port: 8080}]
 ---
 apiVersion: v1
 kind: Service

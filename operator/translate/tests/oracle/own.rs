@@ -78,6 +78,22 @@ fn what_cannot_work_is_refused() {
         (json!({ "dataPlane": { "accessLog": false } }), "spec.dataPlane.accessLog"),
         (json!({ "dataPlane": { "drainSeconds": 3601 } }), "spec.dataPlane.drainSeconds"),
         (json!({ "dataPlane": { "trustedProxies": ["everyone"] } }), "spec.dataPlane.trustedProxies[0]"),
+        (json!({ "dataPlane": { "timeouts": { "connect": "0m0s" } } }), "spec.dataPlane.timeouts.connect"),
+        (
+            json!({ "dataPlane": { "timeouts": { "backendIdle": "1.5s" } } }),
+            "spec.dataPlane.timeouts.backendIdle",
+        ),
+        (json!({ "dataPlane": { "clientAddress": { "from": "Hops" } } }), "spec.dataPlane.clientAddress"),
+        (
+            json!({ "dataPlane": { "clientAddress": { "from": "Connection", "hops": 1 } } }),
+            "spec.dataPlane.clientAddress",
+        ),
+        (
+            json!({ "dataPlane": { "requestId": { "header": "request id" } } }),
+            "spec.dataPlane.requestId.header",
+        ),
+        (json!({ "dataPlane": { "streamsPerConnection": 0 } }), "spec.dataPlane.streamsPerConnection"),
+        (json!({ "dataPlane": { "maxHeadBytes": 64 } }), "spec.dataPlane.maxHeadBytes"),
         (json!({ "dataPlane": { "proxyProtocol": true } }), "spec.dataPlane.proxyProtocol"),
         (
             json!({ "dataPlane": { "proxyProtocol": { "ports": [0] } } }),
@@ -152,7 +168,19 @@ fn everything() -> Value {
             "connections": 1000,
             "connectionsPerClient": 100,
             "trustedProxies": ["10.0.0.0/8"],
-            "proxyProtocol": { "ports": [80, 443] },
+            "proxyProtocol": { "ports": [80, 443], "optional": true },
+            "clientAddress": { "from": "Hops", "hops": 2 },
+            "requestId": { "header": "X-Correlation-ID" },
+            "forwardClientCertificate": "Chain",
+            "preserveHeaderCase": true,
+            "grpcWeb": true,
+            "timeouts": {
+                "keepAlive": "10m20s", "clientIdle": "30s", "backendIdle": "0s", "tunnelIdle": "24h",
+                "connect": "500ms", "callout": "2s", "udpSession": "5m",
+            },
+            "streamsPerConnection": 1000,
+            "maxHeadBytes": 262_144,
+            "bufferedBodies": { "perConnection": "8Mi", "total": 100_000_000 },
         },
         "telemetry": { "logLevel": "Debug", "tracing": {
             "mode": "Enabled",

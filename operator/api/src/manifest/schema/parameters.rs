@@ -5,13 +5,15 @@ use postern_config::ACCESS_LOG_FIELDS;
 
 use super::super::tree::Node;
 use super::pattern::{
-    AMOUNT, DNS_SUBDOMAIN, FIELD, LABEL_KEY, LABEL_VALUE, LOGGED_HEADER, NETWORK, ROUTE_NAME, STATUS,
+    AMOUNT, DNS_SUBDOMAIN, DURATION, FIELD, HEADER_NAME, LABEL_KEY, LABEL_VALUE, LOGGED_HEADER, NETWORK,
+    ROUTE_NAME, STATUS,
 };
 use super::references::{backend, fraction};
 use super::rules::{WithinField, violated, violating_items, violating_keys};
 use super::{
     Schema, amount, boolean, int32, list, map, object, open_object, optional, required, string, string_enum,
 };
+use crate::durations;
 use crate::types::{is_network, is_safe_for_pods};
 
 pub(super) fn spec() -> Schema {
@@ -113,6 +115,10 @@ fn needs(service: &Node, field: &'static str, types: &[&str]) -> Vec<super::Rela
 }
 
 fn data_plane() -> Schema {
+    let proxy_protocol = object([
+        optional("ports", list(int32().min(1).max(65_535)).max(64)),
+        optional("optional", boolean()),
+    ]);
     object([
         optional("workers", int32().min(1).max(256)),
         optional("accessLog", string_enum(&["JSON", "None"])),
@@ -121,7 +127,47 @@ fn data_plane() -> Schema {
         optional("connections", int32().min(1)),
         optional("connectionsPerClient", int32().min(1)),
         optional("trustedProxies", networks()),
-        optional("proxyProtocol", object([optional("ports", list(int32().min(1).max(65_535)).max(64))])),
+        optional("proxyProtocol", proxy_protocol),
+        optional("clientAddress", client_address()),
+        optional("requestId", object([optional("header", string().min(1).max(256).pattern(&HEADER_NAME))])),
+        optional("forwardClientCertificate", string_enum(&["None", "Leaf", "Chain"])),
+        optional("preserveHeaderCase", boolean()),
+        optional("grpcWeb", boolean()),
+        optional("timeouts", timeouts()),
+        optional("streamsPerConnection", int32().min(1).max(10_000)),
+        optional("maxHeadBytes", int32().min(1024).max(1_048_576)),
+        optional(
+            "bufferedBodies",
+            object([optional("perConnection", amount(&AMOUNT)), optional("total", amount(&AMOUNT))]),
+        ),
+    ])
+}
+
+fn client_address() -> Schema {
+    object([
+        required("from", string_enum(&["Connection", "TrustedProxies", "Hops"])),
+        optional("hops", int32().min(1).max(255)),
+    ])
+    .rule("hops must be set if from is Hops, and only then", |address| {
+        violated(address.has("hops") != (address.text("from") == Some("Hops")))
+    })
+}
+
+fn timeouts() -> Schema {
+    let duration = || string().max(28).pattern(&DURATION);
+    let timeout = || {
+        duration().rule("this timeout must be longer than 0s", |timeout| {
+            violated(timeout.as_text().and_then(durations::parse).is_some_and(|time| time.is_zero()))
+        })
+    };
+    object([
+        optional("keepAlive", timeout()),
+        optional("clientIdle", timeout()),
+        optional("backendIdle", duration()),
+        optional("tunnelIdle", duration()),
+        optional("connect", timeout()),
+        optional("callout", timeout()),
+        optional("udpSession", timeout()),
     ])
 }
 

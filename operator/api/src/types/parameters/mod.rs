@@ -2,6 +2,7 @@
 //! from these types.
 
 mod checks;
+mod data_plane;
 mod quantity;
 mod scaling;
 mod schema;
@@ -11,6 +12,10 @@ mod telemetry;
 use std::collections::BTreeMap;
 
 pub use checks::{is_network, is_safe_for_pods};
+pub use data_plane::{
+    AccessLog, BufferedBodiesParameters, ClientAddressParameters, ClientAddressSource, DataPlaneParameters,
+    ForwardClientCertificate, ProxyProtocolParameters, RequestIdParameters, TimeoutParameters,
+};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube_derive::CustomResource;
 pub use quantity::{Quantity, billionths};
@@ -226,63 +231,4 @@ pub enum WhenUnsatisfiable {
     /// The pod is placed as well as possible
     #[default]
     ScheduleAnyway,
-}
-
-/// The data plane in the pods.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct DataPlaneParameters {
-    /// The number of worker threads; one for each core that the limits of the pod allow by default.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(range(min = 1, max = 256))]
-    pub workers: Option<i32>,
-    /// The access log.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub access_log: Option<AccessLog>,
-    /// Deprecated: use `telemetry.logLevel`, which wins if one object sets both.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(schema_with = "schema::log_level")]
-    pub log_level: Option<LogLevel>,
-    /// How long open requests may take when a pod stops or a listener's port is removed, in seconds; 10 by
-    /// default. The pod itself gets 5 seconds more.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(range(min = 1, max = 3600))]
-    pub drain_seconds: Option<i32>,
-    /// The maximum number of client connections per pod; as many as its file descriptors allow by default.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(range(min = 1))]
-    pub connections: Option<i32>,
-    /// The maximum number of connections per client and pod; unlimited by default.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(range(min = 1))]
-    pub connections_per_client: Option<i32>,
-    /// Networks of trusted proxies in front of the Gateway, such as 10.0.0.0/8. Their `X-Forwarded-*` and
-    /// `Forwarded` headers are kept; those of other clients are replaced. They alone may use the PROXY protocol.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 64), inner(length(max = 64), regex(pattern = r"^[0-9A-Fa-f:.]+/[0-9]{1,3}$")))]
-    pub trusted_proxies: Option<Vec<String>>,
-    /// Requires the PROXY protocol (version 1 or 2), by which load balancers tell the address of the client.
-    /// Connections from others than `trustedProxies`, and those without a valid header, are refused.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub proxy_protocol: Option<ProxyProtocolParameters>,
-}
-
-/// Where the PROXY protocol is required.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct ProxyProtocolParameters {
-    /// The listener ports that require it; all by default, and none if the list is empty.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 64), inner(range(min = 1, max = 65535)))]
-    pub ports: Option<Vec<i32>>,
-}
-
-/// The access log on standard output; `JSON` by default.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
-pub enum AccessLog {
-    /// One JSON object per request
-    #[serde(rename = "JSON")]
-    Json,
-    /// No access log
-    None,
 }

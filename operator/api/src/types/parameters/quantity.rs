@@ -14,6 +14,13 @@ pub enum Quantity {
     Text(String),
 }
 
+impl Quantity {
+    /// Returns it in whole cores or bytes, rounded up; `None` if it is invalid or too large.
+    pub fn rounded_up(&self) -> Option<i64> {
+        u128::try_from(billionths(&self.to_string())?).ok()?.div_ceil(1_000_000_000).try_into().ok()
+    }
+}
+
 impl fmt::Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -57,6 +57,19 @@ pub(super) fn log_level(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "type": "string", "enum": ["Error", "Warn", "Info", "Debug"] })
 }
 
+/// Returns the schema of a duration, as routes have it.
+pub(super) fn duration(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({ "type": "string", "maxLength": 28, "pattern": r"^([0-9]{1,5}(h|m|s|ms)){1,4}$" })
+}
+
+/// Returns the schema of a timeout that cannot be disabled.
+pub(super) fn timeout(generator: &mut SchemaGenerator) -> Schema {
+    let mut schema = duration(generator);
+    let rule = json!({ "rule": "self.matches('[1-9]')", "message": "this timeout must be longer than 0s" });
+    schema.insert("x-kubernetes-validations".into(), json!([rule]));
+    schema
+}
+
 /// Returns the schema of labels.
 pub(super) fn labels(_: &mut SchemaGenerator) -> Schema {
     json_schema!({

@@ -27,6 +27,8 @@ struct Given {
     obstacles: BTreeMap<ObjectKey, String>,
     /// Make workloads of this image.
     image: Option<String>,
+    /// Without an image: let all parameters of the data plane count.
+    all_parameters: bool,
     /// The releases that the CRDs of a cluster are from.
     crds: Option<BTreeMap<String, String>>,
     /// The peers that may read metrics.
@@ -99,6 +101,7 @@ fn read(yaml: &str) -> (Snapshot, Vec<Value>) {
 }
 
 fn give(snapshot: &mut Snapshot, given: Given) {
+    snapshot.settings.all_parameters = given.all_parameters;
     if given.claim_missing_classes == Some(false) {
         snapshot.settings.claim = Claim::OurClasses;
     }

@@ -3,7 +3,7 @@
 use postern_config::RouteKind;
 use postern_translate::api::Condition;
 use postern_translate::workload::Workload;
-use postern_translate::{IngressOutcome, Translation};
+use postern_translate::{IngressOutcome, Plan, Translation};
 use serde_json::{Map, Value, json};
 
 /// The whole translation.
@@ -23,6 +23,9 @@ pub fn yaml(translation: &Translation) -> String {
     let workloads =
         workloads.filter_map(|(key, plan)| Some((key.to_string(), workload(plan.workload.as_ref()?))));
     section("workloads", workloads.collect());
+    let with_variables = translation.plans.iter().filter(|(_, plan)| !plan.variables.is_empty());
+    let lines = |plan: &Plan| plan.variables.iter().map(|(name, value)| format!("{name}={value}")).collect();
+    section("variables", with_variables.map(|(key, plan)| (key.to_string(), lines(plan))).collect());
     let selectors = translation.pod_selectors.iter();
     section("podSelectors", selectors.map(|(key, service)| (key.to_string(), json!(service))).collect());
     let classes = statuses.gateway_classes.iter();

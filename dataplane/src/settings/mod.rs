@@ -1,5 +1,8 @@
 //! Settings of a data plane, chosen by the program that embeds it.
 
+mod options;
+mod workers;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::io::Write;
@@ -13,6 +16,8 @@ use http::HeaderName;
 use ipnet::IpNet;
 use postern_config::Port;
 use rlimit::Resource;
+
+pub use self::options::Options;
 
 /// Settings of a `Plane`. The defaults suit a developer's machine.
 #[derive(Debug)]
@@ -226,7 +231,7 @@ impl FromStr for ProxyProtocolPorts {
 impl Default for Settings {
     fn default() -> Self {
         Self {
-            workers: std::thread::available_parallelism().map_or(1, usize::from),
+            workers: workers::count(None, None),
             binds: Binds::default(),
             route_header: false,
             trusted_proxies: Vec::new(),

@@ -1,0 +1,91 @@
+//! Checks the settings of the data plane, which would not start with values that it does not take.
+
+use std::ops::RangeInclusive;
+
+use postern_api::durations;
+use postern_api::types::{ClientAddressSource, DataPlaneParameters, TimeoutParameters};
+use postern_config::parameters::{BUFFERED_BYTES, HEAD_BYTES, STREAMS_PER_CONNECTION, can_carry_request_id};
+
+use super::KIND;
+
+/// Checks the values of one object. Fails with the field and what to write there.
+pub(super) fn check(parameters: &DataPlaneParameters) -> Result<(), String> {
+    in_range("streamsPerConnection", parameters.streams_per_connection, STREAMS_PER_CONNECTION)?;
+    in_range("maxHeadBytes", parameters.max_head_bytes, HEAD_BYTES)?;
+    if let Some(address) = &parameters.client_address {
+        in_range("clientAddress.hops", address.hops, 1..=u8::MAX.into())?;
+        if address.hops.is_some() != (address.from == ClientAddressSource::Hops) {
+            return Err(
+                "`spec.dataPlane.clientAddress.hops` must be set if `from` is `Hops`, and only then".into()
+            );
+        }
+    }
+    let header = parameters.request_id.as_ref().and_then(|it| it.header.as_deref());
+    if let Some(header) = header.filter(|header| !can_carry_request_id(header)) {
+        return Err(format!(
+            "`spec.dataPlane.requestId.header` is `{header}`, which cannot carry an ID: choose a header such as x-request-id"
+        ));
+    }
+    let buffered = parameters.buffered_bodies.clone().unwrap_or_default();
+    for (field, amount) in [("perConnection", buffered.per_connection), ("total", buffered.total)] {
+        if let Some(amount) =
+            amount.filter(|it| it.rounded_up().is_none_or(|bytes| !BUFFERED_BYTES.contains(&bytes)))
+        {
+            return Err(format!(
+                "`spec.dataPlane.bufferedBodies.{field}` is `{amount}`: choose 1Ki to 1Ti, such as 32Mi"
+            ));
+        }
+    }
+    parameters.timeouts.as_ref().map_or(Ok(()), timeouts)
+}
+
+fn in_range(field: &str, value: Option<i32>, range: RangeInclusive<i64>) -> Result<(), String> {
+    match value.filter(|value| !range.contains(&i64::from(*value))) {
+        Some(value) => {
+            Err(format!("`spec.dataPlane.{field}` is {value}: choose {} to {}", range.start(), range.end()))
+        }
+        None => Ok(()),
+    }
+}
+
+fn timeouts(timeouts: &TimeoutParameters) -> Result<(), String> {
+    for (field, text, can_be_disabled) in [
+        ("keepAlive", &timeouts.keep_alive, false),
+        ("clientIdle", &timeouts.client_idle, false),
+        ("backendIdle", &timeouts.backend_idle, true),
+        ("tunnelIdle", &timeouts.tunnel_idle, true),
+        ("connect", &timeouts.connect, false),
+        ("callout", &timeouts.callout, false),
+        ("udpSession", &timeouts.udp_session, false),
+    ] {
+        let Some(text) = text else { continue };
+        let problem = match durations::parse(text) {
+            None => "which is no duration: write 500ms, 10s or 1m30s",
+            Some(time) if time.is_zero() && !can_be_disabled => {
+                "but it cannot be disabled: choose a longer time"
+            }
+            Some(_) => continue,
+        };
+        return Err(format!("`spec.dataPlane.timeouts.{field}` is `{text}`, {problem}"));
+    }
+    Ok(())
+}
+
+/// Checks the fields that need trusted proxies, which may come from the class while the fields come from the Gateway.
+pub(super) fn check_merged(parameters: &DataPlaneParameters) -> Result<(), String> {
+    if parameters.trusted_proxies.as_ref().is_some_and(|networks| !networks.is_empty()) {
+        return Ok(());
+    }
+    let proxy_protocol = parameters.proxy_protocol.as_ref();
+    let proxy_protocol = proxy_protocol.filter(|it| it.ports.as_ref().is_none_or(|ports| !ports.is_empty()));
+    let source = parameters.client_address.as_ref().map(|it| it.from);
+    let (field, problem) = match (proxy_protocol, source) {
+        (Some(it), _) if it.optional == Some(true) => ("proxyProtocol", "lets nobody send a header"),
+        (Some(_), _) => ("proxyProtocol", "lets nobody connect"),
+        (None, Some(ClientAddressSource::TrustedProxies)) => ("clientAddress", "believes no proxy"),
+        (None, _) => return Ok(()),
+    };
+    Err(format!(
+        "`spec.dataPlane.{field}` of {KIND} {problem}, since `trustedProxies` is empty: add the networks of the load balancers"
+    ))
+}

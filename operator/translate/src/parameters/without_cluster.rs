@@ -1,0 +1,96 @@
+//! What parameters mean where no pod runs a Gateway, as in `postern serve`, and notes about those that have no effect there.
+//!
+//! Fields that decide how requests are served always count. Those that describe a deployment count only on request: manifests
+//! of a cluster may require the PROXY protocol, which would lock out the clients on a laptop.
+
+use postern_api::types::{ClientAddressSource, DataPlaneParameters, Parameters, PosternParametersSpec};
+use postern_config::ObjectKey;
+
+use super::variables::{self, Variables};
+use super::{KIND, TELEMETRY, locked};
+use crate::inputs::Inputs;
+use crate::notes::Note;
+
+/// The command that makes all fields of `dataPlane` count.
+const COMMAND: &str = "postern serve --all-parameters";
+/// The fields of `dataPlane` that describe a deployment.
+const OF_DEPLOYMENT: [&str; 7] = [
+    "accessLog",
+    "connections",
+    "connectionsPerClient",
+    "drainSeconds",
+    "proxyProtocol",
+    "trustedProxies",
+    "workers",
+];
+
+/// Returns the variables for the data plane of a Gateway, with notes about fields that depend on ignored ones. Returns nothing
+/// on a cluster, where pods have the variables.
+pub(crate) fn variables(
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    spec: &PosternParametersSpec,
+) -> (Variables, Vec<Note>) {
+    if inputs.settings.infrastructure.is_some() {
+        return Default::default();
+    }
+    if inputs.settings.all_parameters {
+        return (variables::of(spec), Vec::new());
+    }
+    let all = spec.data_plane.clone().unwrap_or_default();
+    let needs_proxies =
+        all.client_address.as_ref().is_some_and(|it| it.from == ClientAddressSource::TrustedProxies);
+    let is_optional = all.proxy_protocol.as_ref().is_some_and(|it| it.optional == Some(true));
+    let counted = DataPlaneParameters {
+        access_log: None,
+        connections: None,
+        connections_per_client: None,
+        drain_seconds: None,
+        proxy_protocol: None,
+        trusted_proxies: None,
+        workers: None,
+        client_address: all.client_address.clone().filter(|_| !needs_proxies),
+        ..all
+    };
+    let dependent = [("clientAddress", needs_proxies), ("proxyProtocol.optional", is_optional)];
+    let notes = dependent.into_iter().filter(|(_, is_set)| *is_set).map(|(field, _)| Note {
+        kind: "Gateway",
+        object: gateway.clone(),
+        message: format!(
+            "`dataPlane.{field}` of its {KIND} needs `trustedProxies`, which is ignored here: use `{COMMAND}`"
+        ),
+    });
+    let counted = PosternParametersSpec { data_plane: Some(counted), ..PosternParametersSpec::default() };
+    (variables::of(&counted), notes.collect())
+}
+
+/// Notes the fields of an object that have no effect without a cluster.
+pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -> Vec<Note> {
+    let object = ObjectKey::new(namespace, name);
+    let spec = inputs.get::<Parameters>(&object).filter(|_| inputs.settings.infrastructure.is_none());
+    let Some(spec) = spec else { return Vec::new() };
+    let fields = spec.as_object().into_iter().flat_map(|fields| fields.keys().cloned());
+    let of_cluster = fields.filter(|field| !["dataPlane", "locked", TELEMETRY].contains(&field.as_str()));
+    let on_request = OF_DEPLOYMENT.iter().filter(|_| !inputs.settings.all_parameters);
+    let on_request =
+        on_request.map(|field| format!("dataPlane.{field}")).filter(|it| locked::value(spec, it).is_some());
+    let has_cpu = ["requests", "limits"]
+        .iter()
+        .any(|it| locked::value(spec, &format!("pod.resources.{it}.cpu")).is_some());
+    let but = if has_cpu && inputs.settings.all_parameters {
+        ", but its CPU decides the number of workers"
+    } else {
+        ""
+    };
+    let note = |fields: Vec<String>, when: String| {
+        let verb = if fields.len() == 1 { "takes" } else { "take" };
+        let message = format!("`{}` {verb} effect only {when}", fields.join("`, `"));
+        (!fields.is_empty()).then(|| Note { kind: KIND, object: object.clone(), message })
+    };
+    let on_cluster = "in the pods and the Service that run a Gateway on a cluster";
+    let notes = [
+        note(of_cluster.collect(), format!("{on_cluster}{but}")),
+        note(on_request.collect(), format!("on a cluster, and with `{COMMAND}`")),
+    ];
+    notes.into_iter().flatten().collect()
+}

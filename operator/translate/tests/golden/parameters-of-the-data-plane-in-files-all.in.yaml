@@ -1,0 +1,45 @@
+# On request, all settings of the data plane count without a cluster, and so does the CPU of pods.
+given:
+  allParameters: true
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: postern}
+spec:
+  controllerName: postern.dev/gateway-controller
+  parametersRef: {group: postern.dev, kind: PosternParameters, name: defaults, namespace: shop}
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: {name: defaults, namespace: shop}
+spec:
+  dataPlane:
+    trustedProxies: [10.0.0.0/8]
+    clientAddress: {from: Hops, hops: 2}
+    timeouts: {keepAlive: 75s, clientIdle: 30s, backendIdle: 5m}
+    grpcWeb: true
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: {name: web, namespace: shop}
+spec:
+  pod: {resources: {requests: {cpu: 2500m}, limits: {cpu: 4}}}
+  dataPlane:
+    proxyProtocol: {ports: [80], optional: true}
+    clientAddress: {from: TrustedProxies}
+    requestId: {}
+    forwardClientCertificate: Chain
+    preserveHeaderCase: true
+    grpcWeb: false
+    timeouts: {backendIdle: 0s, tunnelIdle: 24h, connect: 500ms, callout: 2s, udpSession: 5m}
+    streamsPerConnection: 1000
+    maxHeadBytes: 262144
+    bufferedBodies: {perConnection: 8Mi, total: 1G}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {generation: 1, name: web, namespace: shop}
+spec:
+  gatewayClassName: postern
+  infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: web}}
+  listeners: [{name: http, port: 80, protocol: HTTP}]
