@@ -10,6 +10,7 @@ mod object;
 mod report;
 mod scalar;
 mod schema;
+mod template;
 mod tree;
 mod yaml;
 
@@ -64,6 +65,7 @@ pub fn load(sources: &[Source]) -> Loaded {
 pub fn load_into(sources: &[Source], namespace: &str) -> Loaded {
     let mut loading = Loading { namespace, ..Loading::default() };
     for source in sources {
+        let first_error = loading.loaded.errors.len();
         for document in yaml::documents(&source.text) {
             match document {
                 Ok(document) => loading.document(&source.name, document),
@@ -78,6 +80,7 @@ pub fn load_into(sources: &[Source], namespace: &str) -> Loaded {
                 }),
             }
         }
+        template::explain(&source.text, &mut loading.loaded.errors[first_error..]);
     }
     Loaded { ignored: loading.ignored.into_values().collect(), ..loading.loaded }
 }

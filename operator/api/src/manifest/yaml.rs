@@ -109,7 +109,7 @@ impl Iterator for Documents<'_> {
                 Some(Err(error)) => {
                     let at = self.place(error.marker());
                     self.skip();
-                    return Some(Err(SyntaxError { at, message: format!("invalid YAML: {}", error.info()) }));
+                    return Some(Err(SyntaxError { at, message: format!("{INVALID}: {}", error.info()) }));
                 }
                 Some(Ok((Event::DocumentEnd, _))) => {
                     if let Some(document) = self.take() {
@@ -170,8 +170,9 @@ struct Finished {
 const MERGE: &str = "<<";
 /// What `!!` stands for.
 const YAML_TAGS: &str = "tag:yaml.org,2002:";
-const NO_KEY: &str = "a mapping key must be a string";
-const TEMPLATE: &str = "`{{` is not valid YAML: render templates first, for example with `helm template`";
+/// How the messages of the parser begin.
+pub(super) const INVALID: &str = "invalid YAML";
+pub(super) const NO_KEY: &str = "a mapping key must be a string";
 
 impl TreeBuilder {
     fn new(budget: usize) -> Self {
@@ -240,9 +241,7 @@ impl TreeBuilder {
 
     fn open(&mut self, kind: OpenKind, anchor: usize, at: Position) -> Result<(), &'static str> {
         if self.expects_key() {
-            let beside = |it: &Open| (it.at.line, it.at.column + 1) == (at.line, at.column);
-            let is_template = matches!(kind, OpenKind::Map { .. }) && self.open.last().is_some_and(beside);
-            return Err(if is_template { TEMPLATE } else { NO_KEY });
+            return Err(NO_KEY);
         }
         if self.open.len() >= MAX_DEPTH {
             return Err("lists and mappings are nested too deep");

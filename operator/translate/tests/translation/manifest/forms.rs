@@ -141,6 +141,50 @@ fn a_template_is_named_as_one() {
 }
 
 #[test]
+fn templates_of_any_syntax_and_at_any_place_get_the_hint_to_render_them() {
+    let route = |rest: &str| format!("{HEAD}metadata:\n  name: a\n{rest}");
+    for (text, marker, tool) in [
+        (format!("{{{{- if .Values.x }}}}\n{}{{{{- end }}}}\n", route("spec: {}\n")), "{{", "helm template"),
+        (format!("{{{{/* a comment */}}}}\n{HEAD}"), "{{", "helm template"),
+        (route("  labels:\n    {{- include \"labels\" . | nindent 4 }}\nspec: {}\n"), "{{", "helm template"),
+        (route("spec: {}\n{{- end }}\n"), "{{", "helm template"),
+        (route("spec:\n  hostnames:\n  {{- range .Values.hosts }}\n  - a\n"), "{{", "helm template"),
+        (route("spec:\n  hostnames: [\"{{ .Values.host }}\"]\n"), "{{", "helm template"),
+        (route("  namespace: shop-{{ .Release.Name }}\nspec: {}\n"), "{{", "helm template"),
+        (format!("{{% if route %}}\n{HEAD}"), "{%", "Jinja"),
+        (format!("<% if route %>\n{HEAD}"), "<%", "ERB"),
+        (format!("%{{ if route }}\n{HEAD}"), "%{", "Terraform"),
+        (route("spec:\n  parentRefs:\n  - name: web\n    port: ${PORT}\n"), "${", "envsubst"),
+        (route("spec:\n  hostnames:\n  - $HOST\n"), "$", "envsubst"),
+        (route("  namespace: $(NAMESPACE)\nspec: {}\n"), "$(", "kustomize"),
+        (format!("{HEAD}metadata:\n  name: #@ data.values.name\nspec: {{}}\n"), "#@", "ytt"),
+    ] {
+        let errors = errors(&text);
+        let is_explained = |error: &String| {
+            [&format!("`{marker}`"), "render templates first", tool].iter().all(|part| error.contains(part))
+        };
+        assert!(errors.first().is_some_and(is_explained), "{text}\n{errors:?}");
+    }
+}
+
+#[test]
+fn errors_beside_text_that_looks_like_a_template_get_no_such_hint() {
+    let annotated = format!(
+        "{HEAD}metadata:\n  name: a\n  annotations:\n    a: \"{{{{ b }}}}\"\n    c: |\n      {{{{ d }}}}\n"
+    );
+    for text in [
+        format!("{annotated}spec:\n  hostnames: 1\n"),
+        format!("{annotated}spec: a: b\n"),
+        format!("# {{{{ a }}}}\n{HEAD}spec: a: b # {{{{ c }}}}\n"),
+        format!("{HEAD}metadata: {{name: A, annotations: {{a: '${{b}}'}}}}\nspec: {{}}\n"),
+        "{{ a }}\n---\nspec: a: b\n".to_owned(),
+    ] {
+        let errors = errors(&text);
+        assert!(errors.last().is_some_and(|error| !error.contains("template")), "{text}\n{errors:?}");
+    }
+}
+
+#[test]
 fn json_escapes_are_those_of_json() {
     let text = r#"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"},"data":{"b":"\ud83d\ude00\/\u00e9\t"}}"#;
     let loaded = loaded(text);
