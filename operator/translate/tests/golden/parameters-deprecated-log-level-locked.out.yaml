@@ -41,6 +41,3 @@ gateways:
           Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
-notes:
-- "PosternParameters infra/new: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
-- "PosternParameters infra/old: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"

@@ -97,7 +97,3 @@ gateways:
           Programmed: "True/Programmed: Data planes serve the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
-notes:
-- "PosternParameters infra/old: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
-- "PosternParameters shop/debug-old-over-new: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
-- "PosternParameters shop/info-of-both: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"

@@ -25,5 +25,5 @@ gateways:
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 notes:
-- "PosternParameters infra/defaults: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
-- "PosternParameters shop/own: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
+- "PosternParameters infra/defaults: `replicas` takes effect only in the pods and the Service that run a Gateway on a cluster"
+- "PosternParameters shop/own: `replicas` takes effect only in the pods and the Service that run a Gateway on a cluster"

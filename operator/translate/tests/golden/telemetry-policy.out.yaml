@@ -164,8 +164,6 @@ gateways:
           Programmed: "True/Programmed: Data planes serve the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
-notes:
-- "PosternParameters shop/locked: only `telemetry` has an effect here: the rest is about the pods and the Service that run a Gateway on a cluster"
 policies:
   XTelemetryPolicy shop/default:
   - ancestor: Gateway shop/default

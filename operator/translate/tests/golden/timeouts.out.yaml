@@ -52,6 +52,7 @@ configs:
               weight: 1
             timeouts:
               backendRequest: 5000
+              request: 9007199254740991
             type: forward
           index: 2
           matches:
@@ -85,6 +86,21 @@ configs:
           - path:
               type: PathPrefix
               value: /5
+        - action:
+            backends:
+            - protocol: http1
+              target:
+                backend: infra/v1:8080
+              weight: 1
+            timeouts:
+              backendRequest: 9007199254740991
+              request: 10000
+            type: forward
+          index: 6
+          matches:
+          - path:
+              type: PathPrefix
+              value: /6
 gateways:
   infra/web:
     addresses: "127.0.0.1"

@@ -1,7 +1,7 @@
 # shop/admin: nginx.ingress.kubernetes.io/auth-url: not supported: put an ExternalAuth filter (experimental channel) into the rules
 # shop/admin: nginx.ingress.kubernetes.io/enable-modsecurity: kept
 # shop/admin: nginx.ingress.kubernetes.io/proxy-buffer-size: not needed: it tunes nginx, and changes no answer
-# shop/admin: nginx.ingress.kubernetes.io/proxy-read-timeout: changed: there is no limit between two reads or writes: set timeouts.backendRequest for the whole answer
+# shop/admin: nginx.ingress.kubernetes.io/proxy-read-timeout: changed: a backend may be silent for 60 s: set timeouts.backendRequest for the whole response (0s for no limit), or dataPlane.timeouts.backendIdle of PosternParameters
 # shop/admin: nginx.ingress.kubernetes.io/whitelist-source-rnage: not supported: ingress-nginx does not know it, either: remove it
 # shop/web: backend of shop.example/named: not supported: add Service unknown to the input: its port has a name, and a number is needed
 apiVersion: gateway.networking.k8s.io/v1

@@ -1,0 +1,50 @@
+configs:
+  shop/web:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+gatewayClasses:
+  postern:
+    Accepted: "True/Accepted: The class is served by this controller"
+gateways:
+  shop/web:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+notes:
+- "PosternParameters shop/web: `pod` takes effect only in the pods and the Service that run a Gateway on a cluster, but its CPU decides the number of workers"
+variables:
+  shop/web:
+  - POSTERN_TRUSTED_PROXIES=10.0.0.0/8
+  - POSTERN_PROXY_PROTOCOL=80
+  - POSTERN_CPU_REQUEST=3
+  - POSTERN_CPU_LIMIT=4
+  - POSTERN_PROXY_PROTOCOL_OPTIONAL=true
+  - POSTERN_CLIENT_ADDRESS=trusted-proxies
+  - POSTERN_REQUEST_ID=x-request-id
+  - POSTERN_FORWARD_CLIENT_CERTIFICATE=chain
+  - POSTERN_PRESERVE_HEADER_CASE=true
+  - POSTERN_STREAMS_PER_CONNECTION=1000
+  - POSTERN_MAX_HEAD_BYTES=262144
+  - POSTERN_BUFFERED_BODIES_PER_CONNECTION=8388608
+  - POSTERN_BUFFERED_BODIES_TOTAL=1000000000
+  - POSTERN_KEEP_ALIVE_TIMEOUT=75s
+  - POSTERN_CLIENT_IDLE_TIMEOUT=30s
+  - POSTERN_BACKEND_IDLE_TIMEOUT=0s
+  - POSTERN_TUNNEL_IDLE_TIMEOUT=24h
+  - POSTERN_CONNECT_TIMEOUT=500ms
+  - POSTERN_CALLOUT_TIMEOUT=2s
+  - POSTERN_UDP_SESSION_TIMEOUT=5m

@@ -1,0 +1,278 @@
+configs:
+  shop/web:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+gatewayClasses:
+  postern:
+    Accepted: "True/Accepted: The class is served by this controller"
+gateways:
+  shop/web:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+workloads:
+  shop/web:
+    ca:
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: trust
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+    deployment:
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+          postern.dev/revision: 26f55036e367582e
+        labels:
+          app.kubernetes.io/component: data-plane
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+      spec:
+        selector:
+          matchLabels:
+            app.kubernetes.io/instance: web-postern
+            app.kubernetes.io/name: postern-dataplane
+        strategy:
+          rollingUpdate:
+            maxSurge: 1
+            maxUnavailable: 0
+          type: RollingUpdate
+        template:
+          metadata:
+            annotations:
+              postern.dev/controller: postern.dev/gateway-controller
+            labels:
+              app.kubernetes.io/component: data-plane
+              app.kubernetes.io/instance: web-postern
+              app.kubernetes.io/managed-by: postern
+              app.kubernetes.io/name: postern-dataplane
+              app.kubernetes.io/part-of: postern
+              gateway.networking.k8s.io/gateway-class-name: postern
+              gateway.networking.k8s.io/gateway-name: web
+          spec:
+            automountServiceAccountToken: false
+            containers:
+            - command:
+              - /postern-dataplane
+              env:
+              - name: POSTERN_CHANNEL
+                value: https://postern.postern-system.svc:15010
+              - name: POSTERN_CA
+                value: /etc/postern/ca.crt
+              - name: POSTERN_TOKEN
+                value: /var/run/secrets/postern/token
+              - name: POSTERN_STATE
+                value: /var/lib/postern/config.json
+              - name: POSTERN_LEAVE
+                value: "3"
+              - name: POSTERN_TRUSTED_PROXIES
+                value: 10.0.0.0/8
+              - name: POSTERN_PROXY_PROTOCOL
+                value: "80"
+              - name: POSTERN_CPU_REQUEST
+                value: "3"
+              - name: POSTERN_PROXY_PROTOCOL_OPTIONAL
+                value: "true"
+              - name: POSTERN_CLIENT_ADDRESS
+                value: trusted-proxies
+              - name: POSTERN_REQUEST_ID
+                value: x-request-id
+              - name: POSTERN_FORWARD_CLIENT_CERTIFICATE
+                value: chain
+              - name: POSTERN_PRESERVE_HEADER_CASE
+                value: "true"
+              - name: POSTERN_STREAMS_PER_CONNECTION
+                value: "1000"
+              - name: POSTERN_MAX_HEAD_BYTES
+                value: "262144"
+              - name: POSTERN_BUFFERED_BODIES_PER_CONNECTION
+                value: "8388608"
+              - name: POSTERN_BUFFERED_BODIES_TOTAL
+                value: "1000000000"
+              - name: POSTERN_KEEP_ALIVE_TIMEOUT
+                value: 75s
+              - name: POSTERN_CLIENT_IDLE_TIMEOUT
+                value: 30s
+              - name: POSTERN_BACKEND_IDLE_TIMEOUT
+                value: 0s
+              - name: POSTERN_TUNNEL_IDLE_TIMEOUT
+                value: 24h
+              - name: POSTERN_CONNECT_TIMEOUT
+                value: 500ms
+              - name: POSTERN_CALLOUT_TIMEOUT
+                value: 2s
+              - name: POSTERN_UDP_SESSION_TIMEOUT
+                value: 5m
+              image: example.com/postern:1
+              name: postern
+              ports:
+              - containerPort: 15021
+                name: admin
+                protocol: TCP
+              readinessProbe:
+                failureThreshold: 3
+                httpGet:
+                  path: /healthz/ready
+                  port: admin
+                  scheme: HTTP
+                periodSeconds: 1
+              resources:
+                limits:
+                  cpu: "4"
+                requests:
+                  cpu: 2500m
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
+              volumeMounts:
+              - mountPath: /etc/postern
+                name: ca
+                readOnly: true
+              - mountPath: /var/run/secrets/postern
+                name: token
+                readOnly: true
+              - mountPath: /var/lib/postern
+                name: state
+            enableServiceLinks: false
+            securityContext:
+              fsGroup: 65532
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile:
+                type: RuntimeDefault
+              sysctls:
+              - name: net.ipv4.ip_unprivileged_port_start
+                value: "0"
+            serviceAccountName: web-postern
+            terminationGracePeriodSeconds: 15
+            topologySpreadConstraints:
+            - labelSelector:
+                matchLabels:
+                  app.kubernetes.io/instance: web-postern
+                  app.kubernetes.io/name: postern-dataplane
+              matchLabelKeys:
+              - pod-template-hash
+              maxSkew: 1
+              topologyKey: kubernetes.io/hostname
+              whenUnsatisfiable: ScheduleAnyway
+            volumes:
+            - configMap:
+                items:
+                - key: ca.crt
+                  path: ca.crt
+                name: web-postern
+              name: ca
+            - name: token
+              projected:
+                sources:
+                - serviceAccountToken:
+                    audience: postern
+                    expirationSeconds: 3600
+                    path: token
+            - emptyDir:
+                medium: Memory
+                sizeLimit: 256Mi
+              name: state
+    service:
+      apiVersion: v1
+      kind: Service
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: address
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+      spec:
+        ports:
+        - name: tcp-80
+          port: 80
+          protocol: TCP
+          targetPort: 80
+        selector:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+        type: LoadBalancer
+    serviceAccount:
+      apiVersion: v1
+      automountServiceAccountToken: false
+      kind: ServiceAccount
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: identity
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
