@@ -3,9 +3,11 @@
 use std::io::{self, IoSlice};
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll, ready};
+use std::time::Duration;
 
 use bytes::BytesMut;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
+use tokio::time::{Instant, Sleep, sleep};
 use tokio_rustls::TlsStream;
 
 use super::socket::Socket;
@@ -20,6 +22,8 @@ pub(crate) struct Buffered {
     pub(crate) out: WriteBuffer,
     /// The number of bytes read so far.
     pub(crate) bytes_read: u64,
+    /// The timer of [`Buffered::poll_broken`]. Boxed, since few connections need it.
+    next_probe: Option<Pin<Box<Sleep>>>,
 }
 
 /// The least room for a read. Most request heads fit.
@@ -43,7 +47,13 @@ macro_rules! each {
 
 impl Buffered {
     pub(crate) fn new(transport: Transport) -> Self {
-        Self { transport, unread: BytesMut::new(), out: WriteBuffer::default(), bytes_read: 0 }
+        Self {
+            transport,
+            next_probe: None,
+            unread: BytesMut::new(),
+            out: WriteBuffer::default(),
+            bytes_read: 0,
+        }
     }
 
     pub(crate) fn socket(&self) -> &Socket {
@@ -133,6 +143,20 @@ impl Buffered {
     /// Returns whether the end of the stream was a reset that a write has noticed first. With TLS, reads say so themselves.
     pub(super) fn has_ended_by_reset(&self) -> bool {
         matches!(&self.transport, Transport::Tcp(socket) if socket.is_reset())
+    }
+
+    /// Ready within a second after the kernel has ended the connection, because the peer has reset it or has vanished. Reads
+    /// nothing. A socket with unread data is always readable, so only asking tells.
+    pub(super) fn poll_broken(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        const INTERVAL: Duration = Duration::from_secs(1);
+        loop {
+            let timer = self.next_probe.get_or_insert_with(|| Box::pin(sleep(INTERVAL)));
+            ready!(timer.as_mut().poll(cx));
+            timer.as_mut().reset(Instant::now() + INTERVAL);
+            if self.socket().tcp().peer_addr().is_err() {
+                return Poll::Ready(());
+            }
+        }
     }
 
     /// Returns whether the kernel has taken everything. An empty write buffer is not enough: TLS has a buffer of its own.

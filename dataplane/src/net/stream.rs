@@ -202,7 +202,7 @@ impl Conn {
     /// Ready when the peer has closed the connection.
     ///
     /// Only a read can tell, so this reads ahead, up to a limit. A close behind more data than that is
-    /// noticed when the data is read.
+    /// noticed when the data is read, or when the kernel ends the connection: under a rule without a timeout, nothing else would.
     pub(crate) fn poll_closed(&self, cx: &mut Context<'_>) -> Poll<()> {
         let mut io = self.io();
         while io.unread.len() < MAX_READ_AHEAD {
@@ -210,7 +210,7 @@ impl Conn {
                 return Poll::Ready(());
             }
         }
-        Poll::Pending
+        io.poll_broken(cx)
     }
 
     /// Sends the write buffer and closes the sending side.

@@ -2,10 +2,12 @@
 
 use std::io::Write as _;
 use std::thread::sleep;
+use std::time::Duration;
 
 use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::{Backend, rule};
 use serde_json::json;
+use socket2::SockRef;
 
 use super::{GET, SHORT, SILENCE, gateway, with_long_timeouts};
 
@@ -54,6 +56,26 @@ fn client_that_stops_reading_is_cut_off_whatever_the_rule_says() {
         let gateway = gateway(impatient, rule("/", "shop/web:80"), &timeouts, backend.address());
         let mut client = gateway.client();
         client.send(GET);
+        backend.await_closed(1);
+    });
+}
+
+#[test]
+fn client_that_leaves_behind_unread_data_ends_a_request_without_a_time_limit() {
+    with_long_timeouts(|timeouts| {
+        let backend = Backend::start(|mut peer| {
+            peer.request();
+            peer.stream.set_read_timeout(Some(20 * SILENCE)).expect("a socket");
+            peer.closed();
+        });
+        let gateway = gateway(|_| (), rule("/", "shop/web:80"), &timeouts, backend.address());
+        let mut client = gateway.client();
+        client.send(GET);
+        backend.await_received(1);
+        // More than the gateway reads ahead.
+        client.send(GET.repeat(1500));
+        SockRef::from(&client.stream).set_linger(Some(Duration::ZERO)).expect("a socket");
+        drop(client);
         backend.await_closed(1);
     });
 }
