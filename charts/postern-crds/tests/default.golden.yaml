@@ -79,6 +79,54 @@ spec:
                     - JSON
                     - None
                     type: string
+                  bufferedBodies:
+                    description: >-
+                      How much memory request bodies may take that are kept for authorization,
+                      retries and mirrors.
+                    properties:
+                      perConnection:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: For one client connection; 32Mi by default.
+                        minimum: 0
+                        pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
+                        x-kubernetes-int-or-string: true
+                      total:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        description: >-
+                          For all connections of a pod; by default 256Mi, or a quarter of its memory
+                          limit if that is less.
+                        minimum: 0
+                        pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
+                        x-kubernetes-int-or-string: true
+                    type: object
+                  clientAddress:
+                    description: >-
+                      Where the client's address in logs, traces and authorization requests comes
+                      from; the connection by default. It is replaced as a whole.
+                    properties:
+                      from:
+                        description: The source of the address.
+                        enum:
+                        - Connection
+                        - TrustedProxies
+                        - Hops
+                        type: string
+                      hops:
+                        description: "With `from: Hops`, the number of proxies in front of the Gateway that add to `X-Forwarded-For`."
+                        format: int32
+                        maximum: 255
+                        minimum: 1
+                        type: integer
+                    required:
+                    - from
+                    type: object
+                    x-kubernetes-validations:
+                    - message: hops must be set if from is Hops, and only then
+                      rule: has(self.hops) == (has(self.from) && self.from == 'Hops')
                   connections:
                     description: >-
                       The maximum number of client connections per pod; as many as its file
@@ -99,6 +147,16 @@ spec:
                     maximum: 3600
                     minimum: 1
                     type: integer
+                  forwardClientCertificate:
+                    description: "What backends get of a verified client certificate, in the headers of RFC 9440: nothing (`None`, the default), `Client-Cert` (`Leaf`), or also `Client-Cert-Chain` (`Chain`)."
+                    enum:
+                    - None
+                    - Leaf
+                    - Chain
+                    type: string
+                  grpcWeb:
+                    description: Whether gRPC-Web calls on GRPCRoutes are translated to gRPC; false by default.
+                    type: boolean
                   logLevel:
                     description: "Deprecated: use `telemetry.logLevel`, which wins if one object sets both."
                     enum:
@@ -107,12 +165,30 @@ spec:
                     - Info
                     - Debug
                     type: string
+                  maxHeadBytes:
+                    description: >-
+                      The maximum size of a request head in bytes, with its URL and all headers;
+                      65536 by default. Larger requests get 431.
+                    format: int32
+                    maximum: 1048576
+                    minimum: 1024
+                    type: integer
+                  preserveHeaderCase:
+                    description: >-
+                      Whether header names keep their case between HTTP/1 clients and HTTP/1
+                      backends; false by default.
+                    type: boolean
                   proxyProtocol:
                     description: >-
                       Requires the PROXY protocol (version 1 or 2), by which load balancers tell the
                       address of the client. Connections from others than `trustedProxies`, and those
                       without a valid header, are refused.
                     properties:
+                      optional:
+                        description: >-
+                          Whether those ports also accept connections without a header, from anybody;
+                          false by default. Only `trustedProxies` may send one.
+                        type: boolean
                       ports:
                         description: >-
                           The listener ports that require it; all by default, and none if the list is
@@ -124,6 +200,94 @@ spec:
                           type: integer
                         maxItems: 64
                         type: array
+                    type: object
+                  requestId:
+                    description: >-
+                      Gives each request an ID, which backends, clients and the access log get.
+                      Requests have none by default.
+                    properties:
+                      header:
+                        description: The header that carries it; x-request-id by default.
+                        maxLength: 256
+                        minLength: 1
+                        pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                        type: string
+                    type: object
+                  streamsPerConnection:
+                    description: >-
+                      The maximum number of concurrent streams of an HTTP/2 client connection; 100 by
+                      default.
+                    format: int32
+                    maximum: 10000
+                    minimum: 1
+                    type: integer
+                  timeouts:
+                    description: Time limits for clients, backends and other services.
+                    properties:
+                      backendIdle:
+                        description: >-
+                          How long a backend may take to read more of a request, or to send more of a
+                          response; 60s by default, and 0s for no limit. The `timeouts` of a rule replace it.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                      callout:
+                        description: >-
+                          How long an authorization service may take to decide on a request; 10s by
+                          default.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this timeout must be longer than 0s
+                          rule: self.matches('[1-9]')
+                      clientIdle:
+                        description: >-
+                          How long a client may take to send more of a request body, or to take more of a
+                          response; 60s by default.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this timeout must be longer than 0s
+                          rule: self.matches('[1-9]')
+                      connect:
+                        description: >-
+                          How long connecting to an endpoint may take, and then the TLS handshake; 5s by
+                          default.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this timeout must be longer than 0s
+                          rule: self.matches('[1-9]')
+                      keepAlive:
+                        description: >-
+                          How long a client connection may stay without a request; 60s by default. For
+                          connections of `trustedProxies` the default is 620s, unless `connections` or
+                          `connectionsPerClient` is set.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this timeout must be longer than 0s
+                          rule: self.matches('[1-9]')
+                      tunnelIdle:
+                        description: >-
+                          How long WebSockets, other upgraded connections, gRPC calls and connections of
+                          TCPRoutes and TLSRoutes may be silent; 1h by default, and 0s for no limit. The
+                          `timeouts` of a rule can extend it.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                      udpSession:
+                        description: How long a UDP session may stay without a datagram; 60s by default.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this timeout must be longer than 0s
+                          rule: self.matches('[1-9]')
                     type: object
                   trustedProxies:
                     description: >-
@@ -138,8 +302,9 @@ spec:
                     type: array
                   workers:
                     description: >-
-                      The number of worker threads; one for each core that the limits of the pod
-                      allow by default.
+                      The number of worker threads. By default it is the CPU request of
+                      `pod.resources` rounded up and at least 2, or else the CPU limit rounded up, or else 8; and
+                      never more than the cores of the node or the limit allow.
                     format: int32
                     maximum: 256
                     minimum: 1

@@ -1,6 +1,6 @@
 //! A running data plane: starts its threads, applies configurations, and shuts it down.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
@@ -122,6 +122,12 @@ impl Plane {
     /// stay where they are.
     pub async fn rebind(&self, binds: Binds) {
         self.control.lock().await.binds = binds;
+    }
+
+    /// Closes all ports, and returns when their addresses are free. Open connections are drained; [`Plane::drain`] waits for them.
+    pub async fn close_ports(&self) {
+        let Control { ports, workers, .. } = &mut *self.control.lock().await;
+        ports.close_unwanted(&BTreeSet::new(), workers, self.shared.settings.drain).await;
     }
 
     /// Passes all ports to a plane with other settings, which has no configuration yet. New TCP connections wait until it has

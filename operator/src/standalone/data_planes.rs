@@ -52,13 +52,17 @@ impl DataPlanes {
     /// Fails if a thread cannot be started, or a data plane does not take its settings.
     pub async fn apply(&mut self, plans: &SharedMap<ObjectKey, Plan>) -> io::Result<AppliedPlans> {
         let gone = Vec::from_iter(self.planes.extract_if(.., |gateway, _| !plans.contains_key(gateway)));
-        gone.into_iter().for_each(|(_, running)| self.retire(running));
+        for (_, running) in gone {
+            // A Gateway that takes its place needs the addresses.
+            running.plane.close_ports().await;
+            self.retire(running);
+        }
         let ports = |(gateway, plan): (&ObjectKey, &Plan)| {
             let ports = plan.config.listeners.values().map(|listener| listener.port);
             BTreeSet::from_iter(ports.map(|port| (gateway.clone(), port)))
         };
         let conflicts = self.addresses.assign(&plans.iter().flat_map(ports).collect());
-        let mut applied = BTreeMap::new();
+        let mut applied = BTreeMap::<_, Applied>::new();
         for (gateway, plan) in plans {
             if self.planes.get(gateway).is_none_or(|running| running.variables != plan.variables) {
                 let mut next = self.start(&plan.variables)?;
@@ -71,6 +75,12 @@ impl DataPlanes {
             let plane = &self.planes[gateway].plane;
             plane.rebind(Binds { overrides: self.addresses.for_gateway(gateway), ..Binds::default() }).await;
             applied.insert(gateway.clone(), plane.apply(Arc::clone(&plan.config)).await);
+        }
+        // An address that moves to another Gateway may have become free only after that one has tried it.
+        for (gateway, plan) in plans {
+            if let Some(result) = applied.get_mut(gateway).filter(|result| !result.failed.is_empty()) {
+                *result = self.planes[gateway].plane.apply(Arc::clone(&plan.config)).await;
+            }
         }
         Ok(AppliedPlans { applied, conflicts })
     }

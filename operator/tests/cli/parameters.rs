@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
@@ -21,15 +21,15 @@ fn manifests(data_plane: &str) -> String {
 }
 
 /// Replaces the manifests of a folder as editors do.
-fn write(folder: &Folder, data_plane: &str) {
+fn replace(folder: &Folder, text: &str) {
     let new = folder.file().with_extension("new");
-    fs::write(&new, manifests(data_plane)).expect("writable");
+    fs::write(&new, text).expect("writable");
     fs::rename(new, folder.file()).expect("renamed");
 }
 
 fn serve(name: &str, data_plane: &str, flags: &[&str]) -> (Folder, Server, SocketAddr) {
     let folder = Folder::with_shop(name);
-    write(&folder, data_plane);
+    replace(&folder, &manifests(data_plane));
     let arguments = ["-f", "shop.yaml", "--dev", "--bind", "80=127.0.0.1:0", "--bind", "53/udp=127.0.0.1:0"];
     let mut server = Server::start_in(&folder.0, arguments.iter().chain(flags));
     let address = server.listener("shop/web http");
@@ -112,7 +112,7 @@ fn reload_changes_parameters_on_the_same_addresses_and_loses_no_request() {
         for (fields, status) in
             [("{maxHeadBytes: 2048}", 431), ("{maxHeadBytes: 4096}", 200), ("{maxHeadBytes: 1024}", 431)]
         {
-            write(&folder, fields);
+            replace(&folder, &manifests(fields));
             eventually(fields, || status_of_large_head(address), |found| *found == status);
         }
         is_done.store(true, Relaxed);
@@ -126,4 +126,25 @@ fn reload_changes_parameters_on_the_same_addresses_and_loses_no_request() {
     assert!(server.wait().success());
     let rest = server.rest();
     assert!(!rest.contains("://") && !rest.contains("error"), "no address has changed: {rest}");
+}
+
+#[test]
+fn address_moves_to_another_gateway_in_one_reload() {
+    let folder = Folder::with_shop("moved");
+    let gateway = |name: &str, port: u16| {
+        format!(
+            "apiVersion: gateway.networking.k8s.io/v1\nkind: Gateway\nmetadata: {{name: {name}, namespace: shop}}\n\
+             spec: {{gatewayClassName: postern, listeners: [{{name: p{port}, port: {port}, protocol: HTTP}}]}}\n---\n"
+        )
+    };
+    replace(&folder, &gateway("c", 80));
+    let address = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port");
+    let bind = format!("80={address}");
+    let mut server =
+        Server::start_in(&folder.0, ["-f", "shop.yaml", "--bind", &bind, "--bind", "81=127.0.0.1:0"]);
+    assert_eq!(server.listener("shop/c p80"), address);
+    replace(&folder, &gateway("b", 80));
+    assert_eq!(server.listener("shop/b p80"), address, "from a Gateway that is gone");
+    replace(&folder, &(gateway("a", 80) + &gateway("b", 81)));
+    assert_eq!(server.listener("shop/a p80"), address, "from a Gateway that stays");
 }

@@ -7,7 +7,7 @@ use postern_api::types::{ClientAddressSource, DataPlaneParameters, Parameters, P
 use postern_config::ObjectKey;
 
 use super::variables::{self, Variables};
-use super::{KIND, TELEMETRY, locked};
+use super::{DEPRECATED_LOG_LEVEL, KIND, TELEMETRY, locked};
 use crate::inputs::Inputs;
 use crate::notes::Note;
 
@@ -71,6 +71,8 @@ pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -
     let Some(spec) = spec else { return Vec::new() };
     let fields = spec.as_object().into_iter().flat_map(|fields| fields.keys().cloned());
     let of_cluster = fields.filter(|field| !["dataPlane", "locked", TELEMETRY].contains(&field.as_str()));
+    let of_cluster =
+        of_cluster.chain(locked::value(spec, DEPRECATED_LOG_LEVEL).map(|_| DEPRECATED_LOG_LEVEL.into()));
     let on_request = OF_DEPLOYMENT.iter().filter(|_| !inputs.settings.all_parameters);
     let on_request =
         on_request.map(|field| format!("dataPlane.{field}")).filter(|it| locked::value(spec, it).is_some());
