@@ -38,8 +38,14 @@ pub(crate) fn variables(
         return (variables::of(spec), Vec::new());
     }
     let all = spec.data_plane.clone().unwrap_or_default();
-    let needs_proxies =
-        all.client_address.as_ref().is_some_and(|it| it.from == ClientAddressSource::TrustedProxies);
+    let needs_proxies = all.client_address.as_ref().is_some_and(|it| match it.from {
+        ClientAddressSource::Connection => false,
+        ClientAddressSource::TrustedProxies => true,
+        // Without the proxies that it is meant for, it would believe every peer.
+        ClientAddressSource::Hops => {
+            all.trusted_proxies.as_ref().is_some_and(|networks| !networks.is_empty())
+        }
+    });
     let is_optional = all.proxy_protocol.as_ref().is_some_and(|it| it.optional == Some(true));
     let counted = DataPlaneParameters {
         access_log: None,

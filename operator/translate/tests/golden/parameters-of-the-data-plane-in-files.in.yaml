@@ -40,3 +40,11 @@ spec:
   gatewayClassName: postern
   infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: web}}
   listeners: [{name: http, port: 80, protocol: HTTP}]
+---
+# The hops of the class are meant for its trusted proxies alone.
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {generation: 1, name: hops, namespace: shop}
+spec:
+  gatewayClassName: postern
+  listeners: []
