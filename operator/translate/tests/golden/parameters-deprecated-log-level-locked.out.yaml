@@ -41,3 +41,5 @@ gateways:
           Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
+notes:
+- "PosternParameters infra/old: `dataPlane.logLevel` takes effect only in the pods and the Service that run a Gateway on a cluster"

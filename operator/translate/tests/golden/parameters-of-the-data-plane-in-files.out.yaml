@@ -1,4 +1,5 @@
 configs:
+  shop/hops: {}
   shop/web:
     listeners:
       http:
@@ -9,6 +10,13 @@ gatewayClasses:
   postern:
     Accepted: "True/Accepted: The class is served by this controller"
 gateways:
+  shop/hops:
+    addresses: ""
+    conditions:
+      Accepted: "False/ListenersNotValid: The Gateway has no listeners: add one"
+      Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners: {}
   shop/web:
     addresses: "127.0.0.1"
     conditions:
@@ -25,12 +33,18 @@ gateways:
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 notes:
+- "Gateway shop/hops: `dataPlane.clientAddress` of its PosternParameters needs `trustedProxies`, which is ignored here: use `postern serve --all-parameters`"
 - "Gateway shop/web: `dataPlane.clientAddress` of its PosternParameters needs `trustedProxies`, which is ignored here: use `postern serve --all-parameters`"
 - "Gateway shop/web: `dataPlane.proxyProtocol.optional` of its PosternParameters needs `trustedProxies`, which is ignored here: use `postern serve --all-parameters`"
 - "PosternParameters shop/defaults: `dataPlane.trustedProxies` takes effect only on a cluster, and with `postern serve --all-parameters`"
 - "PosternParameters shop/web: `dataPlane.proxyProtocol` takes effect only on a cluster, and with `postern serve --all-parameters`"
 - "PosternParameters shop/web: `pod` takes effect only in the pods and the Service that run a Gateway on a cluster"
 variables:
+  shop/hops:
+  - POSTERN_GRPC_WEB=true
+  - POSTERN_KEEP_ALIVE_TIMEOUT=75s
+  - POSTERN_CLIENT_IDLE_TIMEOUT=30s
+  - POSTERN_BACKEND_IDLE_TIMEOUT=5m
   shop/web:
   - POSTERN_REQUEST_ID=x-request-id
   - POSTERN_FORWARD_CLIENT_CERTIFICATE=chain
