@@ -84,9 +84,9 @@ impl KeptBody {
                 }
                 reported = length;
             }
-            if length > body.capacity() {
-                // Doubles, as a vector does, but not beyond what is claimed.
-                body.reserve_exact((2 * body.len()).min(most).max(length) - body.len());
+            if self.required.is_some() {
+                // All that is claimed at once: growing in steps would leave as much again with the allocator.
+                body.reserve_exact(most.saturating_sub(body.len()));
             }
             body.extend_from_slice(&chunk);
         }

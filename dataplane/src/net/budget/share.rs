@@ -80,8 +80,8 @@ const TENURE: Duration = Duration::from_secs(1);
 /// What a request may hold while it waits: the flow-control window of an HTTP/2 stream. Together, those that wait may hold as
 /// much as the share has.
 const COST_OF_WAITING: usize = 256 * 1024;
-/// How many requests may wait however small the share is: more than the streams of one connection, by default.
-const MIN_WAITING: usize = 128;
+/// How many requests may wait however small the share is.
+const MIN_WAITING: usize = 32;
 /// For how many requests room is made at once. Each takes a look at all claims, under the lock.
 const MAX_SEARCHES: usize = 8;
 

@@ -121,7 +121,7 @@ async fn stalled_body_makes_room_and_a_complete_one_does_not() {
 async fn number_of_waiting_requests_is_limited_at_the_cost_of_the_greediest() {
     let budget = budget(1, 1);
     let _held = at_once(&budget, owner(1, 1), MIB).expect("room");
-    let mut waiting: Vec<_> = (0..128).map(|_| Box::pin(budget.for_filter(owner(1, 1), MIB))).collect();
+    let mut waiting: Vec<_> = (0..32).map(|_| Box::pin(budget.for_filter(owner(1, 1), MIB))).collect();
     assert!(waiting.iter_mut().all(|it| it.now_or_never().is_none()));
     assert!(matches!(budget.for_filter(owner(1, 1), MIB).now_or_never(), Some(None)));
     assert!(budget.for_filter(owner(2, 1), MIB).now_or_never().is_none(), "another client may wait");
