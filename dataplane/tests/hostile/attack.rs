@@ -14,8 +14,8 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use crate::server::Addresses;
-use crate::{http1, http2, tls};
+use crate::server::{Addresses, GUARDED, MIRRORED, UNREAD};
+use crate::{http1, http2, tls, uploads};
 
 pub struct Attack {
     pub name: &'static str,
@@ -35,14 +35,17 @@ enum Port {
     Tls,
     /// Without one.
     BelowTls,
+    /// Every second client, and so the first, has agreed on HTTP/2 over TLS. The others speak it in cleartext.
+    Http2,
 }
 
 /// How long a client waits before it connects again.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Returns all attacks.
+/// Returns all attacks. The uploads stand apart from each other, because the allocator keeps freed memory for a second or two,
+/// which would count for the next attack.
 pub fn all() -> Vec<Attack> {
-    use Port::{BelowTls, Cleartext, Tls};
+    use Port::{BelowTls, Cleartext, Http2, Tls};
     vec![
         attack("idle connections", 3000, Cleartext, http1::silence),
         attack("idle connections over TLS", 500, Tls, http1::silence),
@@ -54,25 +57,30 @@ pub fn all() -> Vec<Attack> {
         attack("slow heads over TLS", 200, Tls, http1::slow_head),
         attack("slow bodies", 300, Cleartext, http1::slow_body),
         attack("slow bodies over TLS", 100, Tls, http1::slow_body),
-        attack("slow bodies over HTTP/2", 3, Cleartext, http2::slow_bodies),
+        attack("slow bodies over HTTP/2", 3, Http2, http2::slow_bodies),
         attack("slow readers", 300, Cleartext, http1::slow_reader),
         attack("slow readers over TLS", 100, Tls, http1::slow_reader),
-        attack("slow readers over HTTP/2", 3, Cleartext, http2::slow_readers),
+        attack("slow readers over HTTP/2", 3, Http2, http2::slow_readers),
         attack("requests ahead, no reading", 50, Cleartext, http1::pipelining),
         attack("chunks of a byte", 4, Cleartext, http1::tiny_chunks),
-        attack("rapid reset", 4, Cleartext, http2::rapid_reset),
-        attack("resets by the server (MadeYouReset)", 4, Cleartext, http2::made_you_reset),
-        attack("malformed requests over HTTP/2", 4, Cleartext, http2::malformed),
-        attack("CONTINUATION without an end", 4, Cleartext, http2::continuation),
-        attack("empty CONTINUATION", 4, Cleartext, http2::empty_continuation),
-        attack("HPACK bombs", 4, Cleartext, http2::hpack_bomb),
-        attack("empty DATA", 4, Cleartext, http2::empty_data),
-        attack("SETTINGS", 4, Cleartext, http2::settings),
-        attack("PING", 4, Cleartext, http2::ping),
-        attack("PRIORITY", 4, Cleartext, http2::priority),
-        attack("WINDOW_UPDATE", 4, Cleartext, http2::window_update),
-        attack("windows that open and close", 4, Cleartext, http2::changing_windows),
-        attack("frames of unknown types", 4, Cleartext, http2::unknown),
+        attack("uploads to authorize", 100, Cleartext, |io| uploads::over_http1(io, GUARDED)),
+        attack("rapid reset", 4, Http2, http2::rapid_reset),
+        attack("resets by the server (MadeYouReset)", 4, Http2, http2::made_you_reset),
+        attack("malformed requests over HTTP/2", 4, Http2, http2::malformed),
+        attack("uploads to authorize over HTTP/2", 2, Http2, |io| uploads::over_http2(io, GUARDED)),
+        attack("CONTINUATION without an end", 4, Http2, http2::continuation),
+        attack("empty CONTINUATION", 4, Http2, http2::empty_continuation),
+        attack("HPACK bombs", 4, Http2, http2::hpack_bomb),
+        attack("unread uploads", 50, Cleartext, |io| uploads::over_http1(io, UNREAD)),
+        attack("empty DATA", 4, Http2, http2::empty_data),
+        attack("SETTINGS", 4, Http2, http2::settings),
+        attack("PING", 4, Http2, http2::ping),
+        attack("unread uploads over HTTP/2", 1, Http2, |io| uploads::over_http2(io, UNREAD)),
+        attack("PRIORITY", 4, Http2, http2::priority),
+        attack("WINDOW_UPDATE", 4, Http2, http2::window_update),
+        attack("windows that open and close", 4, Http2, http2::changing_windows),
+        attack("frames of unknown types", 4, Http2, http2::unknown),
+        attack("uploads that a mirror does not read", 20, Cleartext, |io| uploads::over_http1(io, MIRRORED)),
     ]
 }
 
@@ -92,12 +100,12 @@ impl Attack {
     /// Carries it out until the result is dropped.
     pub fn start(&self, addresses: Addresses) -> JoinSet<()> {
         let mut clients = JoinSet::new();
-        for _ in 0..self.clients {
+        for number in 0..self.clients {
             let (port, speak) = (self.port, Arc::clone(&self.speak));
             clients.spawn(async move {
                 loop {
                     // However it ends, it begins anew.
-                    if let Ok(io) = connect(addresses, port).await {
+                    if let Ok(io) = connect(addresses, port, number).await {
                         let _ = speak(io).await;
                     }
                     sleep(PAUSE).await;
@@ -108,14 +116,17 @@ impl Attack {
     }
 }
 
-async fn connect(addresses: Addresses, port: Port) -> io::Result<Box<dyn Io>> {
+/// Opens the connection of the client with this number.
+async fn connect(addresses: Addresses, port: Port, number: usize) -> io::Result<Box<dyn Io>> {
+    let over_tls = async |alpn| {
+        let tcp = connect_tcp(addresses.tls).await?;
+        client::tls_over(tcp, &any_certificate::client(&[alpn]), "a.test").await
+    };
     Ok(match port {
-        Port::Cleartext => Box::new(connect_tcp(addresses.cleartext).await?),
+        Port::Http2 if number.is_multiple_of(2) => Box::new(over_tls("h2").await?),
+        Port::Cleartext | Port::Http2 => Box::new(connect_tcp(addresses.cleartext).await?),
         Port::BelowTls => Box::new(connect_tcp(addresses.tls).await?),
-        Port::Tls => {
-            let tcp = connect_tcp(addresses.tls).await?;
-            Box::new(client::tls_over(tcp, &any_certificate::client(&["http/1.1"]), "a.test").await?)
-        }
+        Port::Tls => Box::new(over_tls("http/1.1").await?),
     })
 }
 

@@ -24,7 +24,7 @@ const MAX_STREAM: u32 = MAX_WINDOW;
 const BATCH: usize = 64;
 const PAUSE: Duration = Duration::from_millis(1);
 /// Streams that clients may have open.
-const STREAMS: u32 = 100;
+pub const STREAMS: u32 = 100;
 
 /// Sends what `next` returns for the numbers of new streams, one after another, and reads all that comes.
 async fn flood(io: Box<dyn Io>, next: impl FnMut(u32) -> Vec<u8>) -> io::Result<()> {

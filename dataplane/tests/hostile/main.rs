@@ -1,15 +1,18 @@
 //! Hostile clients beside well-behaved ones, who must not notice them.
 //!
 //! Prints a table with `--nocapture`. `ATTACK_SECONDS=20 cargo test --release --workspace --test hostile -- --nocapture` has each
-//! attack last that long, which takes some minutes and tells more about latency.
+//! attack last that long, which takes some minutes and tells more about latency. `ATTACKS=upload` runs only those with
+//! that text in their names.
 #![cfg(target_os = "linux")]
 
 mod attack;
 mod http1;
 mod http2;
 mod server;
+mod sockets;
 mod steal;
 mod tls;
+mod uploads;
 mod visitors;
 
 use std::collections::BTreeMap;
@@ -33,12 +36,14 @@ const KEPT_FILES: usize = 24;
 struct Outcome {
     name: &'static str,
     during: Seen,
-    /// While nobody attacked any more, for half as long.
+    /// While nobody attacked any more, for a quarter as long.
     afterwards: Seen,
     /// The share of the processors' time that went to other virtual machines during it.
     stolen: f64,
-    /// In bytes.
+    /// In bytes, with socket buffers.
     peak_memory: u64,
+    /// In bytes.
+    peak_sockets: u64,
     open_files: usize,
     recovered_after: Duration,
 }
@@ -52,9 +57,10 @@ async fn well_behaved_clients_are_served_during_attacks() {
     let visitors = Visitors::start(server.addresses());
     sleep(Duration::from_secs(1)).await;
     let files = server.open_files();
-    report(format!("{files} open files and {} MiB", mib(server.take_peak())));
+    report(format!("{files} open files and {} MiB", mib(server.take_peaks().0)));
     let mut outcomes = Vec::new();
-    for attack in attack::all() {
+    let wanted = std::env::var("ATTACKS").unwrap_or_default();
+    for attack in attack::all().into_iter().filter(|attack| attack.name.contains(&wanted)) {
         outcomes.push(observe(&attack, Duration::from_secs(seconds), &server, &visitors, files).await);
     }
     report_table(&outcomes);
@@ -72,19 +78,30 @@ async fn observe(
     files: usize,
 ) -> Outcome {
     visitors.take();
-    server.take_peak();
+    server.take_peaks();
     let (ticks, attackers) = (Ticks::now(), attack.start(server.addresses()));
     sleep(duration).await;
+    server.measure();
     let (during, open_files, stolen) = (visitors.take(), server.open_files(), ticks.stolen_since());
     drop(attackers);
     let ended = Instant::now();
     while server.open_files() > files + KEPT_FILES && ended.elapsed() < TIMEOUT {
+        server.unstick();
         sleep(Duration::from_millis(10)).await;
     }
     let recovered_after = ended.elapsed();
-    sleep(duration / 2).await;
-    let (afterwards, peak_memory) = (visitors.take(), server.take_peak());
-    Outcome { name: attack.name, during, afterwards, stolen, peak_memory, open_files, recovered_after }
+    sleep(duration / 4).await;
+    let (afterwards, (peak_memory, peak_sockets)) = (visitors.take(), server.take_peaks());
+    Outcome {
+        name: attack.name,
+        during,
+        afterwards,
+        stolen,
+        peak_memory,
+        peak_sockets,
+        open_files,
+        recovered_after,
+    }
 }
 
 impl Outcome {
@@ -109,11 +126,11 @@ fn report_table(outcomes: &[Outcome]) {
     let quiet = *quiet.get(quiet.len() / 2).expect("an answer");
     report(format!("99 % of requests within {quiet:.1?} in the median of the quiet periods"));
     report(
-        "attack                               requests  within 2x  afterwards  stolen  failed  MiB  files  recovered after",
+        "attack                               requests  within 2x  afterwards  stolen  failed  MiB  sockets  files  recovered after",
     );
     for outcome in outcomes {
         report(format!(
-            "{:35} {:9} {:8.1} % {:9.1} % {:5.0} % {:7} {:4} {:6}  {:.1?}",
+            "{:35} {:9} {:8.1} % {:9.1} % {:5.0} % {:7} {:4} {:8} {:6}  {:.1?}",
             outcome.name,
             outcome.during.count(),
             100.0 * outcome.during.share_within(2 * quiet),
@@ -121,6 +138,7 @@ fn report_table(outcomes: &[Outcome]) {
             100.0 * outcome.stolen,
             outcome.failed(),
             mib(outcome.peak_memory),
+            mib(outcome.peak_sockets),
             outcome.open_files,
             outcome.recovered_after,
         ));

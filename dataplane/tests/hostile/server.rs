@@ -3,24 +3,50 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use postern_config::{Filter, RouteRule, RuleAction};
 use postern_dataplane::{Limits, Settings};
 use postern_dataplane_support::child::{self, Child};
 use postern_dataplane_support::{
     CertificateAuthority, ConfigBuilder, ControlGroup, Origin, rule, serve, settings,
 };
-use tokio::task::JoinHandle;
+use serde_json::{Value, json};
+use tokio::sync::Notify;
+
+use crate::sockets::Sockets;
 
 /// The memory limit in bytes.
 pub const MEMORY_LIMIT: u64 = 128 * 1024 * 1024;
+/// The path whose request bodies an authorization service gets.
+pub const GUARDED: &str = "/guarded";
+/// The largest of those bodies, in bytes.
+pub const MAX_BODY: usize = 4 * 1024 * 1024;
+/// The path whose backend reads nothing.
+pub const UNREAD: &str = "/unread";
+/// The path whose mirror reads nothing.
+pub const MIRRORED: &str = "/mirrored";
 /// The environment variable that names the control group.
 const GROUP: &str = "POSTERN_TEST_CONTROL_GROUP";
+/// The environment variable with the address of the backend that reads nothing.
+const STUCK: &str = "POSTERN_TEST_STUCK_ORIGIN";
 
 pub struct Server {
     child: Child,
-    peak: Arc<AtomicU64>,
-    watch: JoinHandle<()>,
+    meter: Arc<Meter>,
+    watch: std::thread::JoinHandle<()>,
+    _stuck: Origin,
+    unstick: Arc<Notify>,
+}
+
+/// Measures the memory of the data plane.
+struct Meter {
+    process: u32,
+    sockets: Sockets,
+    /// The most bytes that were in use at one time, with socket buffers.
+    peak: AtomicU64,
+    /// The same for socket buffers alone.
+    peak_of_sockets: AtomicU64,
 }
 
 /// Where the data plane listens.
@@ -33,11 +59,30 @@ pub struct Addresses {
 impl Server {
     pub async fn start(origin: &Origin) -> Self {
         let group = ControlGroup::new(MEMORY_LIMIT);
-        let export = format!("export {GROUP}='{}'", group.path().display());
+        let unstick = Arc::new(Notify::new());
+        let signal = Arc::clone(&unstick);
+        let stuck = Origin::start("stuck", move |_, tcp| {
+            let signal = Arc::clone(&signal);
+            async move {
+                signal.notified().await;
+                drop(tcp);
+            }
+        })
+        .await;
+        let export = format!("export {GROUP}='{}' {STUCK}={}", group.path().display(), stuck.address);
         let child = Child::start("server::serve_in_a_child", &export, origin).await;
-        let peak = Arc::<AtomicU64>::default();
-        let watch = tokio::spawn(watch(child.id(), group, Arc::clone(&peak)));
-        Self { child, peak, watch }
+        let sockets = Sockets::new(&child.addresses, &[origin.address, stuck.address]);
+        let (peak, peak_of_sockets) = Default::default();
+        let meter = Arc::new(Meter { process: child.id(), sockets, peak, peak_of_sockets });
+        let watched = Arc::clone(&meter);
+        let watch = std::thread::spawn(move || watch(&watched, &group));
+        Self { child, meter, watch, _stuck: stuck, unstick }
+    }
+
+    /// Has the backend that reads nothing close its connections. Until then, the data plane cannot see that a client has closed
+    /// an HTTP/1 connection behind its unread upload.
+    pub fn unstick(&self) {
+        self.unstick.notify_waiters();
     }
 
     pub fn addresses(&self) -> Addresses {
@@ -48,35 +93,73 @@ impl Server {
         self.child.open_files()
     }
 
-    /// Returns the most bytes of memory that were in use since the last call.
-    pub fn take_peak(&self) -> u64 {
-        self.peak.swap(0, Relaxed)
+    /// Measures the memory at once. On a busy machine, the regular measurements may miss a short attack.
+    pub fn measure(&self) {
+        self.meter.measure().expect("a data plane that runs");
+    }
+
+    /// Returns the most bytes of memory that were in use since the last call: with socket buffers, and in those alone.
+    pub fn take_peaks(&self) -> (u64, u64) {
+        (self.meter.peak.swap(0, Relaxed), self.meter.peak_of_sockets.swap(0, Relaxed))
     }
 
     pub async fn stop(self) {
-        self.watch.abort();
         self.child.stop().await;
+        self.watch.join().expect("no panic");
     }
 }
 
-/// Tells a process how much memory it uses, as the kernel does in a container.
-async fn watch(process: u32, group: ControlGroup, peak: Arc<AtomicU64>) {
-    while let Some(memory) = child::memory_of(process) {
-        group.set_memory(memory, 0);
-        peak.fetch_max(memory, Relaxed);
-        tokio::time::sleep(Duration::from_millis(50)).await;
+impl Meter {
+    /// Returns the bytes in use, socket buffers included, and records the peaks. Returns `None` once the process has ended.
+    fn measure(&self) -> Option<u64> {
+        let queued = self.sockets.queued();
+        let used = child::memory_of(self.process)? + queued;
+        self.peak.fetch_max(used, Relaxed);
+        self.peak_of_sockets.fetch_max(queued, Relaxed);
+        Some(used)
     }
+}
+
+/// Tells the data plane how much memory it uses, as the kernel does in a container. Ends with its process.
+fn watch(meter: &Meter, group: &ControlGroup) {
+    loop {
+        let began = Instant::now();
+        let Some(used) = meter.measure() else { return };
+        group.set_memory(used, 0);
+        // Listing thousands of sockets takes a while, and must leave the processors to the attack.
+        std::thread::sleep(
+            (2 * began.elapsed()).clamp(Duration::from_millis(50), Duration::from_millis(250)),
+        );
+    }
+}
+
+/// Returns a rule with a filter that forwards a path to the backend `web`.
+fn filtered(path: &str, filter: Value) -> RouteRule {
+    let mut rule = rule(path, "web");
+    if let RuleAction::Forward { filters, .. } = &mut rule.action {
+        filters.push(serde_json::from_value::<Filter>(filter).expect("a filter"));
+    }
+    rule
 }
 
 #[tokio::test]
 #[ignore = "runs inside another test"]
 async fn serve_in_a_child() {
+    let service = json!({ "type": "http" });
+    let auth =
+        json!({ "type": "externalAuth", "backend": "test/web:80", "service": service, "maxBody": MAX_BODY });
+    let mirror =
+        json!({ "type": "requestMirror", "backend": "test/stuck:80", "numerator": 1, "denominator": 1 });
+    let rules =
+        [rule("/", "web"), rule(UNREAD, "stuck"), filtered(GUARDED, auth), filtered(MIRRORED, mirror)];
+    let stuck = std::env::var(STUCK).expect("run by another test").parse().expect("an address");
     let config = ConfigBuilder::new()
         .http("web", 80)
         .https("secure", 443, "", &["any"])
         .certificate("any", CertificateAuthority::new().certificate(&["a.test"]))
-        .route("r", &["web", "secure"], [rule("/", "web")])
+        .route("r", &["web", "secure"], rules)
         .backend("web", [child::origin()])
+        .backend("stuck", [stuck])
         .build();
     let limits = Limits::default();
     // Nobody can take all connections, as where no proxy stands before the Gateway.

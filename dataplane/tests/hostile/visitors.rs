@@ -5,11 +5,11 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use postern_dataplane_support::any_certificate;
-use postern_dataplane_support::{Connection, Http1, Http2, TIMEOUT, client};
+use postern_dataplane_support::{Answer, Connection, Http1, Http2, TIMEOUT, client};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use crate::server::Addresses;
+use crate::server::{Addresses, GUARDED};
 
 /// Clients that send requests, one after another, until this is dropped.
 pub struct Visitors {
@@ -31,12 +31,16 @@ enum Protocol {
     Http1,
     Http1OverTls,
     Http2,
+    /// HTTP/1.1, with a body that needs room in the budget for bodies.
+    Upload,
 }
 
 /// Clients of each protocol.
 const CLIENTS: usize = 2;
 /// The pause between two requests of a client.
 const PAUSE: Duration = Duration::from_millis(4);
+/// The size of an upload in bytes, and the pause after it.
+const UPLOAD: (usize, Duration) = (32 * 1024, Duration::from_millis(50));
 /// Requests on a connection, on average. Who needs a new one notices a full accept queue.
 const REQUESTS: u32 = 50;
 
@@ -48,6 +52,7 @@ impl Visitors {
                 clients.spawn(visit(addresses, protocol, Arc::clone(&seen)));
             }
         }
+        clients.spawn(visit(addresses, Protocol::Upload, Arc::clone(&seen)));
         Self { seen, _clients: clients }
     }
 
@@ -71,7 +76,7 @@ async fn visit(addresses: Addresses, protocol: Protocol, seen: Arc<Mutex<Seen>>)
         if fastrand::u32(..REQUESTS) == 0 {
             connection = None;
         }
-        sleep(PAUSE).await;
+        sleep(if matches!(protocol, Protocol::Upload) { UPLOAD.1 } else { PAUSE }).await;
     }
 }
 
@@ -87,13 +92,27 @@ async fn ask(
             Some(open) => open,
             None => connect(addresses, protocol).await?,
         };
-        let Some(answer) = open.get("http://a.test/", &[]).await? else { continue };
-        if (answer.status.as_u16(), answer.text()) != (200, "web /") {
+        let (answer, path) = match (&mut open, protocol) {
+            (Connection::Http1(http1), Protocol::Upload) => (upload(http1).await?, GUARDED),
+            (open, _) => (open.get("http://a.test/", &[]).await?, "/"),
+        };
+        let Some(answer) = answer else { continue };
+        if answer.status != 200 || answer.text().strip_prefix("web ") != Some(path) {
             return Err(format!("{}: {}", answer.status, answer.text()));
         }
         *connection = Some(open);
         return Ok(());
     }
+}
+
+/// Sends a body that an authorization service has to see. Returns `None` if the connection takes no more requests.
+async fn upload(connection: &mut Http1) -> Result<Option<Answer>, String> {
+    if connection.closing {
+        return Ok(None);
+    }
+    let head = format!("POST {GUARDED} HTTP/1.1\r\nhost: a.test\r\ncontent-length: {}\r\n\r\n", UPLOAD.0);
+    connection.send((head + &"x".repeat(UPLOAD.0)).as_bytes()).await.map_err(|error| error.to_string())?;
+    connection.answer().await.map(Some).map_err(|error| error.to_string())
 }
 
 async fn connect(addresses: Addresses, protocol: Protocol) -> Result<Connection, String> {
@@ -102,7 +121,9 @@ async fn connect(addresses: Addresses, protocol: Protocol) -> Result<Connection,
         client::tls(addresses.tls, &any_certificate::client(&[alpn]), "a.test").await.map_err(failed)
     };
     Ok(match protocol {
-        Protocol::Http1 => Connection::Http1(Http1::connect(addresses.cleartext).await.map_err(failed)?),
+        Protocol::Http1 | Protocol::Upload => {
+            Connection::Http1(Http1::connect(addresses.cleartext).await.map_err(failed)?)
+        }
         Protocol::Http1OverTls => Connection::Http1(Http1::over(over_tls("http/1.1").await?)),
         Protocol::Http2 => {
             let opened = Http2::over(over_tls("h2").await?).await;
