@@ -357,6 +357,20 @@ fn dev_generates_certificates_for_https_listeners() {
 }
 
 #[test]
+fn log_names_each_cause_of_tls_refusals_once() {
+    let arguments = ["-f", "edge.yaml", "--dev", "--bind", "80=127.0.0.1:0", "--bind", "443=127.0.0.1:0"];
+    let mut server = Server::start_in(&fixtures(), arguments);
+    let (_, https) = (server.listener("edge/east http"), server.listener("edge/east https"));
+    for _ in 0..5 {
+        assert!(try_get(https, "secure.east.test", "/ready", &[]).is_err());
+    }
+    assert!(tls::get(https, "unknown.test", "/ready", None).is_err());
+    server.says("it may have sent plain HTTP");
+    server.says("for the server name \"unknown.test\"");
+    assert_eq!(server.said.matches("TLS handshake failed").count(), 2, "{}", server.said);
+}
+
+#[test]
 fn serve_leaves_gateways_of_another_controller_alone() {
     let arguments = ["-f", "two-controllers.yaml", "--dev", "--bind", "443=127.0.0.1:0"];
     let mut server = Server::start_in(&fixtures(), arguments.iter().chain(&ANY_PORT));
