@@ -24,7 +24,7 @@ mod telemetry;
 mod tls;
 
 pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_good};
-pub use self::filters::{Preview, PreviewRequest, PreviewResponse, preview};
+pub use self::filters::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub use self::net::own_cgroups;
 pub use self::settings::{
     AccessLogOutput, Binds, ClientAddress, Dns, ForwardedCertificate, Limits, Options, ProxyProtocolPorts,

@@ -10,6 +10,7 @@ use http::HeaderMap;
 
 use super::deadlines::Deadlines;
 use super::headers::{is_trailer, write_header};
+use super::http1::header_case;
 use crate::net::{Conn, WriteBuffer};
 
 /// How the end of an HTTP/1 body is marked.
@@ -106,6 +107,20 @@ impl BodyWriter {
             Self::H2 { end: EndStream::Sent, .. } => {}
             Self::H2 { end, .. } => *end = EndStream::Pending(trailers.map(Box::new)),
         }
+        Ok(())
+    }
+
+    /// Ends the body like [`BodyWriter::finish`]. Over HTTP/1, the names of trailers are spelled like those in the lines `received`.
+    #[cold]
+    pub(crate) fn finish_with_case(&mut self, trailers: HeaderMap, received: &[u8]) -> Result<(), BodyError> {
+        let Self::H1 { conn, framing: Framing::Chunked, has_trailers: true, .. } = self else {
+            return self.finish(Some(trailers));
+        };
+        conn.put(|out| {
+            let start = out.len();
+            write_end(out, &trailers);
+            header_case::restore(&mut out[start..], received);
+        });
         Ok(())
     }
 

@@ -9,6 +9,7 @@ use super::fault::Fault;
 use super::headers::ResponseHead;
 use super::http1::downstream::Http1Downstream;
 use super::http2::downstream::Http2Downstream;
+use super::transform::BodyTransform;
 use crate::net::Conn;
 use crate::telemetry::grpc::is_grpc;
 
@@ -101,6 +102,55 @@ impl Downstream {
 
     /// Reads the next chunk of the request body; `None` at its end.
     pub(crate) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
+        match self.transform() {
+            None => self.read_as_sent().await,
+            // Boxed: few requests have a transform.
+            Some(_) => Box::pin(self.read_transformed()).await,
+        }
+    }
+
+    /// Has the request body pass a transform, so that its length is no longer known. Nothing of it may have been read.
+    pub(crate) fn transform_body(&mut self, transform: Box<dyn BodyTransform>) {
+        *self.transform() = Some(transform);
+        self.forget_length();
+    }
+
+    /// Makes the request body one of unknown length, because backends get other bytes than the client sends.
+    pub(crate) fn forget_length(&mut self) {
+        self.request_mut().remove_header(&header::CONTENT_LENGTH);
+        if let Self::H1(downstream) = self
+            && downstream.framing != Framing::None
+        {
+            downstream.framing = Framing::Chunked;
+        }
+    }
+
+    fn transform(&mut self) -> &mut Option<Box<dyn BodyTransform>> {
+        match self {
+            Self::H1(downstream) => &mut downstream.transform,
+            Self::H2(downstream) => &mut downstream.transform,
+        }
+    }
+
+    /// Reads until the transform returns something. Cancel safe, since the transform holds all that was read.
+    async fn read_transformed(&mut self) -> Result<Option<Bytes>, Fault> {
+        loop {
+            let chunk = self.read_as_sent().await?;
+            let slot = self.transform();
+            let Some(transform) = slot else { return Ok(chunk) };
+            let Some(chunk) = chunk else {
+                let last = transform.finish(&mut None)?;
+                *slot = None;
+                return Ok(Some(last).filter(|last| !last.is_empty()));
+            };
+            let changed = transform.write(chunk)?;
+            if !changed.is_empty() {
+                return Ok(Some(changed));
+            }
+        }
+    }
+
+    async fn read_as_sent(&mut self) -> Result<Option<Bytes>, Fault> {
         match self {
             Self::H1(downstream) => downstream.read_body().await,
             Self::H2(downstream) => downstream.read_body().await,

@@ -8,7 +8,8 @@ use postern_config::Scheme;
 use super::body::Framing;
 use super::fault::Fault;
 use super::forwarding::{Forwarding, is_forwarding_header};
-use super::{RequestHeader, upgrade, via};
+use super::http1::header_case;
+use super::{RequestHeader, raw_target, upgrade, via};
 use crate::telemetry::traces::TraceHeaders;
 
 /// The head of a request to a backend.
@@ -37,6 +38,8 @@ pub(crate) struct ResponseHead<'a> {
     pub(crate) headers: &'a HeaderMap,
     /// The value of `x-postern-route`.
     pub(crate) route: Option<&'a str>,
+    /// The head as an HTTP/1 backend has sent it, for the case of its names; empty for other responses.
+    pub(crate) received: &'a [u8],
 }
 
 /// Returns the elements of a header that is a list (RFC 9110 section 5.6.1).
@@ -56,8 +59,8 @@ pub(crate) fn is_persistent(version: Version, headers: &HeaderMap) -> bool {
 }
 
 /// Returns the headers that `Connection` names in addition to the usual options. Allocates only if there are
-/// any.
-pub(super) fn connection_options(headers: &HeaderMap) -> Result<Vec<HeaderName>, ()> {
+/// any. An element that is no header name names nothing, and is ignored.
+pub(super) fn connection_options(headers: &HeaderMap) -> Vec<HeaderName> {
     let mut names = Vec::new();
     for value in headers.get_all(header::CONNECTION) {
         for token in list(value) {
@@ -65,10 +68,10 @@ pub(super) fn connection_options(headers: &HeaderMap) -> Result<Vec<HeaderName>,
             if USUAL.iter().any(|usual| token.eq_ignore_ascii_case(usual)) {
                 continue;
             }
-            names.push(HeaderName::from_bytes(token).map_err(drop)?);
+            names.extend(HeaderName::from_bytes(token));
         }
     }
-    Ok(names)
+    names
 }
 
 /// Returns whether a header is about the connection that it arrives on, so that it is not passed on.
@@ -111,8 +114,11 @@ pub(super) fn is_trailer(name: &HeaderName) -> bool {
 
 /// Returns whether a client takes trailers. Over HTTP/1, it has to say so (RFC 9110 section 10.1.4).
 pub(super) fn accepts_trailers(request: &RequestHeader) -> bool {
-    let mut codings = request.headers.get_all(header::TE).iter().flat_map(list);
-    request.version == Version::HTTP_11 && codings.any(|coding| coding.eq_ignore_ascii_case(b"trailers"))
+    request.version == Version::HTTP_11 && request.headers.get_all(header::TE).iter().any(names_trailers)
+}
+
+fn names_trailers(te: &HeaderValue) -> bool {
+    list(te).any(|coding| coding.eq_ignore_ascii_case(b"trailers"))
 }
 
 impl<'a> RequestHead<'a> {
@@ -137,12 +143,13 @@ impl<'a> RequestHead<'a> {
         }
     }
 
-    /// Returns the value of `Content-Length`, whatever the client wrote there.
-    fn content_length(&self) -> Option<u64> {
+    /// Returns the value of `Content-Length`, whatever the client wrote there. `was_sent` says that it has sent the header.
+    fn content_length(&self, was_sent: bool) -> Option<u64> {
         match self.body {
             Framing::Length(length) => Some(length),
             // RFC 9110 section 8.6: "a user agent normally sends Content-Length in a POST request even when the value is 0"; some
-            // servers insist on it.
+            // servers insist on it. With other methods, a signature may cover it.
+            Framing::None if was_sent => Some(0),
             Framing::None => {
                 matches!(self.request.method, Method::POST | Method::PUT | Method::PATCH).then_some(0)
             }
@@ -152,13 +159,15 @@ impl<'a> RequestHead<'a> {
 
     /// Writes the head for HTTP/1.1.
     pub(crate) fn write_http1(&self, out: &mut Vec<u8>) {
+        let start = out.len();
         out.reserve(768);
-        for part in
-            [self.request.method.as_str(), " ", self.path_and_query, " HTTP/1.1\r\nhost: ", self.host, "\r\n"]
-        {
-            out.extend_from_slice(part.as_bytes());
+        let (method, host) = (self.request.method.as_str().as_bytes(), self.host.as_bytes());
+        let target = raw_target::as_sent(self.request, self.path_and_query);
+        for part in [method, b" ", &target, b" HTTP/1.1\r\nhost: ", host, b"\r\n"] {
+            out.extend_from_slice(part);
         }
         let headers = &self.request.headers;
+        let mut has_length = false;
         let mut cookies = self.request.version == Version::HTTP_2;
         for (name, value) in headers {
             if *name == header::COOKIE && self.request.version == Version::HTTP_2 {
@@ -168,6 +177,8 @@ impl<'a> RequestHead<'a> {
                 }
             } else if self.is_forwarded(name) {
                 write_header(out, name.as_str(), value.as_bytes());
+            } else {
+                has_length |= *name == header::CONTENT_LENGTH;
             }
         }
         if let Some(forwarding) = self.forwarding {
@@ -182,7 +193,7 @@ impl<'a> RequestHead<'a> {
         if self.upgrade {
             upgrade::write_offer(headers, out);
         }
-        if let Some(length) = self.content_length() {
+        if let Some(length) = self.content_length(has_length) {
             // Writing to a vector cannot fail.
             let _ = write!(out, "content-length: {length}\r\n");
         }
@@ -190,24 +201,38 @@ impl<'a> RequestHead<'a> {
             out.extend_from_slice(b"transfer-encoding: chunked\r\n");
         }
         out.extend_from_slice(b"\r\n");
+        if let Some(received) = header_case::of(self.request) {
+            header_case::restore(&mut out[start..], received);
+        }
     }
 
     /// Returns the head for HTTP/2. The scheme is that of the connection to the backend, whatever the client uses.
     pub(crate) fn to_http2(&self, scheme: Scheme) -> Result<http::Request<()>, Fault> {
         let mut parts = http::Request::new(()).into_parts().0;
         parts.method = self.request.method.clone();
-        parts.version = Version::HTTP_2;
-        let uri = uri::Builder::new().scheme(scheme.as_str()).authority(self.host);
+        let uri = uri::Builder::new();
+        let (version, uri) = match self.host {
+            // RFC 9113 section 8.3.1: a request of HTTP/1.0 without a host gets no `:authority`. h2 allows that only for requests
+            // of HTTP/1, and gives them the scheme `http`.
+            "" => (Version::HTTP_10, uri),
+            host => (Version::HTTP_2, uri.scheme(scheme.as_str()).authority(host)),
+        };
+        parts.version = version;
         let uri = uri.path_and_query(self.path_and_query).build();
         parts.uri = uri.map_err(|_| Fault::Malformed("invalid request target"))?;
         parts.headers.reserve(self.request.headers.len() + 6);
+        let mut has_length = false;
         for (name, value) in &self.request.headers {
-            // RFC 9113 section 8.2.2: TE "MUST NOT contain any value other than "trailers""; gRPC servers ask for it.
-            if self.is_forwarded(name) || (*name == header::TE && value == "trailers") {
+            if self.is_forwarded(name) {
                 parts.headers.append(name, value.clone());
+            } else if *name == header::TE && names_trailers(value) {
+                // RFC 9113 section 8.2.2: TE "MUST NOT contain any value other than "trailers""; gRPC servers ask for it.
+                parts.headers.insert(name, HeaderValue::from_static("trailers"));
+            } else {
+                has_length |= *name == header::CONTENT_LENGTH;
             }
         }
-        if let Some(length) = self.content_length() {
+        if let Some(length) = self.content_length(has_length) {
             parts.headers.insert(header::CONTENT_LENGTH, length.into());
         }
         if let Some(forwarding) = self.forwarding {
@@ -232,7 +257,7 @@ impl<'a> RequestHead<'a> {
 impl<'a> ResponseHead<'a> {
     /// Creates the head of a local reply.
     pub(crate) fn new(status: StatusCode, headers: &'a HeaderMap) -> Self {
-        Self { status, reason: None, headers, route: None }
+        Self { status, reason: None, headers, route: None, received: &[] }
     }
 }
 
@@ -262,9 +287,8 @@ impl ResponseHead<'_> {
     }
 
     fn for_each(&self, mut put: impl FnMut(&HeaderName, &HeaderValue)) {
-        // An invalid `Connection` header of a backend is ignored.
         let connection_options = match self.headers.contains_key(header::CONNECTION) {
-            true => connection_options(self.headers).unwrap_or_default(),
+            true => connection_options(self.headers),
             false => Vec::new(),
         };
         for (name, value) in self.headers {
@@ -314,10 +338,24 @@ impl ResponseHead<'_> {
         if let Some(route) = self.route {
             write_header(out, "x-postern-route", route.as_bytes());
         }
+        if self.status == StatusCode::UPGRADE_REQUIRED {
+            self.write_required_protocols(out);
+        }
         if let Some(connection) = connection {
             write_header(out, "connection", connection.as_bytes());
         }
         out.extend_from_slice(b"\r\n");
+    }
+
+    /// RFC 9110 section 15.5.22: "The server MUST send an Upgrade header field in a 426 response".
+    #[cold]
+    fn write_required_protocols(&self, out: &mut Vec<u8>) {
+        for protocols in self.headers.get_all(header::UPGRADE) {
+            write_header(out, "upgrade", protocols.as_bytes());
+        }
+        if self.headers.contains_key(header::UPGRADE) {
+            write_header(out, "connection", b"upgrade");
+        }
     }
 
     /// Writes the head of a 101 (Switching Protocols).
@@ -327,6 +365,9 @@ impl ResponseHead<'_> {
             write_header(out, "upgrade", protocol.as_bytes());
         }
         self.for_each(|name, value| write_header(out, name.as_str(), value.as_bytes()));
+        if let Some(route) = self.route {
+            write_header(out, "x-postern-route", route.as_bytes());
+        }
         out.extend_from_slice(b"\r\n");
     }
 

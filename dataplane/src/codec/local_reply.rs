@@ -10,6 +10,7 @@ use tokio::time::timeout;
 use super::downstream::Downstream;
 use super::fault::Fault;
 use super::headers::ResponseHead;
+use super::transform::grpc_web::reply_content_type;
 use crate::telemetry::grpc::is_grpc;
 
 /// A response that the gateway makes itself: that of a filter, or that to a fault.
@@ -27,6 +28,9 @@ pub(crate) struct LocalReply {
 /// How long a client may take to receive a local reply.
 const TIMEOUT: Duration = Duration::from_secs(10);
 const TEXT: HeaderValue = HeaderValue::from_static("text/plain; charset=utf-8");
+/// The value of `Allow` in responses of the gateway.
+pub(super) const ALLOWED_METHODS: HeaderValue =
+    HeaderValue::from_static("GET, HEAD, POST, PUT, DELETE, OPTIONS, PATCH");
 
 impl LocalReply {
     /// Creates a response without headers and body.
@@ -47,6 +51,7 @@ impl LocalReply {
         reply.into_grpc(
             if is_unknown { UNAUTHENTICATED } else { PERMISSION_DENIED },
             "the request is not authorized",
+            request,
         )
     }
 
@@ -55,18 +60,21 @@ impl LocalReply {
         let mut headers = HeaderMap::with_capacity(6);
         if status == StatusCode::METHOD_NOT_ALLOWED {
             // RFC 9110 section 15.5.6: "The origin server MUST generate an Allow header field in a 405 response"
-            let methods = HeaderValue::from_static("GET, HEAD, POST, PUT, DELETE, OPTIONS, PATCH");
-            headers.insert(header::ALLOW, methods);
+            headers.insert(header::ALLOW, ALLOWED_METHODS);
         }
         headers.insert(header::CONTENT_TYPE, TEXT);
         let body = Bytes::from(format!("{fault}\n"));
         let reply = Self { status, headers, body, reason: Some(fault.reason()), is_fault: true };
-        if is_grpc(request) { reply.into_grpc(fault.grpc_status().into(), &fault.to_string()) } else { reply }
+        if is_grpc(request) {
+            reply.into_grpc(fault.grpc_status().into(), &fault.to_string(), request)
+        } else {
+            reply
+        }
     }
 
-    /// Turns the response into one for gRPC clients, which expect a gRPC status in the headers and no body.
-    fn into_grpc(mut self, status: u16, message: &str) -> Self {
-        self.headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
+    /// Turns the response into one for gRPC and gRPC-Web clients, which expect a gRPC status in the headers and no body.
+    fn into_grpc(mut self, status: u16, message: &str, request: &HeaderMap) -> Self {
+        self.headers.insert(header::CONTENT_TYPE, reply_content_type(request));
         self.headers.insert("grpc-status", status.into());
         if let Ok(message) = HeaderValue::from_str(message) {
             self.headers.insert("grpc-message", message);
@@ -78,7 +86,7 @@ impl LocalReply {
     pub(crate) async fn send(self, downstream: &mut Downstream, route: Option<&str>) -> u16 {
         let Self { status, mut headers, body, .. } = self;
         headers.insert(header::CONTENT_LENGTH, body.len().into());
-        let response = ResponseHead { status, reason: None, headers: &headers, route };
+        let response = ResponseHead { route, ..ResponseHead::new(status, &headers) };
         // A client that has disconnected needs no response.
         if let Ok(mut writer) = downstream.respond(&response, body.is_empty(), false) {
             let written = writer.write(body).and_then(|()| writer.finish(None));

@@ -14,9 +14,12 @@ pub(crate) mod http1;
 pub(crate) mod http2;
 pub(crate) mod identity;
 pub(crate) mod local_reply;
+pub(crate) mod max_forwards;
+pub(crate) mod raw_target;
 pub(crate) mod request_id;
 pub(crate) mod sanitize;
 pub(crate) mod target;
+pub(crate) mod transform;
 pub(crate) mod upgrade;
 mod via;
 

@@ -90,8 +90,7 @@ fn is_of_proxies(name: &HeaderName) -> bool {
 /// Fails if one of them is not hop-by-hop: without it, the backend would take the request for another one.
 fn remove_connection_options(request: &mut RequestHeader) -> Result<(), Fault> {
     const MAX_NAMES: usize = 9;
-    let names = connection_options(&request.headers)
-        .map_err(|()| Fault::Malformed("Connection names an invalid header"))?;
+    let names = connection_options(&request.headers);
     if names.len() > MAX_NAMES {
         return Err(Fault::Malformed("Connection names too many headers"));
     }

@@ -7,9 +7,9 @@ use http::{Method, Version, header};
 use memchr::{memchr, memchr2, memrchr};
 use postern_config::routing::path;
 
-use super::RequestHeader;
 use super::fault::Fault;
 use super::forwarding::Forwarding;
+use super::{RequestHeader, raw_target};
 
 /// The schemes of absolute-form targets, and their default ports.
 const SCHEMES: [(&[u8], &[u8]); 2] = [(b"http://", b":80"), (b"https://", b":443")];
@@ -29,7 +29,7 @@ impl Rewrites {
     /// Replaces the path by the one that is matched: with dot segments, the backend could take it for a path that the rule does
     /// not cover.
     pub(crate) fn normalized(request: &RequestHeader) -> Self {
-        let path_and_query = match path::normalize(request.uri.path()) {
+        let path_and_query = match normalize(request.uri.path()) {
             Cow::Borrowed(_) => None,
             Cow::Owned(path) => Some(match request.uri.query() {
                 Some(query) => format!("{path}?{query}"),
@@ -52,6 +52,16 @@ impl Rewrites {
     /// Returns the forwarding headers of the connection if they have yet to be added.
     pub(crate) fn forwarding<'a>(&self, connection: &'a Forwarding) -> Option<&'a Forwarding> {
         (!self.has_forwarding).then_some(connection)
+    }
+}
+
+/// Returns a path as it is matched and forwarded. Characters beyond ASCII are percent-encoded: servers read both spellings alike, so
+/// that the raw one would lead past a rule for the encoded one.
+#[inline]
+pub(crate) fn normalize(path: &str) -> Cow<'_, str> {
+    match path.is_ascii() {
+        true => path::normalize(path),
+        false => Cow::Owned(path::normalize(&raw_target::to_ascii(path)).into_owned()),
     }
 }
 
@@ -114,7 +124,7 @@ pub(super) fn to_origin_form(buffer: &mut BytesMut, length: usize) -> Result<usi
         _ => (b"/", path),
     };
     let mut head = BytesMut::with_capacity(buffer.len() + b"host: \r\n".len());
-    for part in [method, b" ", slash, path, b" ", version, b"host: ", authority, b"\r\n"] {
+    for part in [method, b" ", slash, path, b" ", version, b"Host: ", authority, b"\r\n"] {
         head.extend_from_slice(part);
     }
     let without_port = |host: &'_ [u8]| host.strip_suffix(default_port).unwrap_or(host).to_ascii_lowercase();
@@ -154,10 +164,9 @@ pub(crate) fn check(request: &RequestHeader) -> Result<(), Fault> {
         b"*" => request.method == Method::OPTIONS,
         _ => false,
     };
-    // RFC 3986 allows neither in a path. Some servers take bytes beyond ASCII for their percent-encoded form, and a
-    // backslash for a slash: as other spellings of a path, both would lead past its rule.
+    // Some servers take a backslash for a slash: as another spelling of a path, it would lead past the rule of that path.
     let has_backslash = memchr2(b'?', b'\\', target).is_some_and(|at| target[at] == b'\\');
-    if !is_served || !target.is_ascii() || has_backslash || memchr(b'#', target).is_some() {
+    if !is_served || has_backslash || memchr(b'#', target).is_some() {
         return Err(Fault::Malformed("invalid request target"));
     }
     Ok(())

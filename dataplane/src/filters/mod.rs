@@ -6,6 +6,7 @@ mod callout;
 mod cors;
 mod external_auth;
 mod fail;
+pub(crate) mod grpc_web;
 mod header_modifier;
 mod path;
 mod preview;
@@ -18,10 +19,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http::{Extensions, HeaderMap};
+use http::{Extensions, HeaderMap, StatusCode, header};
 use postern_config::{BackendKey, Filter, Scheme};
 
-pub use self::preview::{Preview, PreviewRequest, PreviewResponse, preview};
+pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub(crate) use self::request_mirror::MirrorCopy;
 use crate::backend::{Backend, BackendIndex, Caller};
 use crate::codec::RequestHeader;
@@ -30,6 +31,8 @@ use crate::codec::forwarding::Forwarding;
 use crate::codec::identity::Identity;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::Rewrites;
+use crate::codec::transform::grpc_web::Call;
+use crate::codec::transform::{BodyTransform, Transforms};
 use crate::net::{Client, Inbound};
 use crate::telemetry::traces::request::RequestTrace;
 
@@ -137,11 +140,21 @@ impl FilterContext<'_> {
 
 /// A response as filters see and change it.
 pub(crate) struct FilteredResponse<'a> {
+    pub(crate) status: StatusCode,
     pub(crate) headers: &'a mut HeaderMap,
     /// What filters have kept of the request.
     pub(crate) extensions: &'a Extensions,
     /// Whether the gateway reports a fault or a denial, instead of a backend or a filter responding.
     pub(crate) is_fault: bool,
+    transforms: Transforms,
+}
+
+impl FilteredResponse<'_> {
+    /// Has the body pass a transform, after those of earlier filters. Its length is then no longer known.
+    fn transform_body(&mut self, transform: impl BodyTransform + 'static) {
+        self.headers.remove(header::CONTENT_LENGTH);
+        self.transforms.push(transform);
+    }
 }
 
 /// The filters of a listener, a rule or a backendRef, in order.
@@ -159,6 +172,8 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) listener: Option<Arc<Filters>>,
     pub(crate) rule: Option<&'a Filters>,
     pub(crate) backend_ref: Option<&'a Filters>,
+    /// The call, if the request was translated from gRPC-Web. Its response is translated before any other filter sees it.
+    pub(crate) grpc_web: Option<Box<Call>>,
     /// See [`FilteredRequest::extensions`].
     pub(crate) extensions: Extensions,
 }
@@ -248,17 +263,24 @@ impl PassedFilters<'_> {
 
     /// Returns whether any of them changes responses.
     pub(crate) fn change_responses(&self) -> bool {
-        self.iter().any(|filters| filters.change_responses)
+        self.grpc_web.is_some() || self.iter().any(|filters| filters.change_responses)
     }
 
-    /// Applies the filters to the headers of a response. `is_fault` is [`FilteredResponse::is_fault`].
-    pub(crate) fn response(&self, headers: &mut HeaderMap, is_fault: bool) {
+    /// Applies the filters to the headers of a response, and returns what its body has to pass. `is_fault` is
+    /// [`FilteredResponse::is_fault`].
+    pub(crate) fn response(&self, status: StatusCode, headers: &mut HeaderMap, is_fault: bool) -> Transforms {
         let identity = self.identity();
         // Before the filters, so that one of them can remove it.
         if let Some(identity) = identity {
             identity.return_id(headers);
         }
-        let mut response = FilteredResponse { headers, extensions: &self.extensions, is_fault };
+        // A browser cannot read the status of a failed call without the CORS headers that a header modifier sets.
+        let is_fault = is_fault && self.grpc_web.is_none();
+        let (extensions, transforms) = (&self.extensions, Transforms::default());
+        let mut response = FilteredResponse { status, headers, extensions, is_fault, transforms };
+        if let Some(call) = &self.grpc_web {
+            call.response(&mut response);
+        }
         for filter in self.iter().flat_map(|filters| &filters.filters) {
             filter.response(&mut response);
         }
@@ -266,5 +288,6 @@ impl PassedFilters<'_> {
         if let Some(identity) = identity {
             identity.correct_vary(response.headers);
         }
+        response.transforms
     }
 }

@@ -8,15 +8,17 @@ use postern_config::{Filter, Scheme};
 
 use super::{FilteredRequest, Filters};
 use crate::backend::BackendIndex;
-use crate::codec::RequestHeader;
-use crate::codec::target::Rewrites;
+use crate::codec::target::{self, Rewrites};
+use crate::codec::{RequestHeader, raw_target};
 use crate::net::Client;
 
 /// A request as a client would send it to a listener.
 #[derive(Debug)]
 pub struct PreviewRequest<'a> {
-    /// Method, target (a normalized path and a query) and headers, including `Host`.
+    /// Method and headers, including `Host`.
     pub head: &'a Parts,
+    /// The path, as [`normalized_path`] gives it, and the query as the client sends it.
+    pub target: &'a str,
     /// The scheme of the connection.
     pub scheme: Scheme,
     /// The listener's port.
@@ -45,16 +47,23 @@ pub struct PreviewResponse {
     pub location: Option<String>,
 }
 
+/// Returns the path that rules match and backends get, for a path and query as a client sends them.
+///
+/// Returns `None` if they cannot stand in a request: with a space or a control character, or beyond 64 KiB.
+pub fn normalized_path(target: &str) -> Option<String> {
+    let mut head = http::Request::new(()).into_parts().0;
+    raw_target::set(&mut head, target.as_bytes()).ok()?;
+    Some(target::normalize(head.uri.path()).into_owned())
+}
+
 /// Runs filters on a request that is not sent anywhere.
 ///
 /// Returns `None` if the request could not be sent either, for example because its target is not a path.
 pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Preview> {
-    let PreviewRequest { head, scheme, port, after_prefix } = request;
-    let target = head.uri.path_and_query()?.as_str();
-    let mut built = RequestHeader::build(head.method.clone(), target.as_bytes(), None).ok()?;
-    for (name, value) in &head.headers {
-        built.append_header(name.clone(), value.clone()).ok()?;
-    }
+    let PreviewRequest { head, target, scheme, port, after_prefix } = request;
+    let mut head = Parts::clone(head);
+    raw_target::set(&mut head, target.as_bytes()).ok()?;
+    let mut built = RequestHeader::from(head);
     let mut request = FilteredRequest {
         head: &mut built,
         rewrites: Rewrites::default(),
@@ -68,6 +77,7 @@ pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Previ
     // Nothing is sent, so that it does not matter which backends the filters have.
     let reply = Filters::compile(filters, &mut |_| BackendIndex(0)).preview(&mut request);
     let Rewrites { host, path_and_query, .. } = request.rewrites;
+    let path_and_query = path_and_query.map(|changed| raw_target::as_sent_text(&built, &changed));
     let response = reply.map(|reply| PreviewResponse {
         status: reply.status.as_u16(),
         location: reply.headers.get(header::LOCATION).and_then(|url| Some(url.to_str().ok()?.to_owned())),

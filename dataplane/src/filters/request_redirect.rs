@@ -6,7 +6,7 @@ use postern_config::{PathModifier, RequestRedirect, Scheme};
 use super::{FilteredRequest, HttpFilter, path};
 use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
-use crate::codec::target;
+use crate::codec::{raw_target, target};
 
 #[derive(Debug)]
 pub(super) struct Redirect {
@@ -45,8 +45,12 @@ impl HttpFilter for Redirect {
         }
         let path = match &self.path {
             Some(modifier) => path::modified(request, modifier),
+            // RFC 9112 section 3.3: the URL of `OPTIONS *` has an empty path.
+            None if request.head.uri.path() == "*" => String::new(),
             None => path::unmodified(request),
         };
+        // Clients disagree about the encoding of other bytes in a header.
+        let path = raw_target::to_ascii(&path);
         let scheme_text = scheme.as_str();
         let url = match port == scheme.port() {
             true => format!("{scheme_text}://{host}{path}"),

@@ -2,16 +2,16 @@
 
 use bytes::{Bytes, BytesMut};
 use postern_config::Hostname;
-use postern_config::routing::{self, path::normalize};
+use postern_config::routing;
 
-use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::headers::RequestHead;
 use crate::codec::http1::chunked::ChunkedDecoder;
 use crate::codec::http1::head_scanner::HeadScanner;
 use crate::codec::http1::response_head::{self, ReceivedHead};
 use crate::codec::sanitize::sanitize;
-use crate::codec::target::{self, Rewrites};
+use crate::codec::target::{self, Rewrites, normalize};
+use crate::codec::{RequestHeader, raw_target};
 
 /// The size of a piece that is everything.
 const WHOLE: usize = usize::MAX;
@@ -33,6 +33,11 @@ pub(super) fn head(bytes: &[u8]) {
     let (rewrites, mut sent) = (Rewrites::normalized(&head), Vec::new());
     let target = rewrites.path_and_query(&head);
     RequestHead::new(&head, rewrites.host(&head), target, framing, None).write_http1(&mut sent);
+    let line = [head.method.as_str().as_bytes(), b" ", &raw_target::as_sent(&head, target), b" HTTP/1.1\r\n"]
+        .concat();
+    assert!(sent.starts_with(&line));
+    // httparse takes only UTF-8, so it gets the target with its other bytes percent-encoded.
+    sent.splice(..line.len(), format!("{} {target} HTTP/1.1\r\n", head.method).into_bytes());
     let mut headers = [httparse::EMPTY_HEADER; 512];
     let mut read = httparse::Request::new(&mut headers);
     assert_eq!(read.parse(&sent), Ok(httparse::Status::Complete(sent.len())));

@@ -23,9 +23,16 @@ const GRPC_STATUSES: [&str; 17] = [
     "UNAUTHENTICATED",
 ];
 
-/// Returns whether a request is a gRPC call.
+/// Returns whether a request is a call of gRPC or gRPC-Web.
 pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
     headers.get(header::CONTENT_TYPE).is_some_and(|value| value.as_bytes().starts_with(b"application/grpc"))
+}
+
+/// Returns whether a request is a gRPC-Web call that is not translated. Its status may be in the response body, which is not read.
+pub(crate) fn is_grpc_web(headers: &HeaderMap) -> bool {
+    headers
+        .get(header::CONTENT_TYPE)
+        .is_some_and(|value| value.as_bytes().starts_with(b"application/grpc-web"))
 }
 
 /// Returns the status that headers or trailers have for a gRPC call.

@@ -8,6 +8,7 @@ mod http;
 mod identity;
 mod last_good;
 mod limits;
+mod messages;
 mod multiplexing;
 mod observability;
 mod plane;

@@ -33,6 +33,8 @@ pub(crate) struct Http1Upstream {
     buffer: BytesMut,
     /// The head that was read last.
     head: Option<ReceivedHead>,
+    /// Its bytes.
+    received: Bytes,
     /// How many were read.
     heads: u32,
     body: BodyReader,
@@ -67,6 +69,7 @@ impl Http1Upstream {
             is_upgrade: request.upgrade,
             buffer: BytesMut::new(),
             head: None,
+            received: Bytes::new(),
             heads: 0,
             body: BodyReader::new(Framing::None),
         };
@@ -94,7 +97,8 @@ impl Http1Upstream {
                 Err(error) => return Err(self.closed(&error)),
             }
         };
-        let head = ReceivedHead::parse(&self.buffer.split_to(length).freeze());
+        self.received = self.buffer.split_to(length).freeze();
+        let head = ReceivedHead::parse(&self.received);
         let head = head.map_err(|error| Fault::Upstream(format!("invalid response head: {error}")))?;
         self.body = BodyReader::new(head.framing(self.is_head));
         self.head = Some(head);
@@ -121,6 +125,7 @@ impl Http1Upstream {
             reason: head.reason.as_deref(),
             headers: &head.headers,
             route: None,
+            received: &self.received,
         }
     }
 
@@ -143,6 +148,11 @@ impl Http1Upstream {
     /// Takes the trailers, once the body was read.
     pub(crate) fn take_trailers(&mut self) -> Option<HeaderMap> {
         self.body.take_trailers()
+    }
+
+    /// Returns the lines of the trailers as they were received.
+    pub(crate) fn received_trailers(&self) -> &[u8] {
+        self.body.received_trailers()
     }
 
     /// Makes the end of the exchange reset the connection.

@@ -112,6 +112,14 @@ impl Upstream {
         }
     }
 
+    /// Returns the lines of the trailers as an HTTP/1 endpoint has sent them, for the case of their names.
+    pub(crate) fn received_trailers(&self) -> &[u8] {
+        match self {
+            Self::H1(upstream) => upstream.received_trailers(),
+            Self::H2(_) => &[],
+        }
+    }
+
     /// Reads the rest of a response that nobody wants, so that the connection can be used again. Gives up if it is longer
     /// than [`MAX_DISCARDED`], at once if the response says so.
     pub(crate) async fn discard(mut self, limits: &Limits) -> Result<(), Fault> {

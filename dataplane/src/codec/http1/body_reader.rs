@@ -54,6 +54,11 @@ impl BodyReader {
         self.chunks.take_trailers()
     }
 
+    /// Returns the lines of the trailers as they were received.
+    pub(crate) fn received_trailers(&self) -> &[u8] {
+        self.chunks.received_trailers()
+    }
+
     /// Reads more of the body; `None` at its end. Cancel safe.
     pub(crate) async fn read(
         &mut self,

@@ -13,7 +13,14 @@ pub(crate) struct ChunkedDecoder {
     /// The size of the extensions and trailers so far.
     overhead: usize,
     /// The trailers so far, without those that could change the meaning of the message.
-    trailers: Option<Box<HeaderMap>>,
+    trailers: Option<Box<Trailers>>,
+}
+
+#[derive(Debug, Default)]
+struct Trailers {
+    fields: HeaderMap,
+    /// Their lines, for the case of their names.
+    received: Vec<u8>,
 }
 
 /// What comes next.
@@ -51,7 +58,13 @@ impl ChunkedDecoder {
 
     /// Takes the trailers of a body that was decoded.
     pub(crate) fn take_trailers(&mut self) -> Option<HeaderMap> {
-        self.trailers.take().map(|trailers| *trailers)
+        let fields = std::mem::take(&mut self.trailers.as_mut()?.fields);
+        Some(fields).filter(|fields| !fields.is_empty())
+    }
+
+    /// Returns the lines of the trailers as they were received.
+    pub(crate) fn received_trailers(&self) -> &[u8] {
+        self.trailers.as_ref().map_or(&[], |trailers| &trailers.received)
     }
 
     /// Takes what was read from the buffer, up to the next data. Returns `None` if there is none, or not yet, and fails with what
@@ -113,8 +126,10 @@ impl ChunkedDecoder {
         if let (Ok(name), Ok(value)) = parsed
             && is_trailer(&name)
         {
+            let trailers = self.trailers.get_or_insert_default();
             // A map that is full, after ten thousands of them, takes no more.
-            let _ = self.trailers.get_or_insert_default().try_append(name, value);
+            let _ = trailers.fields.try_append(name, value);
+            trailers.received.extend(line.iter().chain(b"\n"));
         }
         Ok((Part::Trailer, line.len()))
     }
@@ -141,7 +156,8 @@ fn parse_size(line: &[u8]) -> ParsedLine {
     let digits = line.iter().take_while(|byte| byte.is_ascii_hexdigit()).count();
     let (size, extension) = line.split_at(digits);
     let size = std::str::from_utf8(size).ok().and_then(|size| u64::from_str_radix(size, 16).ok());
-    let is_extension = extension.is_empty() || extension.trim_ascii_start().starts_with(b";");
+    // Some servers fill the line with spaces, since they write the size after the chunk.
+    let is_extension = matches!(extension.trim_ascii_start(), [] | [b';', ..]);
     let is_text = extension.iter().all(|byte| *byte == b'\t' || !byte.is_ascii_control());
     let next = match size {
         Some(0) => Part::Trailer,

@@ -1,13 +1,15 @@
 //! A request on an HTTP/1 connection from a client.
 
 use bytes::{Bytes, BytesMut};
-use http::Version;
+use http::{Version, header};
 
 use super::body_reader::{BodyReader, ReadError};
+use super::header_case;
 use crate::codec::RequestHeader;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::Fault;
 use crate::codec::headers::{ResponseHead, accepts_trailers, is_persistent};
+use crate::codec::transform::BodyTransform;
 use crate::net::Conn;
 
 /// A request on an HTTP/1 connection.
@@ -17,6 +19,8 @@ pub(crate) struct Http1Downstream {
     /// How the whole body is framed.
     pub(crate) framing: Framing,
     body: BodyReader,
+    /// What changes the body, if anything does.
+    pub(crate) transform: Option<Box<dyn BodyTransform>>,
     /// What was read and not taken yet. Behind the body, it is the next request.
     buffer: BytesMut,
     /// Whether the connection may carry another request after this one.
@@ -53,6 +57,7 @@ impl Http1Downstream {
             conn,
             framing,
             body: BodyReader::new(framing),
+            transform: None,
             pipelined: match framing {
                 Framing::None => !buffer.is_empty(),
                 Framing::Length(length) => buffer.len() as u64 > length,
@@ -89,9 +94,21 @@ impl Http1Downstream {
         })
     }
 
+    /// Has `write` put a head into the write buffer.
+    #[inline]
+    fn put_head(&self, head: &ResponseHead<'_>, write: impl FnOnce(&mut Vec<u8>)) {
+        self.conn.put(|out| {
+            let start = out.len();
+            write(out);
+            if header_case::of(&self.request).is_some() {
+                header_case::restore(&mut out[start..], head.received);
+            }
+        });
+    }
+
     /// Sends a 1xx response.
     pub(crate) async fn interim(&mut self, interim: &ResponseHead<'_>) -> Result<(), Fault> {
-        self.conn.put(|out| interim.write_http1(Framing::None, None, out));
+        self.put_head(interim, |out| interim.write_http1(Framing::None, None, out));
         self.conn.send().await.map_err(|_| Fault::ClientGone)
     }
 
@@ -100,7 +117,7 @@ impl Http1Downstream {
         self.response_started = true;
         self.keep_alive = false;
         self.until_close = true;
-        self.conn.put(|out| response.write_upgrade(out));
+        self.put_head(response, |out| response.write_upgrade(out));
         std::mem::take(&mut self.buffer)
     }
 
@@ -123,7 +140,14 @@ impl Http1Downstream {
         closing: bool,
     ) -> BodyWriter {
         let http10 = self.request.version == Version::HTTP_10;
-        let framing = response.framing(head_only, http10, ended);
+        let has_trailers = accepts_trailers(&self.request);
+        let framing = match response.framing(head_only, http10, ended) {
+            // Over HTTP/2, a response may have both a length and trailers. Here, only chunks are followed by trailers.
+            Framing::Length(_) if has_trailers && response.headers.contains_key(header::TRAILER) => {
+                Framing::Chunked
+            }
+            framing => framing,
+        };
         self.until_close = framing == Framing::UntilClose;
         // Unread bytes of the body would be parsed as the next request.
         if closing || self.until_close || !self.body.is_done() {
@@ -134,14 +158,9 @@ impl Http1Downstream {
             (true, true) => Some("keep-alive"),
             (true, false) => None,
         };
-        self.conn.put(|out| response.write_http1(framing, connection, out));
+        self.put_head(response, |out| response.write_http1(framing, connection, out));
         self.response_started = true;
         let is_last = !self.keep_alive && self.body.is_done();
-        BodyWriter::H1 {
-            conn: self.conn.clone(),
-            framing,
-            has_trailers: accepts_trailers(&self.request),
-            is_last,
-        }
+        BodyWriter::H1 { conn: self.conn.clone(), framing, has_trailers, is_last }
     }
 }

@@ -6,6 +6,7 @@
 use bytes::{Buf, BytesMut};
 use memchr::{memchr, memchr2};
 
+use super::header_case::ReceivedCase;
 use super::request_head;
 use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
@@ -26,6 +27,8 @@ pub(crate) struct HeadScanner {
     http10: bool,
     /// Whether the target is in absolute-form.
     absolute: bool,
+    /// Whether header names keep their case.
+    keeps_case: bool,
 }
 
 /// Reads a request head, and leaves what follows it in `buffer`. Returns it with the framing of the body.
@@ -35,8 +38,9 @@ pub(crate) async fn read_head(
     conn: &Conn,
     buffer: &mut BytesMut,
     limit: usize,
+    keeps_case: bool,
 ) -> Result<Option<(RequestHeader, Framing)>, Fault> {
-    let mut scanner = HeadScanner::default();
+    let mut scanner = HeadScanner { keeps_case, ..HeadScanner::default() };
     loop {
         if let Some(head) = scanner.take(buffer, limit)? {
             return Ok(Some(head));
@@ -62,7 +66,12 @@ impl HeadScanner {
             return Ok(None);
         }
         let length = if self.absolute { to_origin_form(buffer, self.line)? } else { self.line };
-        Ok(Some((request_head::parse(&buffer.split_to(length).freeze(), limit)?, self.framing())))
+        let bytes = buffer.split_to(length).freeze();
+        let mut request = request_head::parse(&bytes, limit)?;
+        if self.keeps_case {
+            request.extensions_mut().insert(ReceivedCase(bytes));
+        }
+        Ok(Some((request, self.framing())))
     }
 
     /// Checks the lines that are complete. Returns whether the head is.
@@ -107,7 +116,8 @@ impl HeadScanner {
         }
         self.absolute = is_absolute_form(target);
         match version {
-            b"HTTP/1.1" => {}
+            // RFC 9110 section 2.5: a higher minor version is processed as the highest one that the recipient implements.
+            [b'H', b'T', b'T', b'P', b'/', b'1', b'.', b'1'..=b'9'] => {}
             b"HTTP/1.0" => self.http10 = true,
             [b'H', b'T', b'T', b'P', b'/', b'0'..=b'9', b'.', b'0'..=b'9'] => return Err(Fault::Version),
             _ => return Err(Fault::Malformed("invalid request line")),

@@ -4,15 +4,13 @@ use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, Version};
 
 use super::head_scanner::{line_end, split_header};
-use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
+use crate::codec::{RequestHeader, raw_target};
 
 /// Maximum number of headers, unless heads may be larger than 64 KiB.
 const MAX_HEADERS: usize = 256;
 /// A larger limit on heads allows another header for each so many bytes.
 const BYTES_PER_HEADER: usize = 256;
-/// The longest target that a [`Uri`] holds, in bytes.
-const MAX_TARGET: usize = 65_534;
 /// The room that most requests need.
 const USUAL_HEADERS: usize = 12;
 
@@ -50,14 +48,12 @@ pub(crate) fn parse(bytes: &Bytes, limit: usize) -> Result<RequestHeader, Fault>
         let value = HeaderValue::from_maybe_shared(bytes.slice_ref(value)).map_err(|_| INVALID)?;
         parts.headers.append(name, value);
     }
-    if target.starts_with(b"/")
-        && let Ok(uri) = Uri::from_maybe_shared(bytes.slice_ref(target))
-    {
-        parts.uri = uri;
+    if target.starts_with(b"/") {
+        match Uri::from_maybe_shared(bytes.slice_ref(target)) {
+            Ok(uri) => parts.uri = uri,
+            Err(_) => raw_target::set(&mut parts, target)?,
+        }
         return Ok(parts.into());
-    }
-    if target.len() > MAX_TARGET {
-        return Err(Fault::HeadTooLarge);
     }
     // Only `*` is served of all others, but they are logged.
     let mut head = RequestHeader::from(parts);

@@ -8,6 +8,7 @@ use httparse::{ParserConfig, Status};
 use memchr::memchr_iter;
 
 use super::head_scanner::parse_length;
+use super::response_repair::repair;
 use crate::codec::body::Framing;
 use crate::codec::headers::{is_persistent, list};
 
@@ -46,7 +47,20 @@ impl ReceivedHead {
     /// Parses a whole head. Line ends may be a bare LF, as those of many CGI programs.
     ///
     /// Fails with what is wrong with it, and none of its content: cookies are for no log.
+    #[inline]
     pub(crate) fn parse(bytes: &Bytes) -> Result<Self, String> {
+        let mut parsed = Self::parse_strictly(bytes);
+        if parsed.is_err()
+            && let Some(repaired) = repair(bytes)
+            && let Ok(head) = Self::parse_strictly(&repaired)
+        {
+            // Such a server may have meant another end of the response, so nothing is read behind it.
+            parsed = Ok(Self { is_persistent: false, ..head });
+        }
+        parsed
+    }
+
+    fn parse_strictly(bytes: &Bytes) -> Result<Self, String> {
         let mut lines = [MaybeUninit::uninit(); MAX_HEADERS];
         let mut parsed = httparse::Response::new(&mut []);
         let outcome = ParserConfig::default()
@@ -90,6 +104,8 @@ impl ReceivedHead {
     fn add(&mut self, name: HeaderName, value: HeaderValue) -> Result<(), String> {
         match name {
             header::CONTENT_LENGTH => self.length = Some(content_length(&value, self.length)?),
+            // RFC 2616 had this name for no coding at all.
+            header::TRANSFER_ENCODING if value.as_bytes().eq_ignore_ascii_case(b"identity") => {}
             header::TRANSFER_ENCODING => {
                 if self.is_chunked || !value.as_bytes().eq_ignore_ascii_case(b"chunked") {
                     return Err("an unsupported transfer coding".into());
@@ -203,7 +219,7 @@ mod tests {
         ] {
             assert!(framing("1.1 200 OK", headers).is_err(), "{:?}", &headers[..headers.len().min(100)]);
         }
-        for status in ["2.0 200 OK", "1.1 99 Low", "1.1 OK", "1.1200 OK"] {
+        for status in ["0.9 200 OK", "1.1 2000 OK", "1.1 99 Low", "1.1 OK", "1.1200 OK"] {
             assert!(framing(status, "").is_err(), "{status}");
         }
     }

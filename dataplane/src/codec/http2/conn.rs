@@ -10,6 +10,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::body::OpenBodies;
 use super::frame_limit::{ClientFrames, DATA, FrameLimit, RST_STREAM};
+use super::raw_paths::PathReplacer;
 use crate::net::Conn;
 
 /// A connection on which h2 speaks HTTP/2. Nothing more is read once its peer has sent too many frames.
@@ -20,6 +21,8 @@ pub(crate) struct Http2Conn {
     received: FrameHeads,
     sent: FrameHeads,
     limit: FrameLimit,
+    /// `None` if the peer is an endpoint.
+    paths: Option<PathReplacer>,
     bodies: Arc<OpenBodies>,
     batch: Batch,
     withheld: Withheld,
@@ -70,7 +73,8 @@ impl Http2Conn {
         let received = FrameHeads { skip: PREFACE_LENGTH, ..FrameHeads::default() };
         let limit = FrameLimit::new(false).for_streams(streams);
         let frames = Arc::clone(limit.shared());
-        (Self::new(conn, received, FrameHeads::default(), limit), frames)
+        let paths = Some(PathReplacer::new(PREFACE_LENGTH as usize, Arc::clone(&frames.paths)));
+        (Self { paths, ..Self::new(conn, received, FrameHeads::default(), limit) }, frames)
     }
 
     /// Wraps a connection to an endpoint. It fails when the endpoint has sent too many frames.
@@ -81,7 +85,17 @@ impl Http2Conn {
 
     fn new(conn: Conn, received: FrameHeads, sent: FrameHeads, limit: FrameLimit) -> Self {
         let (bodies, batch) = Default::default();
-        Self { conn, received, sent, limit, bodies, batch, withheld: Withheld::Nothing, is_broken: false }
+        Self {
+            conn,
+            received,
+            sent,
+            limit,
+            paths: None,
+            bodies,
+            batch,
+            withheld: Withheld::Nothing,
+            is_broken: false,
+        }
     }
 
     /// Returns the bodies that the connection is receiving.
@@ -106,7 +120,7 @@ impl Http2Conn {
     fn poll_frames(&mut self, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let before = buffer.filled().len();
         if let Withheld::Nothing = self.withheld {
-            ready!(Pin::new(&mut self.conn).poll_read(cx, buffer))?;
+            ready!(self.poll_bytes(cx, buffer))?;
             self.count_received(&mut buffer.filled_mut()[before..]);
             if let Withheld::Nothing = self.withheld {
                 return Poll::Ready(Ok(()));
@@ -123,13 +137,20 @@ impl Http2Conn {
         }
         let mut byte = [0];
         let mut next = ReadBuf::new(&mut byte);
-        ready!(Pin::new(&mut self.conn).poll_read(cx, &mut next))?;
+        ready!(self.poll_bytes(cx, &mut next))?;
         if let &[flags] = next.filled() {
             self.count_received(&mut [flags]);
             buffer.put_slice(&[type_of_empty_data(flags)]);
             self.withheld = Withheld::Flags(flags);
         }
         Poll::Ready(Ok(()))
+    }
+
+    fn poll_bytes(&mut self, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+        match &mut self.paths {
+            Some(paths) => paths.poll_read(Pin::new(&mut self.conn), cx, buffer),
+            None => Pin::new(&mut self.conn).poll_read(cx, buffer),
+        }
     }
 
     /// Counts the frames that begin in `bytes`, and changes the type of empty DATA frames.

@@ -15,11 +15,14 @@ use crate::codec::RequestHeader;
 use crate::codec::body::BodyWriter;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
+use crate::codec::transform::BodyTransform;
 
 /// A request whose head was read, and the way to respond to it.
 pub(crate) struct Http2Downstream {
     pub(crate) request: RequestHeader,
     pub(crate) has_body: bool,
+    /// What changes the body, if anything does.
+    pub(crate) transform: Option<Box<dyn BodyTransform>>,
     pub(crate) response_started: bool,
     /// Whether the head was all of the response.
     ended: bool,
@@ -49,13 +52,15 @@ impl Http2Downstream {
             let _ = response.send_response(refusal, true);
             return None;
         }
-        let (head, body) = request.into_parts();
+        let (mut head, body) = request.into_parts();
+        head.headers.values_mut().for_each(trim);
         let body = ReceivedBody::new(body, bodies);
         let has_body =
             !body.is_done() && head.headers.get(header::CONTENT_LENGTH).is_none_or(|length| length != "0");
         Some(Self {
             request: head.into(),
             has_body,
+            transform: None,
             response_started: false,
             ended: false,
             body,
@@ -116,11 +121,23 @@ impl Http2Downstream {
     }
 }
 
+/// Removes whitespace around a value, which RFC 9113 section 8.2.1 forbids. An HTTP/1 backend would not see it, and so would read
+/// another value than rules and filters.
+fn trim(value: &mut HeaderValue) {
+    if matches!(value.as_bytes(), [b' ' | b'\t', ..] | [.., b' ' | b'\t'])
+        && let Ok(trimmed) = HeaderValue::from_bytes(value.as_bytes().trim_ascii())
+    {
+        *value = trimmed;
+    }
+}
+
 fn has_one_host<B>(request: &Request<B>) -> bool {
     let mut hosts = request.headers().get_all(header::HOST).iter();
     match (request.uri().authority(), hosts.next(), hosts.next()) {
         (_, _, Some(_)) | (None, None, _) => false,
-        (Some(authority), Some(host), _) => host == authority.as_str(),
+        (Some(authority), Some(host), _) => {
+            host.as_bytes().eq_ignore_ascii_case(authority.as_str().as_bytes())
+        }
         _ => true,
     }
 }

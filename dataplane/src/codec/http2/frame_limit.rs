@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 use std::task::Poll;
 
+use super::raw_paths::ReplacedPaths;
 use crate::net::AbuseLimit;
 
 /// What the peer of an HTTP/2 connection may still send.
@@ -27,6 +28,8 @@ pub(crate) struct ClientFrames {
     /// The accepted requests that the limit does not know of yet.
     requests: AtomicU32,
     is_used_up: AtomicBool,
+    /// The paths that h2 has got placeholders for.
+    pub(crate) paths: Arc<ReplacedPaths>,
     has_resets: AtomicBool,
 }
 

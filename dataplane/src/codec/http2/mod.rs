@@ -5,7 +5,9 @@ pub(crate) mod client;
 pub(crate) mod conn;
 pub(crate) mod downstream;
 pub(crate) mod frame_limit;
+mod hpack;
 mod pingora_stream;
+pub(crate) mod raw_paths;
 pub(crate) mod server;
 pub(crate) mod upstream;
 

@@ -19,6 +19,7 @@ use super::{FilteredRequest, names, query};
 use crate::codec::RequestHeader;
 use crate::codec::identity::{Identity, url_encoded_pem};
 use crate::codec::local_reply::LocalReply;
+use crate::codec::raw_target;
 use crate::codec::sanitize::remove_header;
 use crate::filters::callout::{Callout, CalloutResponse};
 use crate::filters::header_modifier::is_changeable;
@@ -81,9 +82,11 @@ impl GrpcService {
     fn http_request(&self, request: &FilteredRequest<'_>, body: Bytes) -> HttpRequest {
         let head = &*request.head;
         let size = size(head, &body);
+        let path = raw_target::as_sent_text(head, request.rewrites.path_and_query(head));
         let mut headers = self.headers(&head.headers, request.identity());
         // Policies that were written for Envoy read these, and one that denies some paths allows all of them if `:path` is missing.
-        headers.extend(pseudo_headers(request).map(|(name, value)| (name.to_owned(), value.to_owned())));
+        headers
+            .extend(pseudo_headers(request, &path).map(|(name, value)| (name.to_owned(), value.to_owned())));
         if !body.is_empty() && self.gets(&PARTIAL_BODY) {
             headers.insert(PARTIAL_BODY.to_string(), "false".into());
         }
@@ -97,7 +100,7 @@ impl GrpcService {
             id: id.map_or_else(|| fastrand::u64(..).to_string(), str::to_owned),
             method: head.method.to_string(),
             headers,
-            path: request.rewrites.path_and_query(head).to_owned(),
+            path,
             host: request.rewrites.host(head).to_owned(),
             scheme: request.scheme.as_str().to_owned(),
             size,
@@ -133,12 +136,12 @@ impl GrpcService {
 }
 
 /// Returns the pseudo-headers of a request, as the backend will get it.
-fn pseudo_headers<'a>(request: &'a FilteredRequest<'_>) -> [(&'static str, &'a str); 4] {
+fn pseudo_headers<'a>(request: &'a FilteredRequest<'_>, path: &'a str) -> [(&'static str, &'a str); 4] {
     let head = &*request.head;
     [
         (":authority", request.rewrites.host(head)),
         (":method", head.method.as_str()),
-        (":path", request.rewrites.path_and_query(head)),
+        (":path", path),
         (":scheme", request.scheme.as_str()),
     ]
 }
@@ -205,7 +208,8 @@ fn message(response: &CalloutResponse) -> Result<CheckResponse, String> {
 
 fn allow(id: usize, allowed: OkHttpResponse, request: &mut FilteredRequest<'_>) -> Result<(), String> {
     // Some services return all headers that they got. A pseudo-header with the value that it has asks for no change.
-    let present = pseudo_headers(request);
+    let path = raw_target::as_sent_text(request.head, request.rewrites.path_and_query(request.head));
+    let present = pseudo_headers(request, &path);
     let is_change = |option: &HeaderValueOption| {
         option.header.as_ref().is_none_or(|it| !present.contains(&(it.key.as_str(), it.value.as_str())))
     };

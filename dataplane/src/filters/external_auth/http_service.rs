@@ -60,6 +60,8 @@ impl HttpService {
         let mut head = RequestHeader::build(from.method.clone(), b"/", None).expect("a valid target");
         // Over HTTP/2, the client may have split its cookies.
         head.set_version(from.version);
+        // They say how the client has spelled the request.
+        head.extensions_mut().clone_from(&from.extensions);
         let own = request.identity().into_iter().flat_map(Identity::headers).map(|(name, _)| name);
         for name in self.request_headers.iter().chain(own.filter(|name| !self.request_headers.contains(name)))
         {

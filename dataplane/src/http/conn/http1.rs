@@ -13,7 +13,7 @@ use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
 use crate::codec::http1::downstream::{AfterResponse, Http1Downstream};
-use crate::codec::http1::head_scanner;
+use crate::codec::http1::{head_scanner, header_case};
 use crate::codec::local_reply;
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::serve;
@@ -156,6 +156,7 @@ async fn read_request(
     waited: Duration,
 ) -> Result<Option<Downstream>, Fault> {
     let limits = context.limits();
+    let keeps_case = context.shared.settings.preserve_header_case;
     let late = async {
         // Only a head that does not arrive at once needs a timer.
         let left = limits.head_time.saturating_sub(waited);
@@ -164,7 +165,7 @@ async fn read_request(
     };
     let head = tokio::select! {
         biased;
-        head = head_scanner::read_head(conn, &mut next, limits.head_bytes as usize) => head?,
+        head = head_scanner::read_head(conn, &mut next, limits.head_bytes as usize, keeps_case) => head?,
         _ = late => return Err(Fault::ClientTooSlow),
     };
     Ok(head.map(|(request, framing)| {
@@ -180,7 +181,11 @@ async fn reject(conn: &Conn, fault: &Fault, context: &ConnectionContext) {
     let response = ResponseHead::new(status, &headers);
     let framing = response.framing(false, false, false);
     conn.put(|out| {
+        let start = out.len();
         response.write_http1(framing, Some("close"), out);
+        if context.shared.settings.preserve_header_case {
+            header_case::restore(&mut out[start..], &[]);
+        }
         out.extend_from_slice(&body);
     });
     linger(conn).await;

@@ -99,13 +99,14 @@ async fn accept_streams(
                 continue;
             }
         };
-        let (request, response) = match accepted {
+        let (mut request, response) = match accepted {
             Some(Ok(stream)) => stream,
             Some(Err(error)) if is_rapid_reset(&error) => {
                 return context.refused("resets");
             }
             Some(Err(_)) | None => return,
         };
+        frames.paths.restore(&mut request);
         let Some(mut stream) = Http2Downstream::accept(request, response, bodies) else {
             malformed += 1;
             if malformed == MAX_MALFORMED {

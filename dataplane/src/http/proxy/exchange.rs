@@ -2,12 +2,14 @@
 
 use std::future::poll_fn;
 use std::net::SocketAddr;
-use std::pin::pin;
-use std::task::Poll;
+use std::pin::{Pin, pin};
+use std::task::{Context, Poll};
 
+use bytes::Bytes;
 use http::{HeaderMap, StatusCode};
 use postern_config::Timeouts;
 
+use super::transformed::TransformedBody;
 use super::tunnel;
 use super::upload::Upload;
 use crate::backend::persistence::Session;
@@ -17,6 +19,7 @@ use crate::codec::deadlines::{Deadlines, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
+use crate::codec::transform::Transforms;
 use crate::filters::PassedFilters;
 use crate::http::context::ConnectionContext;
 use crate::settings::Limits;
@@ -52,6 +55,8 @@ pub(super) struct ResponseProgress {
     pub(super) is_grpc: bool,
     /// Its status, once it is known.
     pub(super) grpc_status: Option<u8>,
+    /// Whether the body has ended with a report of the fault that broke it off, so that it must not be aborted.
+    pub(super) has_reported_fault: bool,
 }
 
 impl ResponseProgress {
@@ -127,10 +132,12 @@ async fn copy_response(
     progress: &mut ResponseProgress,
 ) -> Result<(), Fault> {
     let ended = upstream.is_done()?;
-    let mut writer = write_head(downstream, &upstream.head(), ended, options)?;
+    let mut transforms = Transforms::default();
+    let mut writer = write_head(downstream, &upstream.head(), ended, options, &mut transforms)?;
     progress.status = Some(upstream.head().status);
     progress.read_grpc_status(upstream.head().headers);
-    let mut response = pin!(copy_response_body(upstream, &mut writer, deadlines, progress));
+    let mut response =
+        pin!(copy_response_body(upstream, &mut writer, transforms, options, deadlines, progress));
     while !upload.is_sent() {
         tokio::select! {
             biased;
@@ -165,11 +172,12 @@ async fn read_response_head(
 }
 
 impl ResponseOptions<'_> {
-    /// Returns the endpoint's headers as the client gets them, or `None` if they stay as they are.
-    pub(super) fn changed(&self, headers: &HeaderMap) -> Option<HeaderMap> {
-        let mut changed = None;
+    /// Returns the endpoint's headers as the client gets them, or `None` if they stay as they are. Sets `transforms` if filters
+    /// change the body.
+    pub(super) fn changed(&self, head: &ResponseHead<'_>, transforms: &mut Transforms) -> Option<HeaderMap> {
+        let (headers, mut changed) = (head.headers, None);
         if self.filters.change_responses() || self.filters.identity().is_some_and(|it| it.changes(headers)) {
-            self.filters.response(changed.insert(headers.clone()), false);
+            *transforms = self.filters.response(head.status, changed.insert(headers.clone()), false);
         }
         // After the filters: a header modifier cannot end the session.
         if let Some((session, endpoint)) = self.session {
@@ -184,9 +192,12 @@ fn write_head(
     head: &ResponseHead<'_>,
     ended: bool,
     options: &ResponseOptions<'_>,
+    transforms: &mut Transforms,
 ) -> Result<BodyWriter, Fault> {
     let closing = options.connection.should_close();
-    let changed = options.changed(head.headers);
+    let changed = options.changed(head, transforms);
+    // A transform may make something of an empty body.
+    let ended = ended && transforms.is_empty();
     let headers = changed.as_ref().unwrap_or(head.headers);
     downstream.respond(&ResponseHead { route: options.route, headers, ..*head }, ended, closing)
 }
@@ -195,9 +206,16 @@ fn write_head(
 async fn copy_response_body(
     upstream: &mut Upstream,
     writer: &mut BodyWriter,
+    transforms: Transforms,
+    options: &ResponseOptions<'_>,
     deadlines: &Deadlines,
     progress: &mut ResponseProgress,
 ) -> Result<(), Fault> {
+    if !transforms.is_empty() {
+        // Boxed: few responses have transforms, and this future would enlarge that of every request.
+        return Box::pin(TransformedBody { transforms, writer, options, deadlines, progress }.copy(upstream))
+            .await;
+    }
     let trailers = loop {
         // Checked before flushing, so that the last chunk and the end of the body leave in one write.
         if writer.is_complete() || upstream.is_done()? {
@@ -209,17 +227,7 @@ async fn copy_response_body(
         }
         let chunk = {
             let mut read = pin!(upstream.read_body());
-            poll_fn(|cx| {
-                if let Poll::Ready(chunk) = read.as_mut().poll(cx) {
-                    return Poll::Ready(chunk);
-                }
-                match writer.poll_flush(cx) {
-                    Poll::Ready(Err(_)) => return Poll::Ready(Err(Fault::ClientGone)),
-                    Poll::Ready(Ok(())) | Poll::Pending => {}
-                }
-                writer.poll_closed(cx).map(|()| Err(Fault::ClientGone))
-            })
-            .await?
+            poll_fn(|cx| poll_chunk(read.as_mut(), writer, cx)).await?
         };
         deadlines.record_activity();
         match chunk {
@@ -233,11 +241,45 @@ async fn copy_response_body(
     if let Some(trailers) = &trailers {
         progress.read_grpc_status(trailers);
     }
-    writer.finish(trailers).map_err(|_| Fault::Upstream("less than announced".into()))?;
+    finish_body(writer, trailers, upstream, options)?;
     flush_to_client(writer, deadlines).await
 }
 
-async fn flush_to_client(writer: &mut BodyWriter, deadlines: &Deadlines) -> Result<(), Fault> {
+/// Ends the response body, with the endpoint's trailers if there are any.
+#[inline]
+pub(super) fn finish_body(
+    writer: &mut BodyWriter,
+    trailers: Option<HeaderMap>,
+    upstream: &Upstream,
+    options: &ResponseOptions<'_>,
+) -> Result<(), Fault> {
+    let finished = match trailers {
+        Some(trailers) if options.connection.shared.settings.preserve_header_case => {
+            writer.finish_with_case(trailers, upstream.received_trailers())
+        }
+        trailers => writer.finish(trailers),
+    };
+    finished.map_err(|_| Fault::Upstream("less than announced".into()))
+}
+
+/// Polls for the next chunk of the endpoint. While there is none, sends what is buffered, and fails if the client leaves.
+#[inline]
+pub(super) fn poll_chunk(
+    read: Pin<&mut impl Future<Output = Result<Option<Bytes>, Fault>>>,
+    writer: &mut BodyWriter,
+    cx: &mut Context<'_>,
+) -> Poll<Result<Option<Bytes>, Fault>> {
+    if let Poll::Ready(chunk) = read.poll(cx) {
+        return Poll::Ready(chunk);
+    }
+    match writer.poll_flush(cx) {
+        Poll::Ready(Err(_)) => return Poll::Ready(Err(Fault::ClientGone)),
+        Poll::Ready(Ok(())) | Poll::Pending => {}
+    }
+    writer.poll_closed(cx).map(|()| Err(Fault::ClientGone))
+}
+
+pub(super) async fn flush_to_client(writer: &mut BodyWriter, deadlines: &Deadlines) -> Result<(), Fault> {
     deadlines.set_awaits_reader(true);
     let flushed = writer.flush(deadlines).await;
     deadlines.set_awaits_reader(false);

@@ -167,6 +167,14 @@ impl KeptBody {
         }
     }
 
+    /// Returns the body if it was read for a filter. It may be replaced by one that is no larger.
+    pub(super) fn whole(&mut self) -> Option<&mut Bytes> {
+        match &mut self.content {
+            Content::Whole(body) => Some(body),
+            _ => None,
+        }
+    }
+
     /// Returns whether [`Self::replay`] has anything to return.
     pub(super) fn is_replayable(&self) -> bool {
         matches!(self.content, Content::Beginning(_) | Content::Whole(_))

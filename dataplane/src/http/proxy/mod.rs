@@ -4,12 +4,14 @@
 //! [`crate::backend::upstream::Upstream`].
 
 mod exchange;
+mod grpc_web;
 mod kept_body;
 mod listener_filters;
 mod mirror;
 mod record;
 mod retry;
 mod rule_filters;
+mod transformed;
 mod tunnel;
 mod upload;
 mod upstream_call;
@@ -21,7 +23,7 @@ use std::sync::Arc;
 
 use http::Extensions;
 use postern_config::routing;
-use postern_config::{AppProtocol, Timeouts};
+use postern_config::{AppProtocol, RouteKind, Timeouts};
 use tokio::time::{Instant, Sleep};
 
 use self::exchange::ResponseOptions;
@@ -35,7 +37,7 @@ use crate::codec::downstream::Downstream;
 use crate::codec::fault::{Fault, invalid};
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
-use crate::codec::{RequestHeader, sanitize};
+use crate::codec::{RequestHeader, max_forwards, sanitize};
 use crate::filters::{FilteredRequest, PassedFilters};
 use crate::net::Step;
 use crate::state::{self, Action, Behavior, NoListener, State};
@@ -62,6 +64,8 @@ struct MatchedRoute {
     rewrites: Rewrites,
     /// How many bytes of the path follow the matched prefix.
     after_prefix: Option<usize>,
+    /// Whether gRPC-Web is translated for it.
+    takes_grpc_web: bool,
 }
 
 /// Serves a request whose head was read, from routing to the access log.
@@ -191,6 +195,8 @@ fn select(
         listener: Arc::clone(listener.name()),
         action: Arc::clone(selected.action),
         after_prefix: selected.candidate.after_prefix(path).map(str::len),
+        takes_grpc_web: context.shared.settings.grpc_web
+            && selected.candidate.route().kind == RouteKind::Grpc,
         rewrites,
     })
 }
@@ -229,6 +235,13 @@ async fn forward<'a>(
     let (headers, scheme) = (&downstream.request().headers, context.inbound.scheme());
     let session = backend_ref.and_then(|chosen| state.session(chosen, headers, scheme));
     filters.rule = Some(&rule.filters);
+    if matched.takes_grpc_web
+        && let Some(reply) = grpc_web::translate(downstream, filters, record)?
+    {
+        return Ok(Some(reply));
+    }
+    // Counted before mirrors copy the request, and answered after the filters that guard the rule.
+    let ends_here = max_forwards::count(downstream.request_mut());
     let waits = rule.filters.wait() || backend_ref.is_some_and(|chosen| chosen.filters.wait());
     let state = if waits { without_slot(state) } else { state };
     let PassedFilters { backend_ref: passed, extensions, .. } = &mut *filters;
@@ -249,13 +262,17 @@ async fn forward<'a>(
         ControlFlow::Continue(filtered) => filtered,
         ControlFlow::Break(reply) => return Ok(Some(reply)),
     };
+    if ends_here {
+        return Ok(Some(max_forwards::reply(downstream.request())));
+    }
     let backend_index = match &backend_ref.target {
         state::Target::Backend(index) => *index,
         state::Target::Invalid(fault) => return Err(invalid(Fault::InvalidBackend, fault)),
     };
     let backend = Arc::clone(state.backend(backend_index));
+    let is_call = downstream.is_grpc_call() || filters.grpc_web.is_some();
     if !mirrors.is_empty() {
-        let idle = mirror::idle_timeout(context.limits(), &rule.timeouts, downstream.is_grpc_call());
+        let idle = mirror::idle_timeout(context.limits(), &rule.timeouts, is_call);
         record.upload.copy_to(mirror::start(
             mirrors,
             downstream.framing(),
@@ -266,7 +283,7 @@ async fn forward<'a>(
         ));
     }
     deadlines.set_backend_idle(context.limits(), &rule.timeouts);
-    if backend_ref.protocol == AppProtocol::H2c && downstream.is_grpc_call() {
+    if backend_ref.protocol == AppProtocol::H2c && is_call {
         deadlines.set_idle(Instant::now(), IdleTimeout::of_grpc_call(context.limits(), &rule.timeouts));
     }
     // A tunnel may live for hours and must not keep a whole configuration alive.
@@ -313,12 +330,19 @@ async fn conclude(
             record.reason = reply.reason;
             reply
         }
-        Err(fault) => {
+        Err(mut fault) => {
+            if let Some(call) = &filters.grpc_web {
+                fault = call.interpret(fault);
+            }
             tracing::debug!(reason = fault.reason(), cause = fault.cause(), "request failed");
             record.reason = Some(fault.reason());
             record.is_abandoned = matches!(fault, Fault::ClientGone);
+            if record.progress.has_reported_fault {
+                return;
+            }
             let (status, code) = match fault {
-                Fault::Reset(code) if downstream.is_grpc_call() => {
+                // A browser tells its scripts nothing about a reset.
+                Fault::Reset(code) if downstream.is_grpc_call() && filters.grpc_web.is_none() => {
                     // Servers end calls like this when their deadline is over, which only the client can tell from a cancellation.
                     record.progress.grpc_status = Some(fault.grpc_status());
                     (None, code)
@@ -337,7 +361,9 @@ async fn conclude(
         }
     };
     record.progress.read_grpc_status(&reply.headers);
-    filters.response(&mut reply.headers, reply.is_fault);
+    let mut transforms = filters.response(reply.status, &mut reply.headers, reply.is_fault);
+    // Of a body that a transform cannot read, the client gets nothing.
+    reply.body = transforms.whole(reply.body).unwrap_or_default();
     record.status = reply.send(downstream, label).await;
 }
 

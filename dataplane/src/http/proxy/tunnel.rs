@@ -12,6 +12,7 @@ use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
+use crate::codec::transform::Transforms;
 use crate::codec::upgrade;
 use crate::net::{Cause, Conn, Relay};
 
@@ -42,13 +43,16 @@ pub(super) async fn run(
             () = endpoint.closed() => return Err(Fault::Upstream("closed while the request was sent".into())),
         }
     }
-    let mut changed = options.changed(head.headers);
+    let mut changed = options.changed(&head, &mut Transforms::default());
     if let (Some(changed), Some(protocol)) = (&mut changed, head.headers.get(header::UPGRADE)) {
         // A filter may hide which protocols a backend offers, but not which one follows.
         changed.insert(header::UPGRADE, protocol.clone());
     }
-    let ahead = downstream
-        .switch_protocols(&ResponseHead { headers: changed.as_ref().unwrap_or(head.headers), ..head });
+    let ahead = downstream.switch_protocols(&ResponseHead {
+        headers: changed.as_ref().unwrap_or(head.headers),
+        route: options.route,
+        ..head
+    });
     endpoint.put(|out| out.extend_from_slice(&ahead));
     upload.bytes += ahead.len() as u64;
     client.put(|out| out.extend_from_slice(&begun));

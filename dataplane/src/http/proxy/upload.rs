@@ -69,6 +69,11 @@ impl Upload {
         }
     }
 
+    /// Returns all of the body if it was read ahead. Endpoints and mirrors get what the caller leaves there.
+    pub(super) fn body_read_ahead(&mut self) -> Option<&mut Bytes> {
+        self.kept.as_mut()?.whole()
+    }
+
     /// Sends copies of the body to mirrors.
     pub(super) fn copy_to(&mut self, mirrors: Vec<MirrorBody>) {
         if !self.is_read {

@@ -15,7 +15,7 @@ use super::propagation::TraceHeaders;
 use super::queue::SpanQueue;
 use super::span::Span;
 use super::{Trace, Tracer};
-use crate::telemetry::grpc::{is_grpc, status_name};
+use crate::telemetry::grpc::{is_grpc, is_grpc_web, status_name};
 use crate::telemetry::metrics::{method, version};
 use crate::telemetry::report::Report;
 
@@ -36,6 +36,8 @@ pub(crate) struct ClientSpan(Option<Attempt>);
 struct Attempt {
     span: Box<Span>,
     is_grpc: bool,
+    /// Whether the call may have a status that the gateway does not see.
+    is_grpc_web: bool,
 }
 
 /// Where a request to a backend goes.
@@ -111,7 +113,7 @@ impl RequestTrace {
         let attempt = span.map(|mut span| {
             let path_and_query = path_and_query.unwrap_or(request.uri.path());
             describe_target(&mut span, request, path_and_query, callee);
-            Attempt { span, is_grpc: is_grpc(&request.headers) }
+            Attempt { span, is_grpc: is_grpc(&request.headers), is_grpc_web: is_grpc_web(&request.headers) }
         });
         (ClientSpan(attempt), Some(headers))
     }
@@ -125,8 +127,13 @@ impl RequestTrace {
             if report.rule.is_some() {
                 describe_call(&mut span, report.path);
             }
-            span.text("rpc.response.status_code", status);
-            SERVER_ERRORS.contains(&status).then(|| status.to_owned())
+            if grpc_status.is_none() && is_grpc_web(report.headers) {
+                span.number("http.response.status_code", report.status);
+                (report.status >= 500).then(|| report.status.to_string())
+            } else {
+                span.text("rpc.response.status_code", status);
+                SERVER_ERRORS.contains(&status).then(|| status.to_owned())
+            }
         } else {
             describe_method(&mut span, report.method);
             span.text("url.scheme", report.inbound.scheme().as_str());
@@ -178,7 +185,10 @@ impl ClientSpan {
 
     /// Records the status of a gRPC call. Does nothing for other requests.
     pub(crate) fn grpc_answered(&mut self, status: Option<u8>) {
-        let Some(Attempt { span, is_grpc: true }) = &mut self.0 else { return };
+        let Some(Attempt { span, is_grpc: true, is_grpc_web }) = &mut self.0 else { return };
+        if *is_grpc_web && status.is_none() {
+            return;
+        }
         let status = status_name(status);
         span.text("rpc.response.status_code", status);
         if status != "OK" {

@@ -48,7 +48,8 @@ fn malformed_request_does_not_affect_other_streams() {
         ("no path", request(&[]), 0),
         ("no path, and Host for the authority", [&[GET, HTTP], &*literal(Err("host"), b"a")].concat(), 0x8c),
         ("a space in the path", request(&[&path(b"/a b")]), 0),
-        ("UTF-8 in the path", request(&[&path("/caf\u{e9}".as_bytes())]), 0x8c),
+        ("a space beside raw bytes in the path", request(&[&path(b"/?\xe9 b")]), 0x8c),
+        ("a query in place of the path", request(&[&path(b"?0-")]), 0x8c),
     ] {
         let (gateway, _backend) = gateway_with(|mut peer| {
             while let Some(received) = peer.request() {

@@ -7,7 +7,7 @@ mod grpc;
 mod http1;
 mod http2;
 mod http2_floods;
-mod http2_frames;
+pub mod http2_frames;
 mod listener_filters;
 mod responses;
 mod retry;

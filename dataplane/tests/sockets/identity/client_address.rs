@@ -149,7 +149,8 @@ fn forwarded_client_reaches_services_mirrors_spans_and_the_log() {
 fn bytes_beyond_ascii_do_not_remove_the_addresses_that_proxies_appended() {
     let world = world(ClientAddress::Connection, PROXIES);
     assert_eq!(world.get("/plain", "X-Forwarded-For: é, 203.0.113.7\r\n").status, 200);
-    assert_eq!(world.forwarded("x-forwarded-for"), ["é, 203.0.113.7, 127.0.0.1"]);
+    // The backend reads each byte as one character.
+    assert_eq!(world.forwarded("x-forwarded-for"), ["\u{c3}\u{a9}, 203.0.113.7, 127.0.0.1"]);
 }
 
 #[test]

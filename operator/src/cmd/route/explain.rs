@@ -86,6 +86,7 @@ fn preview(filters: &[Filter], winner: &Candidate<()>, request: &ExplainRequest)
     let Some(head) = request.head() else { return Preview::default() };
     let request = PreviewRequest {
         head: &head,
+        target: &request.target(),
         scheme: request.scheme,
         port: request.port,
         after_prefix: winner.after_prefix(&request.path).map(str::len),

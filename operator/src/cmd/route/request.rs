@@ -4,10 +4,9 @@ use std::net::IpAddr;
 use std::str::FromStr;
 
 use http::request::Parts;
-use http::uri::PathAndQuery;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, header};
 use postern_config::Scheme;
-use postern_config::routing::{self, Request, path};
+use postern_config::routing::{self, Request};
 
 use crate::input::authority;
 
@@ -56,10 +55,18 @@ impl FromStr for Header {
 impl ExplainRequest {
     /// Parses the URL. Fails with a message if no client of a Gateway could ask for it.
     pub fn new(method: Method, url: &str, headers: &[Header]) -> Result<Self, String> {
-        if !url.contains("://") {
+        let Some((_, rest)) = url.split_once("://") else {
             return Err(format!("`{url}` has no scheme: use http://HOST[:PORT]/PATH"));
-        }
-        let uri: Uri = url.parse().map_err(|error| format!("`{url}` is not a valid URL: {error}"))?;
+        };
+        // Requests may have characters in path and query that a `Uri` does not take.
+        let target = &rest[rest.find(['/', '?', '#']).unwrap_or(rest.len())..];
+        let origin = &url[..url.len() - target.len()];
+        let target = target.split('#').next().unwrap_or_default();
+        let target = if target.starts_with('/') { target.to_owned() } else { format!("/{target}") };
+        let path = postern_dataplane::normalized_path(&target).ok_or_else(|| {
+            format!("`{url}` is not a valid URL: percent-encode its spaces and control characters, and keep it below 64 KiB")
+        })?;
+        let uri: Uri = origin.parse().map_err(|error| format!("`{url}` is not a valid URL: {error}"))?;
         let scheme = match uri.scheme_str() {
             Some("http") => Scheme::Http,
             Some("https") => Scheme::Https,
@@ -74,7 +81,6 @@ impl ExplainRequest {
         let headers =
             HeaderMap::from_iter(headers.iter().map(|Header(name, value)| (name.clone(), value.clone())));
         let named = headers.get(header::HOST).and_then(|host| host.to_str().ok());
-        let target = uri.path_and_query().cloned().unwrap_or(PathAndQuery::from_static("/"));
         Ok(Self {
             url: url.replacen(&user, "", 1),
             method,
@@ -84,19 +90,23 @@ impl ExplainRequest {
             authority: named
                 .map_or_else(|| port.map_or(host.into(), |port| format!("{host}:{port}")), Into::into),
             server_name: if is_address { String::new() } else { url_host },
-            path: path::normalize(target.path()).into_owned(),
-            query: target.query().map(str::to_owned),
+            path,
+            query: target.split_once('?').map(|(_, query)| query.to_owned()),
             headers,
         })
     }
 
-    /// Builds the request head that the client sends.
-    pub fn head(&self) -> Option<Parts> {
-        let target = match &self.query {
+    /// Returns path and query, as a backend gets them unless a filter changes them.
+    pub fn target(&self) -> String {
+        match &self.query {
             Some(query) => format!("{}?{query}", self.path),
             None => self.path.clone(),
-        };
-        let mut request = http::Request::builder().method(self.method.clone()).uri(target).body(()).ok()?;
+        }
+    }
+
+    /// Builds the method and the headers that the client sends.
+    pub fn head(&self) -> Option<Parts> {
+        let mut request = http::Request::builder().method(self.method.clone()).body(()).ok()?;
         *request.headers_mut() = self.headers.clone();
         request.headers_mut().insert(header::HOST, HeaderValue::from_str(&self.authority).ok()?);
         Some(request.into_parts().0)
@@ -154,6 +164,18 @@ mod tests {
         let asked = asked("https://10.0.0.1/a/../b?x=1", &["Host: App.shop.test:443"]).expect("a request");
         assert_eq!((asked.host.as_str(), asked.server_name.as_str()), ("app.shop.test", ""));
         assert_eq!((asked.path.as_str(), asked.query.as_deref()), ("/b", Some("x=1")));
+    }
+
+    #[test]
+    fn raw_characters_are_encoded_in_the_path_and_kept_in_the_query() {
+        for (url, target) in [
+            ("http://a/café/<b>?q=up{job=\"é\"}<1#top", "/caf%C3%A9/%3Cb%3E?q=up{job=\"é\"}<1"),
+            ("http://a?q=\"/\"", "/?q=\"/\""),
+            ("http://a#top", "/"),
+        ] {
+            assert_eq!(asked(url, &[]).map(|asked| asked.target()).as_deref(), Ok(target));
+        }
+        assert!(asked("http://a/?b c", &[]).expect_err("a space").contains("percent-encode"));
     }
 
     #[test]

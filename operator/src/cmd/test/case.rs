@@ -107,7 +107,7 @@ fn found(request: &ExplainRequest, explained: &Explained) -> [Vec<String>; 6] {
     let is_forwarded = explained.is_served && explained.answer.is_none();
     let backends = explained.backends.iter().filter(|share| is_forwarded && share.weight > 0);
     let sent = explained.forwarded.as_ref();
-    let path = sent.and_then(|sent| sent.path.clone()).or_else(|| Some(request.head()?.uri.to_string()));
+    let path = sent.and_then(|sent| sent.path.clone()).or_else(|| Some(request.target()));
     let host = sent.and_then(|sent| sent.host.clone()).unwrap_or_else(|| request.authority.clone());
     [
         route.into_iter().chain(rule).map(String::from).collect(),

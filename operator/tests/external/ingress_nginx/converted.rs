@@ -90,10 +90,10 @@ impl Converted {
             return (Answer::Status(500), by);
         };
         let target = Request { path: path.to_string(), ..request.clone() }.target();
-        let head = http::Request::builder().uri(&*target).header(header::HOST, &request.host).body(());
+        let head = http::Request::builder().header(header::HOST, &request.host).body(());
         let (head, ()) = head.expect("a request").into_parts();
         let after_prefix = selected.candidate.after_prefix(&path).map(str::len);
-        let sent = PreviewRequest { head: &head, scheme, port: scheme.port(), after_prefix };
+        let sent = PreviewRequest { head: &head, target: &target, scheme, port: scheme.port(), after_prefix };
         let preview = preview(filters, &sent).expect("the target is a path");
         let backend = backends.first().and_then(|backend| backend.target.backend());
         let answer = match (preview.response, backend) {

@@ -28,7 +28,7 @@ struct Log {
 /// A request as it arrived.
 #[derive(Clone, Debug)]
 pub struct ReceivedRequest {
-    /// The head, including the empty line that ends it.
+    /// The head, including the empty line that ends it. Each byte is one character, as in Latin-1.
     pub head: String,
     /// The body without its framing.
     pub body: Vec<u8>,
@@ -143,8 +143,7 @@ impl Peer {
     pub fn head(&mut self) -> Option<String> {
         loop {
             if let Some(end) = self.buffer.windows(4).position(|bytes| bytes == b"\r\n\r\n") {
-                let head = self.buffer.drain(..end + 4).collect();
-                return Some(String::from_utf8(head).expect("a head in ASCII"));
+                return Some(self.buffer.drain(..end + 4).map(char::from).collect());
             }
             self.more()?;
         }

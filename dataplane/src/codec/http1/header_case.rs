@@ -1,0 +1,51 @@
+//! Restores the case of header names, for peers that compare them exactly.
+//!
+//! A message is written as always, with names in lower case. Since case does not change their length, they are then overwritten in
+//! place, and no other code has to know.
+
+use std::collections::{HashMap, VecDeque};
+
+use bytes::Bytes;
+use http::request::Parts;
+
+/// The head of a request as it was received. An extension of the request, if names keep their case in it and in its response.
+#[derive(Clone)]
+pub(super) struct ReceivedCase(pub(super) Bytes);
+
+/// Returns the head of a request as it was received, if names keep their case in the request and in its response.
+#[inline]
+pub(crate) fn of(request: &Parts) -> Option<&[u8]> {
+    request.extensions.get().map(|ReceivedCase(head)| &head[..])
+}
+
+/// Spells the names in the lines of `written` like those in the lines of `received`, each repetition of a name like the same
+/// repetition there. Names that were not received get a capital letter at the start of each word.
+#[cold]
+pub(crate) fn restore(written: &mut [u8], received: &[u8]) {
+    let mut spellings: HashMap<Vec<u8>, VecDeque<&[u8]>> = HashMap::new();
+    for name in received.split(|byte| *byte == b'\n').filter_map(|line| Some(&line[..name_length(line)?])) {
+        spellings.entry(name.to_ascii_lowercase()).or_default().push_back(name);
+    }
+    for line in written.split_mut(|byte| *byte == b'\n') {
+        let Some(length) = name_length(line) else { continue };
+        let name = &mut line[..length];
+        match spellings.get_mut(&*name).and_then(VecDeque::pop_front) {
+            Some(spelling) => name.copy_from_slice(spelling),
+            None => capitalize(name),
+        }
+    }
+}
+
+/// Returns the length of the name in a line; `None` for other lines than those of headers, such as the first one.
+fn name_length(line: &[u8]) -> Option<usize> {
+    let name = line[..memchr::memchr(b':', line)?].trim_ascii_end();
+    (!name.contains(&b' ')).then_some(name.len())
+}
+
+fn capitalize(name: &mut [u8]) {
+    for word in name.split_mut(|byte| *byte == b'-') {
+        if let Some(first) = word.first_mut() {
+            first.make_ascii_uppercase();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! Copies a response body that passes transforms on its way to the client.
+
+use std::future::poll_fn;
+use std::pin::pin;
+use std::task::Poll;
+
+use bytes::Bytes;
+use http::HeaderMap;
+
+use super::exchange::{ResponseOptions, ResponseProgress, finish_body, flush_to_client, poll_chunk};
+use crate::backend::upstream::Upstream;
+use crate::codec::body::BodyWriter;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::fault::Fault;
+use crate::codec::transform::{BodyTransform, Transforms};
+
+/// A response body on its way through transforms.
+pub(super) struct TransformedBody<'a> {
+    pub(super) transforms: Transforms,
+    pub(super) writer: &'a mut BodyWriter,
+    pub(super) options: &'a ResponseOptions<'a>,
+    pub(super) deadlines: &'a Deadlines,
+    pub(super) progress: &'a mut ResponseProgress,
+}
+
+/// How many bytes are transformed before the other connections of the worker get their turn.
+const BYTES_PER_TURN: usize = 16 * 1024;
+
+impl TransformedBody<'_> {
+    /// Copies all of the body. A fault of the endpoint is returned even if the transforms have ended the body with a report of it.
+    pub(super) async fn copy(mut self, upstream: &mut Upstream) -> Result<(), Fault> {
+        let mut in_turn = 0;
+        let ended = loop {
+            match upstream.is_done() {
+                Ok(false) => {}
+                done => break done.map(|_| None),
+            }
+            let mut chunk = match self.read(upstream).await? {
+                Ok(Some(chunk)) => chunk,
+                Ok(None) => break upstream.read_trailers().await,
+                Err(fault) => break Err(fault),
+            };
+            self.deadlines.record_activity();
+            while !chunk.is_empty() {
+                let part = chunk.split_to(chunk.len().min(BYTES_PER_TURN - in_turn));
+                in_turn += part.len();
+                let changed = self.transforms.write(part)?;
+                self.write(changed).await?;
+                if in_turn == BYTES_PER_TURN {
+                    in_turn = 0;
+                    tokio::task::yield_now().await;
+                }
+            }
+        };
+        let fault = match ended {
+            Ok(trailers) => return self.finish(trailers, upstream).await,
+            Err(fault) => fault,
+        };
+        if let Some(trailers) =
+            self.transforms.trailers_for(&fault).filter(|_| !matches!(fault, Fault::ClientGone))
+        {
+            self.finish(Some(trailers), upstream).await?;
+            self.progress.has_reported_fault = true;
+        }
+        Err(fault)
+    }
+
+    /// Reads the next chunk; `None` at the end. If the endpoint pauses, the client gets all that is held back. The outer result is
+    /// a fault of that flush, and the inner one a fault while reading.
+    async fn read(&mut self, upstream: &mut Upstream) -> Result<Result<Option<Bytes>, Fault>, Fault> {
+        let mut read = pin!(upstream.read_body());
+        if let Poll::Ready(chunk) = poll_fn(|cx| Poll::Ready(read.as_mut().poll(cx))).await {
+            return Ok(chunk);
+        }
+        let held = self.transforms.flush()?;
+        self.write(held).await?;
+        Ok(poll_fn(|cx| poll_chunk(read.as_mut(), self.writer, cx)).await)
+    }
+
+    async fn write(&mut self, chunk: Bytes) -> Result<(), Fault> {
+        self.progress.bytes += chunk.len() as u64;
+        self.writer.write(chunk).map_err(|_| Fault::Upstream("more than announced".into()))?;
+        if self.writer.is_full() {
+            flush_to_client(self.writer, self.deadlines).await?;
+            self.deadlines.record_activity();
+        }
+        Ok(())
+    }
+
+    async fn finish(
+        &mut self,
+        mut trailers: Option<HeaderMap>,
+        upstream: &mut Upstream,
+    ) -> Result<(), Fault> {
+        if let Some(trailers) = &trailers {
+            self.progress.read_grpc_status(trailers);
+        }
+        let last = self.transforms.finish(&mut trailers)?;
+        self.write(last).await?;
+        finish_body(self.writer, trailers, upstream, self.options)?;
+        flush_to_client(self.writer, self.deadlines).await
+    }
+}
