@@ -18,8 +18,9 @@ use crate::codec::headers::list;
 use crate::net::Conn;
 
 /// The logins of one client connection. Dropping this closes their connections to endpoints.
-#[derive(Default)]
 pub(crate) struct Logins {
+    /// Whether the client is a proxy, which may send the requests of many users on one connection.
+    is_shared: bool,
     /// Spares the requests of all other clients the lock.
     has_any: AtomicBool,
     /// The most recently used one is last.
@@ -38,7 +39,7 @@ pub(crate) enum Purpose {
 struct Login {
     backend: Arc<str>,
     purpose: Purpose,
-    /// A digest of the addresses with which a trusted proxy has named its client.
+    /// A digest of the addresses with which a proxy has named its client.
     user: Option<[u8; 32]>,
     /// The endpoint that got its last request.
     endpoint: Mutex<Option<SocketAddr>>,
@@ -64,6 +65,11 @@ const MAX_LOGINS: usize = 32;
 const CLIENT_HEADERS: [&str; 3] = ["x-forwarded-for", "forwarded", "x-real-ip"];
 
 impl Logins {
+    /// Starts without a login. `is_shared` says that the client is a proxy whose headers name its users.
+    pub(crate) fn new(is_shared: bool) -> Self {
+        Self { is_shared, has_any: AtomicBool::new(false), list: Mutex::default() }
+    }
+
     /// Returns whether the client has ever begun a login.
     #[inline]
     pub(crate) fn has_any(&self) -> bool {
@@ -131,8 +137,7 @@ impl Caller<'_> {
         headers: &HeaderMap,
         begins: bool,
     ) -> Option<Arc<Login>> {
-        // A proxy in front may send the requests of many users on one connection.
-        let is_shared = self.inbound.is_trusted_proxy;
+        let is_shared = self.logins.is_shared;
         let user = is_shared.then(|| user(headers));
         let begin = || begins.then(|| Arc::new(Login::new(backend, purpose, user)));
         if is_shared && purpose == Purpose::Callout {

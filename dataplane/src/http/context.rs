@@ -8,6 +8,7 @@ use bytes::Bytes;
 
 use super::identity::ConnectionIdentity;
 use crate::backend::{Caller, Logins, OwnConnections};
+use crate::codec::client_address;
 use crate::codec::forwarding::Forwarding;
 use crate::filters::FilterContext;
 use crate::net::{Drain, Inbound, Owner, Step};
@@ -34,6 +35,8 @@ pub(crate) struct ConnectionContext {
 
 impl ConnectionContext {
     pub(crate) fn new(shared: Arc<Shared>, inbound: Inbound, drain: Drain) -> Self {
+        let is_proxy = inbound.is_trusted_proxy || client_address::believes(&shared.settings, &inbound);
+        let logins = Logins::new(is_proxy);
         Self {
             forwarding: Forwarding::new(&inbound, &shared.settings),
             identity: ConnectionIdentity::new(&shared.settings, &inbound),
@@ -42,7 +45,7 @@ impl ConnectionContext {
             drain,
             log_fields: CommonFields::default(),
             own_connections: OwnConnections::default(),
-            logins: Logins::default(),
+            logins,
         }
     }
 

@@ -88,9 +88,14 @@ impl UpstreamCall<'_> {
             span.answered(outcome.as_ref().map(|upstream| upstream.head().status).map_err(Fault::reason));
             if let Err(fault) = &outcome {
                 let is_repeatable = is_repeatable(downstream, &record.upload);
-                if self.is_tentative && record.upload.is_replayable() && self.falls_back(fault, is_repeatable)
-                {
-                    continue;
+                if self.is_tentative && matches!(fault, Fault::Tls(_) | Fault::Upstream(_)) {
+                    // The endpoint seems to speak only HTTP/2, which is no failure. It gets the request without the upgrade.
+                    if record.upload.is_replayable() && (is_repeatable || fault.is_refused()) {
+                        (self.protocol, self.is_tentative) = (AppProtocol::H2c, false);
+                        continue;
+                    }
+                    span.end(outcome.as_ref().map_err(Fault::reason));
+                    return Err(fault.clone());
                 }
                 // Whatever else happens, a session is retried on its own endpoint.
                 held = held.filter(|_| !fault.is_refused());
@@ -120,17 +125,6 @@ impl UpstreamCall<'_> {
             Box::pin(self.pause(retries.take(), unwanted, downstream)).await?;
             self.refresh_backend();
         }
-    }
-
-    /// Goes back to HTTP/2, without the upgrade, if a fault suggests that the endpoint speaks nothing else. Returns whether it
-    /// did.
-    fn falls_back(&mut self, fault: &Fault, is_repeatable: bool) -> bool {
-        let falls_back =
-            matches!(fault, Fault::Tls(_)) || (matches!(fault, Fault::Upstream(_)) && is_repeatable);
-        if falls_back {
-            (self.protocol, self.is_tentative) = (AppProtocol::H2c, false);
-        }
-        falls_back
     }
 
     fn caller(&self) -> Caller<'_> {

@@ -1,7 +1,7 @@
 //! Logins that authenticate a connection (NTLM, Negotiate) stay with the client that has made them.
 
 use http::{Request, Response};
-use postern_dataplane::Settings;
+use postern_dataplane::{ClientAddress, Settings};
 use postern_dataplane_support::Origin;
 use postern_dataplane_support::blocking::{
     Backend, Client, Gateway, Peer, config, filtered, gateway_with, h2c, h2c_rule, rule,
@@ -146,6 +146,19 @@ fn users_of_a_trusted_proxy_do_not_share_a_login_and_their_number_is_bounded() {
     }
     // 32 logins are kept.
     backend.await_closed(51 - 32);
+}
+
+#[test]
+fn users_behind_counted_hops_do_not_share_a_login() {
+    let backend = Backend::start(windows);
+    let hops =
+        |settings: &mut Settings| settings.client_address = ClientAddress::Hops(std::num::NonZeroU8::MIN);
+    let gateway =
+        Gateway::with(hops, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
+    let (mut proxy, alice) = (gateway.client(), "X-Forwarded-For: 192.0.2.1\r\n");
+    assert_eq!(log_in(&mut proxy, "NTLM", "alice", alice), (200, "alice".into()));
+    assert_eq!(get(&mut proxy, "X-Forwarded-For: 192.0.2.2\r\n").0, 401);
+    assert_eq!(get(&mut proxy, alice), (200, "alice".into()));
 }
 
 #[test]

@@ -81,6 +81,10 @@ async fn backend_that_speaks_only_http2_gets_the_request_without_its_upgrade() {
         client.send(request.as_bytes()).await.expect("open");
         assert_eq!(within("a response", client.answer()).await.expect("served").text(), format!("h2 {path}"));
     }
+    // Nothing shows whether the backend has acted on this one.
+    let request = "POST /clear HTTP/1.1\r\nhost: x\r\nconnection: upgrade\r\nupgrade: SPDY/3.1\r\n\r\n";
+    client.send(request.as_bytes()).await.expect("open");
+    assert_eq!(within("a response", client.answer()).await.expect("answered").status, 502);
 }
 
 /// Switches to the protocols that are offered, or to those of `x-switch`, as soon as it has the head. Echoes all that follows it.
