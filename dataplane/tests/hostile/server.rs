@@ -79,8 +79,8 @@ impl Server {
         Self { child, meter, watch, _stuck: stuck, unstick }
     }
 
-    /// Has the backend that reads nothing close its connections. Until then, the data plane cannot see that a client has closed
-    /// an HTTP/1 connection behind its unread upload.
+    /// Has the backend that reads nothing close its connections. Until then, the FIN of an HTTP/1 client may be
+    /// stuck behind its unread upload, and the data plane cannot know that the client has left.
     pub fn unstick(&self) {
         self.unstick.notify_waiters();
     }
