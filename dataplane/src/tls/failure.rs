@@ -72,11 +72,6 @@ impl Failure {
                 | AlertDescription::UnsupportedCertificate,
             ) => ("server_certificate_rejected", "the client does not accept the listener's certificate"),
             Error::AlertReceived(_) => ("alert", "the client aborted the handshake with an alert"),
-            // OpenSSL sends its alert about a certificate unencrypted, which TLS 1.3 does not allow at that point.
-            Error::DecryptError => (
-                "protocol",
-                "a message of the client cannot be decrypted: often the client has rejected the listener's certificate",
-            ),
             _ => return Self::PROTOCOL,
         };
         Self { reason, cause }
