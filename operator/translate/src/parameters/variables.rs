@@ -35,7 +35,7 @@ pub(crate) fn of(spec: &PosternParametersSpec) -> Variables {
         ("POSTERN_DRAIN", number(parameters.drain_seconds)),
         ("POSTERN_CONNECTIONS", number(parameters.connections)),
         ("POSTERN_CONNECTIONS_PER_CLIENT", number(parameters.connections_per_client)),
-        ("POSTERN_TRUSTED_PROXIES", parameters.trusted_proxies.as_ref().map(|networks| networks.join(","))),
+        ("POSTERN_TRUSTED_PROXIES", parameters.trusted_proxies.as_deref().map(networks)),
         ("POSTERN_PROXY_PROTOCOL", proxy_protocol.map(ports)),
         ("POSTERN_NO_ACCESS_LOG", switch(parameters.access_log.map(|log| log == AccessLog::None))),
         ("POSTERN_CPU_REQUEST", resources.and_then(|it| cores(&it.requests))),
@@ -59,6 +59,15 @@ pub(crate) fn of(spec: &PosternParametersSpec) -> Variables {
         ("POSTERN_UDP_SESSION_TIMEOUT", timeouts.udp_session),
     ];
     all.into_iter().filter_map(|(name, value)| Some((name, value.filter(|it| !it.is_empty())?))).collect()
+}
+
+/// Returns networks as data planes read them. The CRD allows a length such as /008, with which they would not start.
+fn networks(networks: &[String]) -> String {
+    let plain = |network: &str| {
+        let (address, bits) = network.split_once('/')?;
+        Some(format!("{address}/{}", bits.parse::<u8>().ok()?))
+    };
+    networks.iter().map(|it| plain(it).unwrap_or_else(|| it.clone())).collect::<Vec<_>>().join(",")
 }
 
 /// Returns the ports that require the PROXY protocol, as data planes read them.

@@ -14,7 +14,7 @@ kind: PosternParameters
 metadata: {name: defaults, namespace: shop}
 spec:
   dataPlane:
-    trustedProxies: [10.0.0.0/8]
+    trustedProxies: [10.0.0.0/008] # Data planes do not read leading zeros.
     clientAddress: {from: Hops, hops: 2}
     timeouts: {keepAlive: 75s, clientIdle: 30s, backendIdle: 5m}
     grpcWeb: true

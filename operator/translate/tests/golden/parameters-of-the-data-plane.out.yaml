@@ -54,7 +54,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 26f55036e367582e
+          postern.dev/revision: 025e8f9e4c05f62e
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
