@@ -61,6 +61,12 @@ impl ConnectionContext {
         if self.inbound.is_trusted_proxy { limits.proxy_keep_alive } else { limits.keep_alive }
     }
 
+    /// Returns how long a new connection may take to begin its first request. A short keep-alive is meant to end connections
+    /// after their responses, and must not close them while their first request is on its way.
+    pub(crate) fn first_request_time(&self) -> Duration {
+        self.keep_alive().max(self.limits().handshake)
+    }
+
     /// Returns whether the current request should be the last one on this connection.
     pub(super) fn should_close(&self) -> bool {
         self.shared.is_leaving.load(Ordering::Relaxed)

@@ -267,7 +267,7 @@ async fn has_preface(conn: &Conn, context: &ConnectionContext) -> Option<(bool, 
     tokio::select! {
         biased;
         readable = conn.readable() => readable.ok()?,
-        () = tokio::time::sleep(context.keep_alive()) => return None,
+        () = tokio::time::sleep(context.first_request_time()) => return None,
         () = context.drain.grace_elapsed() => return None,
     }
     let began = Instant::now();

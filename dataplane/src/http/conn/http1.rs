@@ -38,7 +38,8 @@ pub(crate) async fn serve_http1(conn: Conn, context: Arc<ConnectionContext>, wai
     let mut now = Instant::now();
     let mut first = Some(waited);
     loop {
-        deadlines.start(now, None, context.keep_alive());
+        let idle = if first.is_some() { context.first_request_time() } else { context.keep_alive() };
+        deadlines.start(now, None, idle);
         tokio::select! {
             biased;
             has_begun = await_request(&conn, &mut next) => if !has_begun { return },

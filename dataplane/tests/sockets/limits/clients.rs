@@ -101,3 +101,19 @@ fn keep_alive_is_apart_from_other_timeouts_and_longer_for_trusted_proxies() {
         }
     }
 }
+
+#[test]
+fn short_keep_alive_does_not_close_a_connection_before_its_first_request() {
+    let backend = Backend::echo();
+    let limits = |settings: &mut Settings| settings.limits.keep_alive = Duration::from_millis(1);
+    let gateway = gateway(limits, rule("/", "shop/web:80"), &json!({}), backend.address());
+    // An empty line is no request yet, but tells the protocol, as a TLS handshake does.
+    for before in ["", "\r\n"] {
+        let mut client = gateway.client();
+        client.send(before);
+        sleep(SHORT);
+        client.send(GET);
+        assert_eq!(client.answer().status, 200, "after {before:?}");
+        assert!(client.is_closed());
+    }
+}
