@@ -5,15 +5,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use postern_config::ClientValidation;
+use rustls::Error;
 use rustls::pki_types::CertificateDer;
 use rustls::server::ProducesTickets;
 use rustls::server::danger::ClientCertVerifier;
-use rustls::{Error, RootCertStore};
 
 use super::client_names::describe;
 use super::client_verifier::ClientVerifier;
 use super::credentials::{Credentials, Loaded, join_authorities};
 use super::failure::Failure;
+use super::trust::Trust;
 use crate::net::{ClientCertificate, LogLimits};
 
 /// How listeners validate their clients.
@@ -29,7 +30,7 @@ pub(crate) struct Validation {
 /// The validations of a configuration. One stays, with its tickets, until its settings or authorities change.
 #[derive(Default)]
 pub(crate) struct Validations {
-    entries: HashMap<ClientValidation, (Vec<Loaded<RootCertStore>>, Arc<Validation>)>,
+    entries: HashMap<ClientValidation, (Vec<Loaded<Trust>>, Arc<Validation>)>,
     last_id: u64,
 }
 
@@ -87,7 +88,7 @@ impl Validation {
             passed: AtomicU64::new(passed),
             failed: AtomicU64::new(failed),
             verified: chain.first().map(|leaf| Arc::new(describe(leaf))),
-            roots: Arc::clone(&self.verifier.roots),
+            roots: Arc::clone(&self.verifier.trust.roots),
             algorithms: self.verifier.algorithms,
         }
     }

@@ -10,14 +10,13 @@ use rustls::crypto::{
 use rustls::pki_types::{CertificateDer, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use rustls::{
-    CertificateError, DigitallySignedStruct, DistinguishedName, Error, RootCertStore, SignatureScheme,
-};
+use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme};
 use webpki::{EndEntityCert, KeyUsage};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 use x509_parser::public_key::PublicKey;
 
 use super::leaf::{Leaf, Role, content, verify_tls12_with_key};
+use super::trust::Trust;
 use crate::net::ClientCertificate;
 
 /// The sizes of the RSA keys whose signatures the crypto provider verifies, in bits.
@@ -26,24 +25,23 @@ const RSA_BITS: std::ops::RangeInclusive<usize> = 2048..=8192;
 /// The verifier of one validation.
 #[derive(Debug)]
 pub(super) struct ClientVerifier {
-    /// `None` if no CA can be used. No client passes then.
+    /// `None` if no CA is trusted.
     webpki: Option<Arc<dyn ClientCertVerifier>>,
     /// Whether clients without a valid certificate are let in (`AllowInsecureFallback`).
     is_optional: bool,
-    pub(super) roots: Arc<RootCertStore>,
+    pub(super) trust: Arc<Trust>,
     pub(super) algorithms: WebPkiSupportedAlgorithms,
-    hints: Vec<DistinguishedName>,
 }
 
 impl ClientVerifier {
-    pub(super) fn new(roots: Arc<RootCertStore>, provider: &Arc<CryptoProvider>, is_optional: bool) -> Self {
-        let webpki = WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(provider));
+    pub(super) fn new(trust: Arc<Trust>, provider: &Arc<CryptoProvider>, is_optional: bool) -> Self {
+        let webpki =
+            WebPkiClientVerifier::builder_with_provider(Arc::clone(&trust.roots), Arc::clone(provider));
         let webpki = webpki.build().ok();
         Self {
-            is_optional: is_optional && webpki.is_some(),
+            is_optional: is_optional && !trust.is_empty(),
             webpki,
-            hints: roots.subjects(),
-            roots,
+            trust,
             algorithms: provider.signature_verification_algorithms,
         }
     }
@@ -63,17 +61,20 @@ impl ClientVerifier {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<(), Error> {
-        let webpki = self.webpki.as_ref().ok_or(CertificateError::UnknownIssuer)?;
-        let Err(error) = webpki.verify_client_cert(leaf, intermediates, now) else { return Ok(()) };
+        let verified = match &self.webpki {
+            Some(webpki) => webpki.verify_client_cert(leaf, intermediates, now),
+            None => Err(CertificateError::UnknownIssuer.into()),
+        };
+        let Err(error) = verified else { return Ok(()) };
         let Some(leaf) = Leaf::parse(leaf) else { return Err(error) };
-        if leaf.is_trusted(&self.roots, &self.algorithms) {
+        if leaf.is_trusted(&self.trust, &self.algorithms) {
             return Ok(leaf.check_use(now, Role::Client)?);
         }
         if !intermediates.is_empty() {
             return Err(error);
         }
         // webpki stops at the version or the CA flag, which are not what is wrong with this certificate.
-        Err(match self.roots.roots.iter().find(|root| leaf.names_as_issuer(root)) {
+        Err(match self.trust.roots.roots.iter().find(|root| leaf.names_as_issuer(root)) {
             None => CertificateError::UnknownIssuer.into(),
             Some(root) if root.name_constraints.is_none() => CertificateError::BadSignature.into(),
             Some(_) => error,
@@ -133,7 +134,7 @@ impl ClientCertVerifier for ClientVerifier {
     }
 
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        &self.hints
+        &self.trust.hints
     }
 
     fn verify_client_cert(

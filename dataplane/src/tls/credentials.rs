@@ -6,20 +6,21 @@ use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
 use postern_config::{Authority, AuthorityKey, Certificate, CertificateKey, Config, SharedMap};
-use rustls::RootCertStore;
 use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+use super::trust::Trust;
+
 /// What is loaded for the current configuration. Keeps what did not change.
 pub(crate) struct Credentials {
     pub(crate) provider: Arc<CryptoProvider>,
     certificates: Entries<CertificateKey, Certificate, Result<Loaded<CertifiedKey>, String>>,
-    authorities: Entries<AuthorityKey, Authority, Loaded<RootCertStore>>,
+    authorities: Entries<AuthorityKey, Authority, Loaded<Trust>>,
     /// Read when a backend first needs them.
-    system: OnceLock<Loaded<RootCertStore>>,
+    system: OnceLock<Loaded<Trust>>,
 }
 
 /// What was loaded, and the resources that it comes from.
@@ -92,22 +93,22 @@ impl Credentials {
     }
 
     /// Returns those of the authorities that can be used.
-    pub(super) fn authorities(&self, names: &[AuthorityKey]) -> Vec<Loaded<RootCertStore>> {
+    pub(super) fn authorities(&self, names: &[AuthorityKey]) -> Vec<Loaded<Trust>> {
         let loaded = names.iter().filter_map(|name| self.authorities.loaded.get(name));
         loaded.filter(|roots| !roots.is_empty()).cloned().collect()
     }
 
     /// Returns the authorities that the system trusts.
-    pub(super) fn system_authorities(&self) -> Loaded<RootCertStore> {
+    pub(super) fn system_authorities(&self) -> Loaded<Trust> {
         self.system.get_or_init(|| Loaded(Arc::new(system_roots()))).clone()
     }
 }
 
-/// Returns a store with the roots of all authorities.
-pub(super) fn join_authorities(authorities: &[Loaded<RootCertStore>]) -> Arc<RootCertStore> {
+/// Returns what any of the authorities trusts.
+pub(super) fn join_authorities(authorities: &[Loaded<Trust>]) -> Arc<Trust> {
     match authorities {
         [only] => Arc::clone(only),
-        all => Arc::new(RootCertStore { roots: all.iter().flat_map(|one| one.roots.clone()).collect() }),
+        all => Arc::new(Trust::new(all.iter().flat_map(|one| one.certificates()))),
     }
 }
 
@@ -156,26 +157,22 @@ fn load(certificate: &Certificate, provider: &CryptoProvider) -> Result<Certifie
     Ok(CertifiedKey::new(chain, key))
 }
 
-/// Returns the roots of an authority. A bundle may contain certificates that cannot be used beside others that can.
-fn authority_roots(authority: &Authority) -> RootCertStore {
-    let mut roots = RootCertStore::empty();
-    let certificates = CertificateDer::pem_slice_iter(authority.certificates.as_bytes());
-    roots.add_parsable_certificates(certificates.filter_map(Result::ok));
-    roots
+/// Returns what an authority trusts.
+fn authority_roots(authority: &Authority) -> Trust {
+    Trust::new(CertificateDer::pem_slice_iter(authority.certificates.as_bytes()).filter_map(Result::ok))
 }
 
 /// Reads the certificate store of the system. Where there is none, as in an image without files, the authorities of
 /// Mozilla's root program stand in, unless somebody has named another place for the store.
-fn system_roots() -> RootCertStore {
+fn system_roots() -> Trust {
     let found = rustls_native_certs::load_native_certs();
     for error in &found.errors {
         tracing::warn!(%error, "cannot read authorities of the system");
     }
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(found.certs);
+    let roots = Trust::new(found.certs);
     let is_named = ["SSL_CERT_FILE", "SSL_CERT_DIR"].iter().any(|name| env::var_os(name).is_some());
     if roots.is_empty() && !is_named {
-        roots.add_parsable_certificates(webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter().cloned());
+        return Trust::new(webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter().cloned());
     }
     roots
 }

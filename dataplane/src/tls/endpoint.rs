@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_config::{AppProtocol, BackendKey, BackendTls, SubjectAltName};
+use rustls::ClientConfig;
 use rustls::client::Resumption;
 use rustls::pki_types::ServerName;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::{ClientConfig, RootCertStore};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
@@ -18,6 +18,7 @@ use tokio_rustls::client::TlsStream;
 use super::credentials::{Credentials, Loaded, join_authorities};
 use super::endpoint_failure;
 use super::endpoint_verifier::EndpointVerifier;
+use super::trust::Trust;
 use crate::net::{LogLimit, Socket};
 
 /// The TLS settings of a backend, ready for handshakes.
@@ -52,7 +53,7 @@ struct Entry {
 /// What TLS settings refer to.
 #[derive(PartialEq)]
 struct References {
-    authorities: Vec<Loaded<RootCertStore>>,
+    authorities: Vec<Loaded<Trust>>,
     client_certificate: Option<Loaded<CertifiedKey>>,
 }
 
@@ -167,7 +168,7 @@ impl References {
             return Err("none of the authorities for its certificate can be used".into());
         }
         let verifier = EndpointVerifier {
-            roots: join_authorities(&self.authorities),
+            trust: join_authorities(&self.authorities),
             names: match &subject_alt_names[..] {
                 [] => vec![SubjectAltName::Hostname(hostname.clone())],
                 names => names.to_vec(),

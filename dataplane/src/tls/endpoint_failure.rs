@@ -8,8 +8,8 @@ use rustls::{AlertDescription, CertificateError, Error, OtherError};
 const NO_TLS: &str = "the endpoint does not speak TLS on this port: check the port that the policy is for";
 const NOTHING_IN_COMMON: &str = "the endpoint has no TLS version, cipher or key type in common with the gateway: it needs TLS 1.2 \
     or 1.3 with ECDHE and AES-GCM or ChaCha20";
-const UNTRUSTED: &str = "the certificate is not issued by a trusted CA: add its CA to `caCertificateRefs`, or have the endpoint \
-    send its intermediate certificates";
+const UNTRUSTED: &str = "the certificate is not issued by a trusted CA: add its CA, which needs `CA:TRUE`, to \
+    `caCertificateRefs`, or have the endpoint send its intermediate certificates";
 const ALGORITHM: &str = "a certificate uses an algorithm that is not supported, such as SHA-1 or P-521: use SHA-256 or better, \
     with RSA of 2048 bits or more, P-256, P-384 or Ed25519";
 const MALFORMED: &str = "a certificate is malformed: issue it again";
@@ -91,7 +91,7 @@ fn of_certificate(error: &CertificateError) -> String {
         CertificateError::UnsupportedSignatureAlgorithmContext { .. }
         | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => ALGORITHM.into(),
         CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
-            "the certificate is not for servers: add `serverAuth` to its extended key usage".into()
+            "the certificate is not for servers: it needs `serverAuth` in its extended key usage, and `digitalSignature` in its key usage".into()
         }
         CertificateError::Other(other) => of_other(other),
         _ => MALFORMED.into(),

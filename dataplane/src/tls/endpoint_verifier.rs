@@ -11,15 +11,16 @@ use rustls::crypto::{
 };
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
-use rustls::{DigitallySignedStruct, Error, OtherError, RootCertStore, SignatureScheme};
+use rustls::{DigitallySignedStruct, Error, OtherError, SignatureScheme};
 use webpki::EndEntityCert;
 
 use super::leaf::{Leaf, Role, has_name_constraints, verify_tls12_with_key};
+use super::trust::Trust;
 
 /// Accepts a certificate that one of the authorities has issued for one of the names.
 #[derive(Debug)]
 pub(super) struct EndpointVerifier {
-    pub(super) roots: Arc<RootCertStore>,
+    pub(super) trust: Arc<Trust>,
     /// The names, any of which is enough. rustls verifies the server name only, and no URIs.
     pub(super) names: Vec<SubjectAltName>,
     /// Whether a certificate without subject alternative names may have the hostname as its common name.
@@ -46,14 +47,14 @@ impl EndpointVerifier {
         let verified = ParsedCertificate::try_from(end_entity).and_then(|parsed| {
             verify_server_cert_signed_by_trust_anchor(
                 &parsed,
-                &self.roots,
+                &self.trust.roots,
                 intermediates,
                 now,
                 self.algorithms.all,
             )
         });
         verified.or_else(|error| {
-            let leaf = Leaf::parse(end_entity).filter(|leaf| leaf.is_trusted(&self.roots, &self.algorithms));
+            let leaf = Leaf::parse(end_entity).filter(|leaf| leaf.is_trusted(&self.trust, &self.algorithms));
             Ok(leaf.ok_or(error)?.check_use(now, Role::Server)?)
         })
     }
@@ -78,7 +79,7 @@ impl ServerCertVerifier for EndpointVerifier {
         let common_name = leaf.as_ref().and_then(Leaf::only_name);
         if self.accepts_common_name
             && common_name.is_some_and(|common_name| self.names.iter().any(|name| covers(common_name, name)))
-            && !has_name_constraints(&self.roots, intermediates)
+            && !has_name_constraints(&self.trust.roots, intermediates)
         {
             return Ok(ServerCertVerified::assertion());
         }

@@ -13,6 +13,8 @@ use x509_parser::asn1_rs::Any;
 use x509_parser::oid_registry::{OID_X509_EXT_NAME_CONSTRAINTS, OID_X509_EXT_SUBJECT_ALT_NAME};
 use x509_parser::prelude::{ASN1Time, FromDer, X509Certificate, X509Version};
 
+use super::trust::Trust;
+
 /// What a peer uses its certificate for.
 #[derive(Clone, Copy)]
 pub(super) enum Role {
@@ -35,18 +37,14 @@ impl<'a> Leaf<'a> {
         (rest.is_empty() && is_understood).then_some(Self { der, x509 })
     }
 
-    /// Returns whether the certificate is one of the `roots`, or is signed by one. Roots with name constraints do not count, since
+    /// Returns whether the certificate is trusted itself, or is signed by a trusted CA. CAs with name constraints do not count, since
     /// those are not checked here.
-    pub(super) fn is_trusted(&self, roots: &RootCertStore, algorithms: &WebPkiSupportedAlgorithms) -> bool {
-        let Ok(own) = webpki::anchor_from_trusted_cert(self.der) else { return false };
-        let is_itself = |root: &TrustAnchor<'_>| {
-            root.subject == own.subject && root.subject_public_key_info == own.subject_public_key_info
-        };
+    pub(super) fn is_trusted(&self, trust: &Trust, algorithms: &WebPkiSupportedAlgorithms) -> bool {
         let is_issuer = |root: &TrustAnchor<'_>| {
             self.names_as_issuer(root) && self.is_signed_by(&webpki::spki_for_anchor(root), algorithms)
         };
-        let mut roots = roots.roots.iter().filter(|root| root.name_constraints.is_none());
-        roots.any(|root| is_itself(root) || is_issuer(root))
+        let mut roots = trust.roots.roots.iter().filter(|root| root.name_constraints.is_none());
+        trust.contains(self.der, &self.x509) || roots.any(is_issuer)
     }
 
     /// Returns whether the certificate claims to be issued by this CA.
@@ -77,6 +75,15 @@ impl<'a> Leaf<'a> {
         }
         if time > not_after {
             return Err(CertificateError::ExpiredContext { time, not_after });
+        }
+        // A CA whose key is for certificates alone is no peer. webpki does not look at the key usage of other certificates.
+        if self.x509.is_ca()
+            && let Ok(Some(usage)) = self.x509.key_usage()
+            && !(usage.value.digital_signature()
+                || usage.value.key_encipherment()
+                || usage.value.key_agreement())
+        {
+            return Err(CertificateError::InvalidPurpose);
         }
         match (self.x509.extended_key_usage(), role) {
             (Ok(None), _) => Ok(()),

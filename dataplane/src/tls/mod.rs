@@ -11,6 +11,7 @@ mod failure;
 mod leaf;
 mod server;
 pub(crate) mod sni;
+mod trust;
 
 pub(crate) use self::client_auth::Validation;
 pub(crate) use self::client_verifier::validated_intermediates;

@@ -161,6 +161,7 @@ async fn such_certificates_are_still_checked_and_refused_with_a_plain_cause() {
             "is not for servers",
             own(changed(|it| it.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth])),
         ),
+        ("is not for servers", own(changed(|it| it.key_usages = vec![rcgen::KeyUsagePurpose::KeyCertSign]))),
         ("is not for a.test, but for b.test", own(marked("a.test", &["b.test"]))),
         ("but for the common name", own(marked("b.test", &[]))),
         ("but for the common name", own(marked("*.test", &[]))),
@@ -178,6 +179,32 @@ async fn such_certificates_are_still_checked_and_refused_with_a_plain_cause() {
     for version in [&TLS12, &TLS13] {
         let (status, line) = ask_with(&stolen, &thief, &ca.pem(), version).await;
         assert!(status == 502 && line.contains("a signature is not valid"), "{version:?}: {line}");
+    }
+}
+
+#[tokio::test]
+async fn trusted_certificate_that_is_no_ca_vouches_for_its_own_names_only() {
+    let (ca, key) = (issuer(marked("ca", &[])), KeyPair::generate().expect("a key"));
+    let params = |name: &str, serial: u64| {
+        let mut params = plain("backend", &[name]);
+        (params.is_ca, params.serial_number) = (IsCa::ExplicitNoCa, Some(serial.into()));
+        params
+    };
+    let with_key = |chain: String| Certificate { chain, key: PrivateKey::new(key.serialize_pem()) };
+    let own = |name, serial| with_key(params(name, serial).self_signed(&key).expect("a certificate").pem());
+    let issued = |name| with_key(params(name, 1).signed_by(&key, &ca).expect("a certificate").pem());
+    let no_ca = issuer(params("b.test", 1));
+    for (what, trusted, certificate, expected) in [
+        ("itself", own("a.test", 1).chain, own("a.test", 1), 200),
+        ("renewed", own("a.test", 1).chain, own("a.test", 2), 200),
+        ("another name", own("b.test", 1).chain, own("a.test", 1), 502),
+        ("another name than the CA gave", issued("b.test").chain, own("a.test", 1), 502),
+        ("other dates than the CA gave", issued("a.test").chain, own("a.test", 2), 502),
+        ("issued by it", no_ca.pem(), issue(&plain("x", &["a.test"]), Some(&no_ca)), 502),
+        ("a CA issued by it", no_ca.pem(), issue(&marked("x", &["a.test"]), Some(&no_ca)), 502),
+    ] {
+        let (status, line) = ask_with(&certificate, &certificate, &trusted, &TLS13).await;
+        assert_eq!(status, expected, "{what}: {line}");
     }
 }
 

@@ -5,5 +5,6 @@ mod client_address;
 mod client_certificate;
 mod handshake_failures;
 mod optional_proxy_protocol;
+mod pinned;
 mod request_id;
 mod world;
