@@ -221,8 +221,9 @@ impl Receiver {
         });
         let settled = self.displaced.extract_if(.., |(_, session)| session.is_settled());
         settled.for_each(|ended| report(&self.shared, self.port, &ended));
-        let newcomers = std::mem::take(&mut self.newcomers);
-        self.newcomers = newcomers.into_iter().filter(|client| self.is_new(client)).collect();
+        let mut newcomers = std::mem::take(&mut self.newcomers);
+        room::prune(&mut newcomers, |client| self.is_new(client));
+        self.newcomers = newcomers;
     }
 
     /// Displaces sessions that a new configuration would not lead to their endpoint anymore.

@@ -3,8 +3,11 @@
 //! Source addresses can be forged, so only newcomers make room: clients that have not come back after a response. Each worker has the
 //! sessions of each port to itself, so the one that needs room calls on all others, and its datagrams wait a moment.
 
+use std::collections::{HashSet, VecDeque};
+use std::hash::Hash;
 use std::time::Duration;
 
+use foldhash::fast::RandomState;
 use tokio::time::Instant;
 
 use super::socket::Client;
@@ -87,5 +90,23 @@ impl Receiver {
     /// Returns whether a client has a session, and has not come back after a response.
     pub(super) fn is_new(&self, client: &Client) -> bool {
         self.sessions.get(client).is_some_and(|session| !session.is_established())
+    }
+}
+
+/// Keeps the first entry of each client that is still new. One whose endpoint refuses gets a session and an entry with each datagram.
+pub(super) fn prune<T: Copy + Eq + Hash>(newcomers: &mut VecDeque<T>, is_new: impl Fn(&T) -> bool) {
+    let mut seen = HashSet::with_hasher(RandomState::default());
+    newcomers.retain(|client| is_new(client) && seen.insert(*client));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn client_with_one_session_after_another_is_listed_once() {
+        let mut newcomers = VecDeque::from([3, 1, 3, 2, 3, 1]);
+        prune(&mut newcomers, |client| *client != 2);
+        assert_eq!(newcomers, [3, 1]);
     }
 }
