@@ -47,6 +47,9 @@ struct Table {
     protocol: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     client_certificate: Option<&'static str>,
+    /// What its `tls.options` set.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    tls_options: Vec<String>,
     hostname: String,
     /// What requests pass before one of the entries is selected.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -118,6 +121,7 @@ fn table(
         port,
         protocol: protocol.map_or("", describe::protocol),
         client_certificate: protocol.and_then(describe::client_certificate),
+        tls_options: settings.map_or_else(Vec::new, |settings| describe::tls_options(settings)),
         hostname: describe::hostname(listener.hostname()),
         filters: settings.map_or_else(Vec::new, |settings| describe::listener_filters(settings)),
         entries: listener.candidates().map(|candidate| entry(config, unknown, candidate)).collect(),
@@ -161,10 +165,11 @@ fn table_text(table: &Table) -> String {
     let Table { gateway, listener, port, protocol, client_certificate, hostname, .. } = table;
     let Table { filters, entries, connections, .. } = table;
     let client = client_certificate.map_or(String::new(), |it| format!(", client certificate {it}"));
+    let options: String = table.tls_options.iter().map(|it| format!(", {it}")).collect();
     let filters =
         if filters.is_empty() { String::new() } else { format!(", filters {}", filters.join("; ")) };
     let title = format!(
-        "Gateway {gateway}, listener {listener}: port {port}, {protocol}, hostname {hostname}{client}{filters}"
+        "Gateway {gateway}, listener {listener}: port {port}, {protocol}, hostname {hostname}{client}{options}{filters}"
     );
     let mut columns = Columns::new(2);
     if !connections.is_empty() {

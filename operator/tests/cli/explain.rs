@@ -50,6 +50,22 @@ fn connections_are_shown_and_explained_like_requests() {
 }
 
 #[test]
+fn table_and_route_name_the_tls_options_of_a_listener() {
+    let gateway = "
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: data, namespace: shop}
+spec:
+  gatewayClassName: postern
+  listeners: [{name: db, port: 443, protocol: TLS, tls: {mode: Passthrough, options: {postern.dev/starttls: postgresql}}}]
+";
+    for line in ["table -f -", "table -f - -o json", "route -f - --sni db.example"] {
+        let text = transcript(line, &run(line, gateway));
+        assert!(text.contains("STARTTLS postgresql"), "{text}");
+    }
+}
+
+#[test]
 fn route_names_the_proxy_protocol_of_a_backend() {
     let data = std::fs::read_to_string(fixtures().join("layer4.yaml")).expect("the fixture is there");
     let ports = "ports: [{port: 5432, appProtocol: postern.dev/proxy-v2}]";
