@@ -36,7 +36,7 @@ pub(crate) enum Tls {
     /// The endpoint. The client has asked for this server name.
     Passthrough(Option<Box<str>>),
     /// Nobody: a client of PostgreSQL cancels a query in cleartext. It is routed as if it had asked for this server name.
-    Cancel { server_name: Box<str>, is_passthrough: bool },
+    Cancel { request: Vec<u8>, server_name: Box<str>, is_passthrough: bool },
 }
 
 /// Forwards a connection until both sides have closed it.
@@ -78,6 +78,9 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
     };
     let backend = choose(&shared.state.load(), &connection.listener, server_name, record)?;
     let (_in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
+    if let Tls::Cancel { request, .. } = &connection.tls {
+        return cancel(&endpoint, request, shared.settings.limits.handshake).await;
+    }
     let idle = shared.settings.limits.tunnel_idle;
     let relay = Relay { client: &connection.conn, endpoint: &endpoint, idle, resets_endpoint: true };
     let outcome = tokio::select! {
@@ -93,6 +96,18 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
             Fault::Idle
         }
     })
+}
+
+/// Sends a CancelRequest of PostgreSQL, and waits until the server closes, which is its only response. Nothing else is relayed: the
+/// client has passed no TLS handshake, and so no validation of its certificate.
+async fn cancel(endpoint: &Conn, request: &[u8], limit: Duration) -> Result<(), Fault> {
+    endpoint.put(|out| out.extend_from_slice(request));
+    let done = async {
+        endpoint.send().await.map_err(|_| Fault::Reset)?;
+        endpoint.closed().await;
+        Ok(())
+    };
+    tokio::time::timeout(limit, done).await.unwrap_or(Err(Fault::Idle))
 }
 
 /// Looks after a connection to an endpoint whose first bytes have been forwarded, if there were any.

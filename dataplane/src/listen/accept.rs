@@ -200,15 +200,16 @@ async fn handshake(
     };
     let (tcp, is_requested) = match start {
         Ok(Start::Tls { tcp, is_requested }) => (tcp, is_requested),
-        Ok(Start::Cancel { tcp, head }) => {
+        Ok(Start::Cancel { tcp, request }) => {
             let Some(target) = starttls::cancel_target(&shared.state.load(), port) else {
                 refusals::connection(&shared.metrics, "postgresql_cancel", port, client);
                 return None;
             };
             let CancelTarget { listener, server_name, is_passthrough } = target;
             let opening = Opening { is_postgresql: !is_passthrough, alpn: None };
-            let tls = tcp::Tls::Cancel { server_name, is_passthrough };
-            return layer4(Conn::resumed(tcp, &head), listener, tls, opening);
+            let conn = Conn::resumed(tcp, &request);
+            let tls = tcp::Tls::Cancel { request, server_name, is_passthrough };
+            return layer4(conn, listener, tls, opening);
         }
         Err(error) => {
             tracing::debug!(port, %client, %error, "client does not begin TLS");

@@ -15,8 +15,8 @@ use crate::tls::ListenerTls;
 pub(super) enum Start {
     /// With a ClientHello. `is_requested` says whether an SSLRequest has come before it.
     Tls { tcp: TcpStream, is_requested: bool },
-    /// With the rest of a CancelRequest, which begins with `head`.
-    Cancel { tcp: TcpStream, head: [u8; 8] },
+    /// With nothing but this CancelRequest.
+    Cancel { tcp: TcpStream, request: Vec<u8> },
 }
 
 /// Where the CancelRequests of a port go.
@@ -32,7 +32,7 @@ pub(super) async fn start(mut tcp: TcpStream) -> io::Result<Start> {
     match postgresql::greet(&mut tcp).await? {
         Greeting::Other => Ok(Start::Tls { tcp, is_requested: false }),
         Greeting::SslRequest => Ok(Start::Tls { tcp, is_requested: true }),
-        Greeting::Cancel(head) => Ok(Start::Cancel { tcp, head }),
+        Greeting::Cancel(request) => Ok(Start::Cancel { tcp, request }),
         Greeting::Cleartext => {
             refuse(Socket::new(tcp), &postgresql::tls_required()).await;
             Err(io::Error::new(io::ErrorKind::Unsupported, "a client of PostgreSQL does not ask for TLS"))

@@ -14,8 +14,8 @@ pub(crate) enum Greeting {
     Other,
     /// It has asked for TLS and was told to go on, so its ClientHello follows.
     SslRequest,
-    /// With a CancelRequest, of which these bytes were read.
-    Cancel([u8; 8]),
+    /// With a CancelRequest, which has these bytes.
+    Cancel(Vec<u8>),
     /// With a session in cleartext, as with `sslmode=disable`.
     Cleartext,
 }
@@ -49,7 +49,10 @@ pub(crate) async fn greet(tcp: &mut TcpStream) -> io::Result<Greeting> {
                 tcp.write_all(b"N").await?;
             }
             (length, CANCEL_REQUEST) if CANCEL_LENGTHS.contains(&length) => {
-                return Ok(Greeting::Cancel(head.to_be_bytes()));
+                let mut request = head.to_be_bytes().to_vec();
+                request.resize(length as usize, 0);
+                tcp.read_exact(&mut request[EMPTY as usize..]).await?;
+                return Ok(Greeting::Cancel(request));
             }
             (_, version) if version >> 16 == 3 => return Ok(Greeting::Cleartext),
             _ => return Err(io::Error::new(io::ErrorKind::InvalidData, "neither TLS nor PostgreSQL")),

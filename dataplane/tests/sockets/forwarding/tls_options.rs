@@ -195,7 +195,32 @@ async fn postgresql_in_cleartext_is_told_to_use_tls_and_reaches_no_backend() {
 #[tokio::test]
 async fn cancel_request_is_forwarded_only_where_one_route_can_be_meant() {
     let ca = CertificateAuthority::new();
-    let db = database(&ca, true).await;
+    let (report, mut received) = tokio::sync::mpsc::unbounded_channel();
+    let acceptor = TlsAcceptor::from(server(&ca.certificate(&NAMES), &[]));
+    // Reports all that arrives before a pause, and responds with something that the client must not get.
+    async fn record(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> Vec<u8> {
+        let mut all = vec![0; CANCEL_REQUEST.len()];
+        stream.read_exact(&mut all).await.expect("a request");
+        let _ = tokio::time::timeout(std::time::Duration::from_millis(100), stream.read_buf(&mut all)).await;
+        stream.write_all(b"response").await.expect("open");
+        all
+    }
+    let db = Origin::start("db", move |_, mut tcp| {
+        let (acceptor, report) = (acceptor.clone(), report.clone());
+        async move {
+            let mut first = [0; 8];
+            tcp.peek(&mut first).await.expect("open");
+            let seen = if first == SSL_REQUEST {
+                tcp.read_exact(&mut first).await.expect("open");
+                tcp.write_all(b"S").await.expect("open");
+                ("requested", record(acceptor.accept(tcp).await.expect("a handshake")).await)
+            } else {
+                ("cleartext", record(tcp).await)
+            };
+            report.send(seen).expect("the test waits");
+        }
+    })
+    .await;
     for (is_passthrough, how) in [(true, "cleartext"), (false, "requested")] {
         let one = builder(&ca)
             .listener("db", postgresql("*.db.test", is_passthrough))
@@ -204,8 +229,9 @@ async fn cancel_request_is_forwarded_only_where_one_route_can_be_meant() {
             .layer4_route("other", &["other"], "", &[("db", 1)])
             .tls_backend("db", [db.address], trust());
         let (_plane, address) = start(&one).await;
-        let response = exchange(negotiate(address, &[]).await, CANCEL_REQUEST).await;
-        assert_eq!(response, [how.as_bytes(), CANCEL_REQUEST].concat());
+        // The request opens no way around the handshake, in either direction.
+        assert_eq!(exchange(negotiate(address, &[]).await, &[CANCEL_REQUEST, STARTUP].concat()).await, b"");
+        assert_eq!(within("the request", received.recv()).await, Some((how, CANCEL_REQUEST.to_vec())));
 
         let (plane, address) = start(&one.layer4_route("b", &["db"], "b.db.test", &[("db", 1)])).await;
         assert_eq!(exchange(negotiate(address, &[]).await, CANCEL_REQUEST).await, b"");
