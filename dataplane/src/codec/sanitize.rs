@@ -131,7 +131,8 @@ pub(crate) fn set_header(request: &mut RequestHeader, name: &HeaderName, value: 
     let _ = request.insert_header(name.clone(), value);
 }
 
-fn is_same(name: &HeaderName, other: &HeaderName) -> bool {
+/// Returns whether a backend could take one name for the other.
+pub(crate) fn is_same(name: &HeaderName, other: &HeaderName) -> bool {
     let (name, other) = (name.as_str(), other.as_str());
     name.len() == other.len() && name.bytes().map(fold).eq(other.bytes().map(fold))
 }

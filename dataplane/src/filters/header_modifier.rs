@@ -3,7 +3,7 @@
 use http::{HeaderName, HeaderValue, header};
 use postern_config::HeaderModifier;
 
-use super::{FilteredRequest, FilteredResponse, HttpFilter};
+use super::{FilteredRequest, FilteredResponse, HttpFilter, external_auth};
 use crate::codec::forwarding::is_forwarding_header;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::{remove_header, set_header};
@@ -91,6 +91,9 @@ impl HttpFilter for ResponseHeaders {
     fn response(&self, response: &mut FilteredResponse<'_>) {
         // What is set for the responses of a backend, such as Cache-Control, is wrong for a fault.
         if response.is_fault {
+            if self.0.remove.contains(&header::SET_COOKIE) {
+                external_auth::withdraw_cookies(response);
+            }
             return;
         }
         for (name, value) in &self.0.set {

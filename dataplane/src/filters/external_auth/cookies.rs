@@ -1,7 +1,8 @@
-//! Cookies that an HTTP authorization service sets when it allows a request, as oauth2-proxy does to refresh a session.
+//! Cookies that an authorization service sets when it allows a request, as oauth2-proxy does to refresh a session.
 
 use http::{Extensions, HeaderMap, HeaderValue, header};
 
+use super::grpc_headers::AddedResponseHeaders;
 use crate::codec::headers::list;
 use crate::filters::FilteredResponse;
 
@@ -35,13 +36,37 @@ pub(super) fn add(id: usize, response: &mut FilteredResponse<'_>) {
     }
 }
 
+/// Removes the cookies of services that have allowed a request from the response to a fault. Those of a denial stay, since a login
+/// needs them.
+pub(in crate::filters) fn withdraw(response: &mut FilteredResponse<'_>) {
+    let (of_http, of_grpc) =
+        (response.extensions.get::<ServiceCookies>(), response.extensions.get::<AddedResponseHeaders>());
+    let is_kept = |cookie: &&HeaderValue| {
+        !of_http.is_some_and(|cookies| cookies.0.iter().any(|(_, ours)| ours == *cookie))
+            && !of_grpc.is_some_and(|added| added.is_cookie(cookie))
+    };
+    let kept = Vec::from_iter(response.headers.get_all(header::SET_COOKIE).iter().filter(is_kept).cloned());
+    response.headers.remove(header::SET_COOKIE);
+    for cookie in kept {
+        response.headers.append(header::SET_COOKIE, cookie);
+    }
+}
+
 /// Keeps shared caches from giving the cookies of a service to other clients (RFC 9111 section 7.3). The backend does not know of
 /// them, and may have declared its response public. This runs after all filters, since a header modifier may set `Cache-Control`.
 pub(in crate::filters) fn keep_from_caches(response: &mut FilteredResponse<'_>) {
-    if response.extensions.get::<ServiceCookies>().is_none()
-        || !response.headers.contains_key(header::SET_COOKIE)
-    {
+    let has_cookie = response.extensions.get::<ServiceCookies>().is_some()
+        || response.extensions.get().is_some_and(AddedResponseHeaders::has_cookie);
+    if !has_cookie || !response.headers.contains_key(header::SET_COOKIE) {
         return;
+    }
+    // A CDN ignores `Cache-Control` if there is a header for itself, such as `CDN-Cache-Control` (RFC 9213 section 2.2).
+    for (name, value) in response.headers.iter_mut() {
+        if name.as_str().ends_with("-cache-control")
+            || matches!(name.as_str(), "surrogate-control" | "edge-control")
+        {
+            *value = HeaderValue::from_static("no-store");
+        }
     }
     let is_private = |it: &[u8]| it.eq_ignore_ascii_case(b"private") || it.eq_ignore_ascii_case(b"no-store");
     if !response.headers.get_all(header::CACHE_CONTROL).iter().flat_map(list).any(is_private) {

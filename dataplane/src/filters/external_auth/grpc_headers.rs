@@ -3,8 +3,8 @@
 use http::{HeaderMap, HeaderName, HeaderValue, header};
 
 use super::grpc_service::messages::{HeaderAppendAction, HeaderValueOption};
-use crate::codec::RequestHeader;
-use crate::codec::sanitize::{remove_header, set_header};
+use super::spellings::remove_untrusted;
+use crate::filters::FilteredRequest;
 use crate::filters::header_modifier::is_changeable;
 
 /// Headers that services add to the response for the client, each with the id of the filter that has asked.
@@ -85,17 +85,16 @@ fn line(option: HeaderValueOption) -> Result<(HeaderName, HeaderValue), String> 
 
 impl HeaderChange {
     /// Changes a request. Unless the value is appended, the client's other spellings of the name are removed.
-    pub(super) fn apply_to_request(self, request: &mut RequestHeader) {
+    pub(super) fn apply_to_request(self, request: &mut FilteredRequest<'_>) {
         let Self { name, value, action } = self;
-        match (action, request.headers.contains_key(&name)) {
-            (Action::Append, _) => {
-                // Appending fails only for invalid names.
-                let _ = request.append_header(name, value);
-            }
-            (Action::AddIfAbsent, true) => {}
-            (Action::OverwriteIfExists, false) => remove_header(request, &name),
-            _ => set_header(request, &name, value),
+        match (action, request.head.headers.contains_key(&name)) {
+            (Action::Append, _) => {}
+            (Action::AddIfAbsent, true) => return,
+            (Action::OverwriteIfExists, false) => return remove_untrusted(request, &name),
+            _ => remove_untrusted(request, &name),
         }
+        // Appending fails only for invalid names.
+        let _ = request.head.append_header(name, value);
     }
 
     fn apply_to_response(&self, headers: &mut HeaderMap) {
@@ -116,6 +115,16 @@ impl AddedResponseHeaders {
     /// Keeps the changes that the filter `id` has asked for until there is a response.
     pub(super) fn keep(&mut self, id: usize, changes: Vec<HeaderChange>) {
         self.0.extend(changes.into_iter().map(|change| (id, change)));
+    }
+
+    /// Returns whether one of the services sets a cookie.
+    pub(super) fn has_cookie(&self) -> bool {
+        self.0.iter().any(|(_, change)| change.name == header::SET_COOKIE)
+    }
+
+    /// Returns whether one of the services sets this cookie.
+    pub(super) fn is_cookie(&self, cookie: &HeaderValue) -> bool {
+        self.0.iter().any(|(_, change)| change.name == header::SET_COOKIE && change.value == *cookie)
     }
 
     /// Makes the changes that the filter `id` has asked for.

@@ -15,12 +15,12 @@ use self::messages::{
     HttpRequest, OkHttpResponse, Peer, Request, SocketAddress, Timestamp, TlsSession,
 };
 use super::grpc_headers::{self, AddedResponseHeaders};
+use super::spellings::remove_untrusted;
 use super::{FilteredRequest, names, query};
 use crate::codec::RequestHeader;
 use crate::codec::identity::{Identity, url_encoded_pem};
 use crate::codec::local_reply::LocalReply;
 use crate::codec::raw_target;
-use crate::codec::sanitize::remove_header;
 use crate::filters::callout::{Callout, CalloutResponse};
 use crate::filters::header_modifier::is_changeable;
 use crate::net::Inbound;
@@ -113,6 +113,11 @@ impl GrpcService {
             body,
             raw_body,
         }
+    }
+
+    /// Returns `allowedHeaders`, which is empty if the service gets all headers.
+    pub(super) fn request_headers(&self) -> &[HeaderName] {
+        self.request_headers.as_deref().unwrap_or_default()
     }
 
     /// Returns whether `allowedHeaders` lets the service see a header.
@@ -216,17 +221,23 @@ fn allow(id: usize, allowed: OkHttpResponse, request: &mut FilteredRequest<'_>) 
     let set = grpc_headers::of_request(allowed.headers.into_iter().filter(is_change))?;
     let added = grpc_headers::of_response(allowed.response_headers_to_add)?;
     for change in set {
-        change.apply_to_request(request.head);
+        change.apply_to_request(request);
     }
     // OkHttpResponse.headers_to_remove: "If mentioned in headers_to_remove these special headers will be ignored."
     let removed = allowed.headers_to_remove.iter();
     for name in removed.filter_map(|name| HeaderName::from_bytes(name.as_bytes()).ok()).filter(is_changeable)
     {
-        remove_header(request.head, &name);
+        remove_untrusted(request, &name);
     }
     let (set, removed) = (&allowed.query_parameters_to_set, &allowed.query_parameters_to_remove);
     if !set.is_empty() || !removed.is_empty() {
         let set = set.iter().map(|parameter| (parameter.key.as_str(), parameter.value.as_str()));
+        // Like headers, these parameters must not reach earlier mirrors with the client's values.
+        for copy in &mut request.mirrors {
+            let names = set.clone().map(|(name, _)| name).chain(removed.iter().map(String::as_str));
+            let changed = query::changed(copy.rewrites.path_and_query(&copy.head), std::iter::empty(), names);
+            copy.rewrites.path_and_query = Some(changed);
+        }
         let target = request.rewrites.path_and_query(request.head);
         let changed = query::changed(target, set, removed.iter().map(String::as_str));
         request.rewrites.path_and_query = Some(changed);

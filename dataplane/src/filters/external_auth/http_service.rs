@@ -4,6 +4,7 @@ use bytes::Bytes;
 use http::{HeaderMap, HeaderName, header};
 use postern_config::HttpAuthService;
 
+use super::spellings::remove_untrusted;
 use super::{FilteredRequest, cookies, names};
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
@@ -11,7 +12,6 @@ use crate::codec::forwarding::is_forwarding_header;
 use crate::codec::headers::list;
 use crate::codec::identity::Identity;
 use crate::codec::local_reply::LocalReply;
-use crate::codec::sanitize::remove_header;
 use crate::filters::callout::{Callout, CalloutResponse};
 
 #[derive(Debug)]
@@ -44,6 +44,11 @@ impl HttpService {
                 .iter()
                 .any(|it| HttpAuthService::is_control_header(it)),
         }
+    }
+
+    /// Returns the headers of the request that the service gets.
+    pub(super) fn request_headers(&self) -> &[HeaderName] {
+        &self.request_headers
     }
 
     /// Fails if the Gateway API requires these settings to be rejected.
@@ -110,13 +115,13 @@ impl HttpService {
             for name in headers.keys().filter(|name| could_describe_client(name)) {
                 // Many services echo the request ID. What the gateway has set itself is not the client's.
                 if !request.identity().is_some_and(|identity| identity.sets(name)) {
-                    remove_header(request.head, name);
+                    remove_untrusted(request, name);
                 }
             }
         }
         // All are removed first, since two names in the list may be spellings of each other.
         for name in &self.response_headers {
-            remove_header(request.head, name);
+            remove_untrusted(request, name);
         }
         for name in self.response_headers.iter().filter(|name| !is_named_by_connection(&headers, name)) {
             for value in headers.get_all(name) {

@@ -6,13 +6,14 @@ mod grpc_headers;
 mod grpc_service;
 mod http_service;
 mod query;
+mod spellings;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::HeaderName;
 use postern_config::{AppProtocol, AuthService};
 
-pub(super) use self::cookies::keep_from_caches as keep_cookies_from_caches;
+pub(super) use self::cookies::{keep_from_caches as keep_cookies_from_caches, withdraw as withdraw_cookies};
 use self::grpc_headers::AddedResponseHeaders;
 use self::grpc_service::GrpcService;
 use self::http_service::HttpService;
@@ -20,6 +21,7 @@ use super::{FilterContext, FilteredRequest, FilteredResponse, HttpFilter};
 use crate::backend::BackendIndex;
 use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
+use crate::codec::target::Rewrites;
 use crate::net::LogLimit;
 
 #[derive(Debug)]
@@ -45,6 +47,37 @@ impl ExternalAuth {
         };
         let max_body = auth.max_body.unwrap_or(0) as usize;
         Self { backend, protocol: auth.protocol, service, max_body, log_limit: LogLimit::default() }
+    }
+
+    /// Asks about a request. If its path has repeated slashes, the service also has to allow the path without them: routing takes
+    /// `//private` for `/private`, as many backends do, and a policy that denies one must not be passed with the other.
+    async fn authorize(
+        &self,
+        request: &mut FilteredRequest<'_>,
+        context: &FilterContext<'_>,
+    ) -> Result<Option<LocalReply>, String> {
+        let checked = match &self.service {
+            Service::Http(service) => service.request_headers(),
+            Service::Grpc(service) => service.request_headers(),
+        };
+        spellings::remove_unchecked(request.head, checked);
+        for copy in &mut request.mirrors {
+            spellings::remove_unchecked(&mut copy.head, checked);
+        }
+        let merged = spellings::with_merged_slashes(request.rewrites.path_and_query(request.head));
+        // Copied before the first response changes the request. What the second one changes is dropped with the copy.
+        let copy = merged.map(|target| {
+            let rewrites = Rewrites { path_and_query: Some(target), ..request.rewrites.clone() };
+            (request.head.clone(), rewrites, request.extensions.clone())
+        });
+        match (self.ask(request, context).await?, copy) {
+            (None, Some((mut head, rewrites, mut extensions))) => {
+                let inbound = context.caller.inbound;
+                let mut merged = FilteredRequest::new(&mut head, rewrites, None, inbound, &mut extensions);
+                self.ask(&mut merged, context).await
+            }
+            (denial, _) => Ok(denial),
+        }
     }
 
     /// Follows the service's decision. Returns its response if it denies the request, or why there is no decision.
@@ -96,7 +129,7 @@ impl HttpFilter for ExternalAuth {
             if let Service::Http(service) = &self.service {
                 service.check()?;
             }
-            self.ask(request, context).await.map_err(|error| {
+            self.authorize(request, context).await.map_err(|error| {
                 self.log_failure(&context.backend(self.backend).name, &error);
                 Fault::Authorization(error)
             })

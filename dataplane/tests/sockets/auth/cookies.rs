@@ -70,3 +70,30 @@ fn shared_caches_may_not_store_cookies_of_the_service() {
         assert_eq!(gateway(RULE, &filters, &auth, &backend).ask(GET).headers("cache-control"), expected);
     }
 }
+
+#[test]
+fn caches_with_a_header_of_their_own_may_not_store_cookies_of_the_service() {
+    let names = ["cdn-cache-control", "cloudflare-cdn-cache-control", "surrogate-control"];
+    let lines: String = names.iter().map(|name| format!("{name}: max-age=60\r\n")).collect();
+    let backend =
+        service(&format!("HTTP/1.1 200 OK\r\nCache-Control: private\r\n{lines}Content-Length: 0\r\n\r\n"));
+    for (allowed, expected) in [(REFRESHED, "no-store"), (super::external_auth::ALLOWED, "max-age=60")] {
+        let auth = service(allowed);
+        let answer = gateway(RULE, &[filter(json!({}))], &auth, &backend).ask(GET);
+        for name in names {
+            assert_eq!(answer.headers(name), [expected], "{name}");
+        }
+    }
+}
+
+#[test]
+fn modifier_removes_cookies_of_the_service_from_a_fault_but_not_from_a_denial() {
+    let backend = service("SSH-2.0-OpenSSH_9.2\r\n\r\n");
+    let filters = [filter(json!({})), json!({ "type": "responseHeaderModifier", "remove": ["set-cookie"] })];
+    let login = "HTTP/1.1 302 Found\r\nSet-Cookie: csrf=1\r\nContent-Length: 0\r\n\r\n";
+    for (response, expected) in [(REFRESHED, (502, vec![])), (login, (302, vec!["csrf=1"]))] {
+        let auth = service(response);
+        let answer = gateway(RULE, &filters, &auth, &backend).ask(GET);
+        assert_eq!((answer.status, answer.headers("set-cookie")), expected);
+    }
+}

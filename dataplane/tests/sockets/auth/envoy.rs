@@ -172,3 +172,20 @@ fn service_may_return_pseudo_headers_but_not_change_them() {
     }
     assert_eq!(backend.received().len(), 1);
 }
+
+#[test]
+fn shared_caches_may_not_store_cookies_of_a_grpc_service() {
+    let backend =
+        service("HTTP/1.1 200 OK\r\nCache-Control: public\r\nSet-Cookie: own=1\r\nContent-Length: 0\r\n\r\n");
+    for (name, expected) in [("set-cookie", &["public", "private=\"set-cookie\""][..]), ("x-a", &["public"])]
+    {
+        let allowed = OkHttpResponse {
+            response_headers_to_add: vec![header(name, "a=b", false)],
+            ..Default::default()
+        };
+        assert_eq!(
+            allowing(&[], json!({}), allowed, &backend).gateway.ask(GET).headers("cache-control"),
+            expected
+        );
+    }
+}

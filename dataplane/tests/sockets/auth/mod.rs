@@ -5,3 +5,4 @@ mod envoy;
 mod external_auth;
 mod external_auth_grpc;
 mod places;
+mod spellings;
