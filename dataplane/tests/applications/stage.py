@@ -1,0 +1,172 @@
+"""Starts and stops what one application needs: a folder, certificates, servers, and `postern serve` in front of them."""
+
+import base64
+import itertools
+import json
+import os
+import signal
+import socket
+import subprocess
+import time
+from contextlib import ExitStack, suppress
+from pathlib import Path
+
+# Below the range of local ports, and nothing else in the node's network namespace listens there.
+PORTS = itertools.count(21000)
+
+
+class Failure(Exception):
+    """A program failed, or a result is not the expected one."""
+
+
+def expect(what, actual, expected):
+    """Raises a `Failure` that names `what` unless the two values are equal."""
+    if actual != expected:
+        raise Failure(f"{what}:\n  expected {expected!r:.2000}\n  but got  {actual!r:.2000}")
+
+
+def wait_until(what, condition, seconds=60):
+    """Calls `condition` until it returns something true, and returns that."""
+    deadline = time.monotonic() + seconds
+    while not (result := condition()):
+        if time.monotonic() > deadline:
+            raise Failure(f"waited {seconds} s in vain for {what}")
+        time.sleep(0.1)
+    return result
+
+
+def is_listening(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+class Stage(ExitStack):
+    """The processes and files of one application. Leaving the `with` block ends the processes."""
+
+    def __init__(self, postern, folder):
+        super().__init__()
+        self.postern = postern
+        self.folder = Path(folder)
+        self.logs = []
+        self.ca, self.certificate, self.key = (self.folder / name for name in ("ca.crt", "tls.crt", "tls.key"))
+        # Settings of the machine, such as its CA bundle or a proxy, must not decide a result.
+        self.environment = {
+            **{name: os.environ[name] for name in ("PATH", "NODE_PATH", "KUBECONFIG")},
+            "HOME": str(self.folder),
+            "LANG": "C.UTF-8",
+            "SSL_CERT_FILE": str(self.ca),
+        }
+        new_key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
+        self.run("openssl", "req", "-x509", *new_key, "-keyout", "ca.key", "-out", self.ca, "-subj", "/CN=applications")
+        self.run(
+            *("openssl", "req", "-x509", *new_key, "-keyout", self.key, "-out", self.certificate, "-subj", "/CN=localhost"),
+            *("-CA", self.ca, "-CAkey", "ca.key", "-addext", "basicConstraints=CA:FALSE"),
+            *("-addext", "subjectAltName=DNS:localhost,DNS:*.db.test,IP:127.0.0.1"),
+        )
+
+    def port(self):
+        """Returns a port that no other application has got."""
+        return next(PORTS)
+
+    def write(self, name, text):
+        """Writes a file into the folder, and returns its path."""
+        path = self.folder / name
+        path.write_text(text)
+        return path
+
+    def run(self, *command, stdin=b"", env=None, code=0, seconds=600):
+        """Runs a command to its end, and returns its output. Raises a `Failure` if it exits with another code."""
+        command = [str(part) for part in command]
+        ended = subprocess.run(
+            command,
+            input=stdin,
+            capture_output=True,
+            cwd=self.folder,
+            env=self.environment | (env or {}),
+            timeout=seconds,
+            check=False,
+        )
+        if ended.returncode != code:
+            said = ended.stderr.decode(errors="replace")[-2000:]
+            raise Failure(f"`{' '.join(command):.300}` exited with {ended.returncode}:\n{said}")
+        return ended.stdout
+
+    def start(self, name, *command, port=None, env=None):
+        """Starts a process, and waits until it listens on `port`, if there is one. Returns the file with its output."""
+        log = self.folder / f"{name}.log"
+        self.logs.append(log)
+        with log.open("wb") as output:
+            process = subprocess.Popen(
+                [str(part) for part in command],
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+                cwd=self.folder,
+                env=self.environment | (env or {}),
+                start_new_session=True,
+            )
+        self.callback(stop, process)
+        if port:
+            wait_until(f"{name} to listen", lambda: process.poll() is not None or is_listening(port))
+            expect(f"the exit code of {name}, which should still run", process.poll(), None)
+        return log
+
+    def serve(self, listeners, *objects, data_plane=None):
+        """Serves a Gateway with these listeners, which may refer to the Secret `tls`. Returns the local port of each port number."""
+        spec = {"gatewayClassName": "postern", "listeners": listeners}
+        if data_plane:
+            spec["infrastructure"] = {"parametersRef": {"group": "postern.dev", "kind": "PosternParameters", "name": "gateway"}}
+            objects += (manifest("PosternParameters", "gateway", "postern.dev/v1alpha1", spec={"dataPlane": data_plane}),)
+        data = {path.name: base64.b64encode(path.read_bytes()).decode() for path in (self.certificate, self.key)}
+        objects += (
+            manifest("Gateway", "gateway", spec=spec),
+            manifest("Secret", "tls", "v1", type="kubernetes.io/tls", data=data),
+        )
+        file = self.write("manifests.yaml", "\n---\n".join(map(json.dumps, objects)))
+        ports = {number: self.port() for number in sorted({listener["port"] for listener in listeners})}
+        binds = [f"--bind={number}=127.0.0.1:{port}" for number, port in ports.items()]
+        self.start("postern", self.postern, "serve", "-f", file, "--access-log", *binds)
+        wait_until("postern to listen", lambda: all(map(is_listening, ports.values())))
+        return ports
+
+    def serve_https(self, port, **rule):
+        """Serves HTTPS in front of the HTTP server on `port`. Returns the port of the Gateway."""
+        return self.serve([HTTPS], route("HTTPRoute", "server", **rule), *service("server", port))[443]
+
+
+def stop(process):
+    """Ends a process that `Stage.start` has started, with its children."""
+    with suppress(ProcessLookupError, subprocess.TimeoutExpired):
+        os.killpg(process.pid, signal.SIGINT)
+        process.wait(3)
+    with suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGKILL)
+    process.wait()
+
+
+TERMINATE = {"mode": "Terminate", "certificateRefs": [{"name": "tls"}]}
+HTTPS = {"name": "https", "port": 443, "protocol": "HTTPS", "tls": TERMINATE}
+
+
+def manifest(kind, name, api="gateway.networking.k8s.io/v1", labels=None, **fields):
+    return {"apiVersion": api, "kind": kind, "metadata": {"name": name, "namespace": "test", "labels": labels or {}}, **fields}
+
+
+def route(kind, backend, hostnames=None, listener=None, name=None, **rule):
+    """Returns a route with one rule, which leads to the Service `backend`."""
+    parent = {"name": "gateway"} | ({"sectionName": listener} if listener else {})
+    spec = {"parentRefs": [parent], "rules": [{"backendRefs": [{"name": backend, "port": 80}], **rule}]}
+    return manifest(kind, name or backend, spec=spec | ({"hostnames": hostnames} if hostnames else {}))
+
+
+def service(name, port, **service_port):
+    """Returns a Service and its EndpointSlice, for a server on this loopback port."""
+    return [
+        manifest("Service", name, "v1", spec={"ports": [{"name": "main", "port": 80, **service_port}]}),
+        manifest(
+            *("EndpointSlice", name, "discovery.k8s.io/v1", {"kubernetes.io/service-name": name}),
+            addressType="IPv4",
+            ports=[{"name": "main", "port": port}],
+            endpoints=[{"addresses": ["127.0.0.1"]}],
+        ),
+    ]
