@@ -3,29 +3,35 @@
 //! After such a login, a backend serves every request on the connection as that user, with or without credentials. So the
 //! connection belongs to the client that has logged in, and that client keeps using it.
 
+use std::hash::{BuildHasher as _, Hash as _, Hasher as _, RandomState};
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use http::{HeaderMap, HeaderValue, header};
-use ring::digest;
 
 use super::balance::Backend;
 use super::dial::Caller;
 use super::pool::{self, OwnConnections, Owner, PoolKey};
 use super::upstream::Upstream;
+use crate::codec::forwarding::FOR;
 use crate::codec::headers::list;
+use crate::codec::identity::REAL_IP;
 use crate::net::Conn;
 
 /// The logins of one client connection. Dropping this closes their connections to endpoints.
 pub(crate) struct Logins {
-    /// Whether the client is a proxy, which may send the requests of many users on one connection.
-    is_shared: bool,
+    /// The secret key for each [`User`], if the client is a proxy, which may send the requests of many users on one connection.
+    users: Option<RandomState>,
     /// Spares the requests of all other clients the lock.
     has_any: AtomicBool,
     /// The most recently used one is last.
     list: Mutex<Vec<Arc<Login>>>,
 }
+
+/// One of the users of a proxy: a keyed hash of the addresses with which the proxy has named its client.
+#[derive(Clone, Copy, Eq, PartialEq)]
+pub(crate) struct User(u64);
 
 /// Why a request is sent. A copy or a callout must not disturb the login of the request itself, even at the same backend.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -39,8 +45,8 @@ pub(crate) enum Purpose {
 struct Login {
     backend: Arc<str>,
     purpose: Purpose,
-    /// A digest of the addresses with which a proxy has named its client.
-    user: Option<[u8; 32]>,
+    /// `None` if the client is no proxy.
+    user: Option<User>,
     /// The endpoint that got its last request.
     endpoint: Mutex<Option<SocketAddr>>,
     /// The owner of its connections that take any request of the user.
@@ -61,13 +67,22 @@ pub(crate) struct LoginRequest {
 const SCHEMES: [&[u8]; 4] = [b"ntlm", b"negotiate", b"nego2", b"kerberos"];
 /// The most logins of one client connection. Only a proxy has more than a few.
 const MAX_LOGINS: usize = 32;
-/// The headers in which proxies name their client.
-const CLIENT_HEADERS: [&str; 3] = ["x-forwarded-for", "forwarded", "x-real-ip"];
 
 impl Logins {
     /// Starts without a login. `is_shared` says that the client is a proxy whose headers name its users.
     pub(crate) fn new(is_shared: bool) -> Self {
-        Self { is_shared, has_any: AtomicBool::new(false), list: Mutex::default() }
+        Self {
+            users: is_shared.then(RandomState::new),
+            has_any: AtomicBool::new(false),
+            list: Mutex::default(),
+        }
+    }
+
+    /// Returns the user of a request; `None` if the client is no proxy. No filter may have changed `headers`: one that removes or
+    /// sets the addresses would make all users one.
+    #[inline]
+    pub(crate) fn user(&self, headers: &HeaderMap) -> Option<User> {
+        self.users.as_ref().map(|key| User::new(key, headers))
     }
 
     /// Returns whether the client has ever begun a login.
@@ -76,39 +91,41 @@ impl Logins {
         self.has_any.load(Relaxed)
     }
 
-    /// Returns whether requests of the client have a login at this backend.
-    pub(crate) fn is_at(&self, backend: &Backend) -> bool {
-        lock(&self.list)
-            .iter()
-            .any(|login| login.purpose == Purpose::Request && login.backend == backend.name)
+    /// Returns whether requests of this user of the client have a login at this backend.
+    pub(crate) fn is_at(&self, backend: &Backend, user: Option<User>) -> bool {
+        lock(&self.list).iter().any(|login| {
+            login.purpose == Purpose::Request && login.backend == backend.name && login.user == user
+        })
     }
 }
 
 impl Caller<'_> {
-    /// Returns the login that a request begins or continues, if any. `headers` are those that the backend gets.
+    /// Returns the login that a request begins or continues, if any. `headers` are those that the backend gets. If a
+    /// request of a proxy has no `user`, its login ends with it.
     #[inline]
     pub(crate) fn login_for(
         &self,
         backend: &Backend,
         purpose: Purpose,
+        user: Option<User>,
         headers: &HeaderMap,
     ) -> Option<LoginRequest> {
         let has_credentials = headers.contains_key(header::AUTHORIZATION) && has_credentials(headers);
         if !has_credentials && !self.logins.has_any() {
             return None;
         }
-        let login = self.find_login(backend, purpose, headers, has_credentials)?;
+        let login = self.find_login(backend, purpose, user, has_credentials)?;
         Some(LoginRequest { login, has_credentials })
     }
 
-    /// Handles a 401 to a request with these headers. If it asks for a login, the client gets the endpoint and the connection for
+    /// Handles a 401 to a request of this user. If it asks for a login, the client gets the endpoint and the connection for
     /// its next step.
     #[cold]
     pub(crate) fn unauthorized(
         &self,
         backend: &Backend,
         endpoint: SocketAddr,
-        headers: &HeaderMap,
+        user: Option<User>,
         upstream: &mut Upstream,
     ) {
         if let Some(request) = self.login {
@@ -119,7 +136,7 @@ impl Caller<'_> {
         }
         let challenges = upstream.head().headers.get_all(header::WWW_AUTHENTICATE);
         if challenges.iter().flat_map(list).any(is_bound_to_connection)
-            && let Some(login) = self.find_login(backend, Purpose::Request, headers, true)
+            && let Some(login) = self.find_login(backend, Purpose::Request, user, true)
         {
             *lock(&login.endpoint) = Some(endpoint);
             if let Some(key) = upstream.pool_key() {
@@ -134,14 +151,12 @@ impl Caller<'_> {
         &self,
         backend: &Backend,
         purpose: Purpose,
-        headers: &HeaderMap,
+        user: Option<User>,
         begins: bool,
     ) -> Option<Arc<Login>> {
-        let is_shared = self.logins.is_shared;
-        let user = is_shared.then(|| user(headers));
         let begin = || begins.then(|| Arc::new(Login::new(backend, purpose, user)));
-        if is_shared && purpose == Purpose::Callout {
-            // Its headers need not name the user, so its connection is closed after this one request.
+        if self.logins.users.is_some() && user.is_none() {
+            // The next such request may be that of anybody, so the connection is closed after this one.
             return begin();
         }
         let mut logins = lock(&self.logins.list);
@@ -160,8 +175,22 @@ impl Caller<'_> {
     }
 }
 
+impl User {
+    fn new(key: &RandomState, headers: &HeaderMap) -> Self {
+        let mut hasher = key.build_hasher();
+        for name in [FOR, header::FORWARDED, REAL_IP] {
+            for value in headers.get_all(name) {
+                value.as_bytes().hash(&mut hasher);
+            }
+            // No value has this length, which precedes each of them.
+            hasher.write_usize(usize::MAX);
+        }
+        Self(hasher.finish())
+    }
+}
+
 impl Login {
-    fn new(backend: &Backend, purpose: Purpose, user: Option<[u8; 32]>) -> Self {
+    fn new(backend: &Backend, purpose: Purpose, user: Option<User>) -> Self {
         Self {
             backend: Arc::clone(&backend.name),
             purpose,
@@ -186,6 +215,13 @@ impl LoginRequest {
     /// Returns the endpoint of the login; `None` before its first request.
     pub(crate) fn endpoint(&self) -> Option<SocketAddr> {
         *lock(&self.login.endpoint)
+    }
+
+    /// Returns whether a 401 is a step of the login, after which the endpoint expects the next one on this HTTP/1 connection.
+    pub(crate) fn is_continued_by(&self, upstream: &Upstream) -> bool {
+        let has_token = |it: &[u8]| is_bound_to_connection(it) && it.contains(&b' ');
+        let challenges = upstream.head().headers.get_all(header::WWW_AUTHENTICATE);
+        self.has_credentials && upstream.is_persistent() && challenges.iter().flat_map(list).any(has_token)
     }
 
     /// Moves the login to the endpoint of `key`. Returns the key of its own connections to that endpoint.
@@ -213,21 +249,6 @@ fn has_credentials(headers: &HeaderMap) -> bool {
 fn is_bound_to_connection(value: &[u8]) -> bool {
     let value = value.trim_ascii_start();
     SCHEMES.iter().any(|scheme| value.get(..scheme.len()).is_some_and(|it| it.eq_ignore_ascii_case(scheme)))
-}
-
-/// Returns a digest of the headers that tell the clients of a proxy apart.
-fn user(headers: &HeaderMap) -> [u8; 32] {
-    let mut context = digest::Context::new(&digest::SHA256);
-    for name in CLIENT_HEADERS {
-        for value in headers.get_all(name) {
-            context.update(value.as_bytes());
-            context.update(b"\r");
-        }
-        context.update(b"\n");
-    }
-    let mut user = [0; 32];
-    user.copy_from_slice(context.finish().as_ref());
-    user
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -22,7 +22,7 @@ pub(crate) use self::dial::{
     Caller, Connection, DialError, Dialer, connect, connect_unpooled, record_failure,
 };
 pub(crate) use self::dial_layer4::{Opening, connect_layer4};
-pub(crate) use self::login::{LoginRequest, Logins, Purpose};
+pub(crate) use self::login::{LoginRequest, Logins, Purpose, User};
 pub(crate) use self::pool::{OwnConnections, clear, close_unused, sweep};
 pub(crate) use self::proxy_protocol::ProxyHeader;
 pub(crate) use self::resend::Resends;

@@ -3,6 +3,8 @@
 
 use std::net::SocketAddr;
 
+use postern_config::AppProtocol;
+
 use super::balance::Backend;
 use super::connects::Connects;
 use crate::codec::fault::Fault;
@@ -10,8 +12,6 @@ use crate::codec::fault::Fault;
 /// The attempts that a request may still have, and what the next one has to do in another way.
 pub(crate) struct Resends {
     pub(crate) connects: Connects,
-    /// Whether the next attempt needs a new HTTP/1 connection, or an HTTP/2 connection without other streams.
-    pub(crate) is_resent: bool,
     /// Whether a kept connection has turned out to be closed.
     was_stale: bool,
     /// How often an endpoint has not processed the request.
@@ -26,7 +26,18 @@ const MAX_UNPROCESSED_BEHIND_OTHERS: u8 = 3;
 
 impl Resends {
     pub(crate) fn new(backend: &Backend) -> Self {
-        Self { connects: Connects::new(backend), is_resent: false, was_stale: false, unprocessed: 0 }
+        Self { connects: Connects::new(backend), was_stale: false, unprocessed: 0 }
+    }
+
+    /// Returns whether the next attempt needs a new HTTP/1 connection, or an HTTP/2 connection without other streams.
+    #[inline]
+    pub(crate) fn needs_own_connection(&self, protocol: AppProtocol) -> bool {
+        match protocol {
+            // If one pooled connection was closed, others probably are, too.
+            AppProtocol::Http1 => self.was_stale,
+            // The streams of a closed connection share the next one: an endpoint that has just failed must not get one for each.
+            AppProtocol::H2c => self.unprocessed >= MAX_UNPROCESSED_BEHIND_OTHERS,
+        }
     }
 
     /// Returns whether the request is sent again after `endpoint` has failed. `is_repeatable` says whether it may reach an
@@ -35,13 +46,11 @@ impl Resends {
         match fault {
             _ if fault.is_refused() => self.connects.refused(endpoint),
             Fault::Stale(_) if is_repeatable && !self.was_stale => {
-                // If one pooled connection was closed, others probably are, too.
-                (self.was_stale, self.is_resent) = (true, true);
+                self.was_stale = true;
                 true
             }
             Fault::Unprocessed(_) if self.unprocessed < MAX_UNPROCESSED => {
                 self.unprocessed += 1;
-                self.is_resent |= self.unprocessed >= MAX_UNPROCESSED_BEHIND_OTHERS;
                 // The endpoint may be shutting down or overloaded, so others come first.
                 self.connects.failed.push(endpoint);
                 true

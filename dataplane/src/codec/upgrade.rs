@@ -3,11 +3,12 @@
 use http::{HeaderMap, Version, header};
 
 use super::RequestHeader;
+use super::body::Framing;
 use super::headers::{has_connection_option, list};
 
 /// Returns whether a request asks for an upgrade that is passed on.
 #[inline]
-pub(crate) fn is_requested(request: &RequestHeader) -> bool {
+fn is_requested(request: &RequestHeader) -> bool {
     request.version == Version::HTTP_11
         && request.headers.contains_key(header::UPGRADE)
         && has_connection_option(&request.headers, b"upgrade")
@@ -20,14 +21,28 @@ pub(crate) fn is_needed(request: &RequestHeader) -> bool {
     is_requested(request) && offered(&request.headers).any(|it| !name(it).eq_ignore_ascii_case(b"tls"))
 }
 
+/// Returns whether the upgrade of a request is offered to an HTTP/1 backend. An optional one is not worth the body, which some
+/// servers drop when they see `Upgrade`.
+#[inline]
+pub(crate) fn is_offered(request: &RequestHeader, body: Framing) -> bool {
+    is_requested(request) && (body == Framing::None || is_needed(request))
+}
+
 /// Returns whether the headers of a 101 switch to a protocol that is never offered.
 pub(crate) fn is_forbidden(response: &HeaderMap) -> bool {
     protocols(response).any(is_http)
 }
 
 /// Writes the headers that offer the protocols of a request to a backend.
-pub(super) fn write_offer(request: &HeaderMap, out: &mut Vec<u8>) {
-    out.extend_from_slice(b"connection: upgrade\r\nupgrade: ");
+///
+/// Some servers, such as uvicorn, skip the body of an upgrade even if they decline it, and then read that body as the next request,
+/// which no rule or filter has seen. `close` forbids them to process it (RFC 9112 section 9.6).
+pub(super) fn write_offer(request: &HeaderMap, has_body: bool, out: &mut Vec<u8>) {
+    out.extend_from_slice(b"connection: upgrade");
+    if has_body {
+        out.extend_from_slice(b", close");
+    }
+    out.extend_from_slice(b"\r\nupgrade: ");
     for (at, protocol) in offered(request).enumerate() {
         if at > 0 {
             out.extend_from_slice(b", ");

@@ -65,7 +65,7 @@ impl Callout {
         trace: &RequestTrace,
     ) -> Result<CalloutResponse, Fault> {
         let mut resends = Resends::new(backend);
-        let login = caller.login_for(backend, Purpose::Callout, &self.head.headers);
+        let login = caller.login_for(backend, Purpose::Callout, None, &self.head.headers);
         let caller = Caller { login: login.as_ref(), ..caller };
         let mut held = login.as_ref().and_then(LoginRequest::endpoint);
         loop {
@@ -73,7 +73,13 @@ impl Callout {
             let endpoint = kept.or_else(|| resends.connects.choose(backend)).ok_or(Fault::NoEndpoint)?;
             let path = Some(&*self.path_and_query);
             let (mut span, headers) = trace.client_span(&self.head, path, backend.callee(&endpoint));
-            let connecting = backend::connect(backend, &endpoint, protocol, resends.is_resent, caller);
+            let connecting = backend::connect(
+                backend,
+                &endpoint,
+                protocol,
+                resends.needs_own_connection(protocol),
+                caller,
+            );
             let outcome = match connecting.await {
                 Ok(connection) => self.exchange(connection, headers.as_ref(), caller).await,
                 Err(error) => Err(error.into()),

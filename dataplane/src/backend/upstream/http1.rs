@@ -134,6 +134,11 @@ impl Http1Upstream {
         self.is_upgrade.then(|| (self.conn.clone(), std::mem::take(&mut self.buffer)))
     }
 
+    /// Returns whether the head that was read last leaves the connection open.
+    pub(super) fn is_persistent(&self) -> bool {
+        self.head.as_ref().is_some_and(|head| head.is_persistent)
+    }
+
     /// Returns whether all of the response was read.
     pub(crate) fn is_done(&self) -> bool {
         self.body.is_done()

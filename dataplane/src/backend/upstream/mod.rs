@@ -71,6 +71,11 @@ impl Upstream {
         }
     }
 
+    /// Returns whether this is an HTTP/1 connection that the endpoint keeps open after the response.
+    pub(super) fn is_persistent(&self) -> bool {
+        matches!(self, Self::H1(upstream) if upstream.is_persistent())
+    }
+
     /// Returns the key under which the connection returns to the pool; `None` for a shared one.
     pub(super) fn pool_key(&mut self) -> Option<&mut PoolKey> {
         match self {

@@ -183,7 +183,7 @@ impl<'a> RequestHead<'a> {
             out.extend_from_slice(b"expect: 100-continue\r\n");
         }
         if self.upgrade {
-            upgrade::write_offer(headers, out);
+            upgrade::write_offer(headers, self.body != Framing::None, out);
         }
         if let Some(length) = self.content_length(has_length) {
             // Writing to a vector cannot fail.

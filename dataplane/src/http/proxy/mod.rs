@@ -138,6 +138,7 @@ async fn route(
     if let Some(identity) = filters.identity() {
         identity.write_into(downstream.request_mut());
     }
+    record.user = context.logins.user(&downstream.request().headers);
     let mut rewrites = Rewrites::normalized(downstream.request());
     let mut state = context.shared.state.load();
     if let Some(tracer) = &state.tracer {
@@ -226,7 +227,7 @@ async fn forward<'a>(
     if context.logins.has_any() {
         // The steps of a login have to reach one backend, whatever the weights say.
         let has_login = |it: &&state::BackendRef| match it.target {
-            state::Target::Backend(index) => context.logins.is_at(state.backend(index)),
+            state::Target::Backend(index) => context.logins.is_at(state.backend(index), record.user),
             state::Target::Invalid(_) => false,
         };
         backend_ref = rule.backends.iter().find(has_login).or(backend_ref);
@@ -279,6 +280,7 @@ async fn forward<'a>(
             idle,
             &state,
             context,
+            record.user,
             &record.trace,
         ));
     }

@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use super::exchange::ResponseProgress;
 use super::upload::Upload;
 use super::{Ended, MatchedRoute};
+use crate::backend::User;
 use crate::codec::downstream::Downstream;
 use crate::codec::target;
 use crate::http::context::ConnectionContext;
@@ -38,6 +39,8 @@ pub(super) struct RequestRecord {
     pub(super) is_aborted: bool,
     pub(super) trace: RequestTrace,
     pub(super) sender: Option<Box<Sender>>,
+    /// Whose logins the request may use, if the client is a proxy.
+    pub(super) user: Option<User>,
 }
 
 impl RequestRecord {

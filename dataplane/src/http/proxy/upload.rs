@@ -4,8 +4,10 @@ use std::future::poll_fn;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
+use std::time::Duration;
 
 use bytes::Bytes;
+use tokio::time::timeout;
 
 use super::kept_body::KeptBody;
 use super::mirror::MirrorBody;
@@ -33,6 +35,9 @@ pub(super) struct Upload {
     /// Where copies of it go.
     mirrors: Vec<MirrorBody>,
 }
+
+/// How long a body may stand still while a response is held back for it.
+const MAX_PAUSE: Duration = Duration::from_secs(2);
 
 impl Upload {
     /// Creates the state of a body that has not been read, or of a request without one.
@@ -208,6 +213,24 @@ impl Upload {
                 tokio::task::yield_now().await;
             }
         }
+    }
+
+    /// Sends the rest of the body although the endpoint has responded, so that neither connection has to be closed. Gives up
+    /// without a fault if the client waits for a 100 (Continue), or the body stands still for [`MAX_PAUSE`].
+    pub(super) async fn send_rest(
+        &mut self,
+        downstream: &mut Downstream,
+        deadlines: &Deadlines,
+    ) -> Result<(), Fault> {
+        while !self.is_sent && is_due(self.bytes, downstream) {
+            let before = self.bytes;
+            match timeout(MAX_PAUSE, self.send(downstream, deadlines)).await {
+                Ok(sent) => sent?,
+                Err(_) if self.bytes == before => break,
+                Err(_) => {}
+            }
+        }
+        Ok(())
     }
 
     /// Passes a chunk on. The outer result is a fault of the client, the inner one an error of the endpoint.

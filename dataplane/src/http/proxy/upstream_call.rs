@@ -63,8 +63,12 @@ impl UpstreamCall<'_> {
     ) -> Result<(), Fault> {
         let mut retries = Retries::new(self.retry, self.backend.retry_budget.clone());
         let mut resends = Resends::new(&self.backend);
-        self.login =
-            self.context.caller().login_for(&self.backend, Purpose::Request, &downstream.request().headers);
+        self.login = self.context.caller().login_for(
+            &self.backend,
+            Purpose::Request,
+            record.user,
+            &downstream.request().headers,
+        );
         let mut held = self.session.and_then(Session::endpoint).or_else(|| self.login.as_ref()?.endpoint());
         if self.protocol == AppProtocol::H2c
             && downstream.upgradable().is_some()
@@ -83,8 +87,8 @@ impl UpstreamCall<'_> {
             let (mut span, trace) =
                 record.trace.client_span(downstream.request(), path, self.backend.callee(&endpoint));
             span.resent(record.tries - 1);
-            let outcome =
-                self.attempt(&endpoint, resends.is_resent, trace.as_ref(), downstream, record).await;
+            let is_new = resends.needs_own_connection(self.protocol);
+            let outcome = self.attempt(&endpoint, is_new, trace.as_ref(), downstream, record).await;
             span.answered(outcome.as_ref().map(|upstream| upstream.head().status).map_err(Fault::reason));
             if let Err(fault) = &outcome {
                 let is_repeatable = is_repeatable(downstream, &record.upload);
@@ -173,7 +177,7 @@ impl UpstreamCall<'_> {
     async fn attempt(
         &self,
         endpoint: &InFlight,
-        is_resent: bool,
+        is_new: bool,
         trace: Option<&TraceHeaders>,
         downstream: &mut Downstream,
         record: &mut RequestRecord,
@@ -182,7 +186,7 @@ impl UpstreamCall<'_> {
         self.deadlines.start_attempt(self.limit);
         tokio::select! {
             biased;
-            outcome = self.send(endpoint, is_resent, trace, downstream, record) => outcome,
+            outcome = self.send(endpoint, is_new, trace, downstream, record) => outcome,
             () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
         }
     }
@@ -191,13 +195,13 @@ impl UpstreamCall<'_> {
     async fn send(
         &self,
         endpoint: &InFlight,
-        is_resent: bool,
+        is_new: bool,
         trace: Option<&TraceHeaders>,
         downstream: &mut Downstream,
         record: &mut RequestRecord,
     ) -> Result<Upstream, Fault> {
         let can_cancel = downstream.can_cancel();
-        let connecting = backend::connect(&self.backend, endpoint, self.protocol, is_resent, self.caller());
+        let connecting = backend::connect(&self.backend, endpoint, self.protocol, is_new, self.caller());
         let connect_time = self.deadlines.connecting(self.context.limits());
         let connection = tokio::select! {
             biased;
@@ -233,12 +237,11 @@ impl UpstreamCall<'_> {
             }
             Err(Fault::ClientGone) if can_cancel => upstream.cancel(),
             Ok(()) if upstream.head().status == StatusCode::UNAUTHORIZED => {
-                self.caller().unauthorized(
-                    &self.backend,
-                    endpoint.address,
-                    &downstream.request().headers,
-                    &mut upstream,
-                );
+                self.caller().unauthorized(&self.backend, endpoint.address, record.user, &mut upstream);
+                if self.login.as_ref().is_some_and(|login| login.is_continued_by(&upstream)) {
+                    // An unfinished body would end both connections, and the login with them. Boxed, since this is rare.
+                    Box::pin(record.upload.send_rest(downstream, self.deadlines)).await?;
+                }
             }
             Err(_) | Ok(()) => {}
         }
@@ -265,7 +268,7 @@ impl UpstreamCall<'_> {
             original_host: target::authority(request),
             path_and_query: rewrites.path_and_query(request),
             body,
-            upgrade: is_http1 && upgrade::is_requested(request) && downstream.upgradable().is_some(),
+            upgrade: is_http1 && upgrade::is_offered(request, body) && downstream.upgradable().is_some(),
             expect: is_http1 && body != Framing::None && downstream.expects_continue(),
             forwarding: rewrites.forwarding(&self.context.forwarding),
             trace,

@@ -94,6 +94,32 @@ fn challenge_keeps_its_connection_for_the_login_and_other_schemes_share_theirs()
     assert_eq!(backend.connections(), 1);
 }
 
+/// Browsers and Python's `requests` send the body with each step, and servers need not wait for it.
+#[test]
+fn challenge_that_overtakes_the_body_keeps_both_connections() {
+    let (gateway, backend) = gateway_with(|mut peer| {
+        peer.head();
+        peer.send(
+            "HTTP/1.1 401 Unauthorized\r\nwww-authenticate: NTLM challenge\r\ncontent-length: 0\r\n\r\n",
+        );
+        if peer.bytes(4).is_some() && peer.request().is_some() {
+            peer.send("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
+        }
+    });
+    let hello = "POST / HTTP/1.1\r\nHost: a\r\nAuthorization: NTLM hello\r\nContent-Length: 4\r\n";
+    let mut client = gateway.client();
+    client.send(format!("{hello}\r\nab"));
+    std::thread::sleep(std::time::Duration::from_millis(200));
+    client.send("cd");
+    assert_eq!(client.answer().status, 401);
+    assert_eq!((get(&mut client, "Authorization: NTLM alice\r\n").0, backend.connections()), (200, 1));
+
+    // A body that does not come keeps nobody from the response.
+    for rest in ["Expect: 100-continue\r\n\r\n", "\r\nab"] {
+        assert_eq!(gateway.ask(&format!("{hello}{rest}")).status, 401, "{rest}");
+    }
+}
+
 #[test]
 fn login_stays_on_one_backend_and_one_endpoint() {
     let backends = [(); 4].map(|()| Backend::start(windows));
@@ -134,8 +160,6 @@ fn login_of_an_http2_client_is_not_disturbed_by_its_other_streams() {
 #[test]
 fn users_of_a_trusted_proxy_do_not_share_a_login_and_their_number_is_bounded() {
     let backend = Backend::start(windows);
-    let trust =
-        |settings: &mut Settings| settings.trusted_proxies = vec!["127.0.0.1/32".parse().expect("a network")];
     let gateway =
         Gateway::with(trust, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
     let (mut proxy, from) = (gateway.client(), |host: u8| format!("X-Forwarded-For: 192.0.2.{host}\r\n"));
@@ -146,6 +170,38 @@ fn users_of_a_trusted_proxy_do_not_share_a_login_and_their_number_is_bounded() {
     }
     // 32 logins are kept.
     backend.await_closed(51 - 32);
+}
+
+fn trust(settings: &mut Settings) {
+    settings.trusted_proxies = vec!["127.0.0.1/32".parse().expect("a network")];
+}
+
+#[test]
+fn users_of_a_proxy_do_not_share_a_login_if_a_filter_hides_their_addresses() {
+    let backend = Backend::start(windows);
+    let hide = json!([{ "type": "requestHeaderModifier", "remove": ["x-forwarded-for", "forwarded"] }]);
+    let rules = [filtered("/", "shop/web:80", hide)];
+    let gateway = Gateway::with(trust, config(&rules, &[("shop/web:80", backend.address())]));
+    let (mut proxy, alice) = (gateway.client(), "X-Forwarded-For: 192.0.2.1\r\n");
+    assert_eq!(log_in(&mut proxy, "NTLM", "alice", alice), (200, "alice".into()));
+    assert_eq!(get(&mut proxy, "X-Forwarded-For: 192.0.2.2\r\n").0, 401);
+    assert_eq!(get(&mut proxy, alice), (200, "alice".into()));
+}
+
+#[test]
+fn login_of_one_user_of_a_proxy_leaves_the_weights_to_the_others() {
+    let (a, b) = (Backend::echo(), Backend::echo());
+    let mut rule = rule("/", "shop/a:80");
+    rule["action"]["backends"] =
+        json!(["shop/a:80", "shop/b:80"].map(|key| json!({ "target": { "backend": key }, "weight": 1 })));
+    let gateway =
+        Gateway::with(trust, config(&[rule], &[("shop/a:80", a.address()), ("shop/b:80", b.address())]));
+    let mut proxy = gateway.client();
+    assert_eq!(get(&mut proxy, "X-Forwarded-For: 192.0.2.1\r\nAuthorization: Negotiate ticket\r\n").0, 200);
+    for _ in 0..20 {
+        assert_eq!(get(&mut proxy, "X-Forwarded-For: 192.0.2.2\r\n").0, 200);
+    }
+    assert!(a.connections() > 0 && b.connections() > 0);
 }
 
 #[test]
@@ -184,8 +240,6 @@ fn login_at_an_authorization_service_admits_only_its_client() {
             ));
         }
     });
-    let trust =
-        |settings: &mut Settings| settings.trusted_proxies = vec!["127.0.0.1/32".parse().expect("a network")];
     let gateway = Gateway::with(trust, config(&rules, &[backends[0], ("shop/auth:80", auth.address())]));
     let mut proxy = gateway.client();
     assert_eq!(get(&mut proxy, "Authorization: Negotiate ticket\r\n").0, 200);

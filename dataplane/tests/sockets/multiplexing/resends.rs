@@ -161,6 +161,24 @@ fn end_of_a_kept_connection_repeats_only_what_is_safe() {
 }
 
 #[test]
+fn streams_of_a_closed_connection_share_the_next_one() {
+    let (gateway, backend) = wire::gateway(|mut wire, number| {
+        if number > 1 {
+            return serve(wire);
+        }
+        wire.until(HEADERS);
+        wire.send(ok(1));
+        (0..50).for_each(|_| drop(wire.until(HEADERS)));
+    });
+    let mut client = Wire::connect(&gateway, &[]);
+    let get = |number: u32| request(2 * number + 1, END_STREAM_AND_HEADERS, GET, "/");
+    client.send(get(0));
+    assert_eq!(count_served(&mut client, 1), 1);
+    client.send((1..=50).flat_map(get).collect::<Vec<_>>());
+    assert_eq!((count_served(&mut client, 50), backend.connections()), (50, 2));
+}
+
+#[test]
 fn new_connection_takes_one_stream_until_its_settings_arrive() {
     const FOUR_STREAMS: [u8; 6] = [0, 3, 0, 0, 0, 4];
     let backend = wire::backend(|mut wire, _| {

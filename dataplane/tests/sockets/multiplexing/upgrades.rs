@@ -155,3 +155,28 @@ fn connection_is_not_reused_after_a_declined_upgrade_with_a_body() {
     }
     assert_eq!(backend.connections(), 2);
 }
+
+/// uvicorn skips the body of an upgrade that it declines, and reads it as the next request unless it was told to close.
+#[test]
+fn body_of_a_declined_upgrade_is_no_request_and_an_optional_upgrade_loses_no_body() {
+    let (gateway, _backend) = gateway_with(|mut peer| {
+        let Some(head) = peer.head() else { return };
+        let field = |name: &str| head.lines().find_map(|line| line.strip_prefix(name)).unwrap_or_default();
+        let seen = match field("upgrade: ") {
+            "" => "body",
+            _ if field("connection: ").split(", ").any(|option| option == "close") => "nothing",
+            _ => "request",
+        };
+        // Closing with unread data would reset the connection.
+        peer.head();
+        peer.send(format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{seen}", seen.len()));
+    });
+    let body = "GET /admin HTTP/1.1\r\nHost: a\r\n\r\n";
+    for (protocol, seen) in [("tcp", "nothing"), ("websocket", "nothing"), ("TLS/1.2", "body")] {
+        let answer = gateway.ask(&format!(
+            "POST / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: {protocol}\r\nContent-Length: {}\r\n\r\n{body}",
+            body.len()
+        ));
+        assert_eq!(answer.body, seen, "{protocol}");
+    }
+}

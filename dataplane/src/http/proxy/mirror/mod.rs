@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 pub(super) use self::queue::MirrorBody;
 use self::queue::Queue;
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Caller, InFlight, Purpose};
+use crate::backend::{self, Backend, Caller, InFlight, Purpose, User};
 use crate::codec::RequestHeader;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
@@ -42,6 +42,8 @@ struct MirroredRequest {
     idle: Duration,
     /// The client whose request is copied.
     context: Arc<ConnectionContext>,
+    /// Its user, if it is a proxy.
+    user: Option<User>,
     span: ClientSpan,
     trace: Option<TraceHeaders>,
     /// Body bytes sent so far.
@@ -62,6 +64,7 @@ pub(super) fn start(
     idle: Duration,
     state: &State,
     context: &Arc<ConnectionContext>,
+    user: Option<User>,
     trace: &RequestTrace,
 ) -> Vec<MirrorBody> {
     let start = |MirrorCopy { backend, protocol, mut head, rewrites }| {
@@ -87,6 +90,7 @@ pub(super) fn start(
             protocol,
             idle,
             context: Arc::clone(context),
+            user,
             sent: AtomicUsize::new(0),
             is_sent: AtomicBool::new(false),
         };
@@ -166,7 +170,8 @@ impl MirroredRequest {
 
     /// Sends the request. Returns the status of the response, once all of it was read.
     async fn exchange(&self, queue: Option<&Queue>) -> Result<StatusCode, Fault> {
-        let login = self.context.caller().login_for(&self.backend, Purpose::Mirror, &self.head.headers);
+        let login =
+            self.context.caller().login_for(&self.backend, Purpose::Mirror, self.user, &self.head.headers);
         let caller = Caller { login: login.as_ref(), ..self.context.caller() };
         let connection = backend::connect(&self.backend, &self.slot.0, self.protocol, false, caller).await?;
         let head =
