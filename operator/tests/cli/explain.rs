@@ -202,6 +202,15 @@ fn route_explains_the_winning_rule() {
 }
 
 #[test]
+fn route_says_that_a_request_is_too_long_for_its_rule() {
+    let shop = std::fs::read_to_string(fixtures().join("shop.yaml")).expect("the fixture is there");
+    let shop = shop.replace("x-version, value: v2", "x-version, type: RegularExpression, value: v2.*");
+    let line = format!("route -f - GET http://app.shop.test/api/users -H 'x-version: {}'", "v2".repeat(5000));
+    let said = transcript("route", &run(&line, &shop));
+    assert!(said.contains("431") && said.contains("the request is too long for the rules"), "{said}");
+}
+
+#[test]
 fn route_names_the_authorization_service() {
     let shop = std::fs::read_to_string(fixtures().join("shop.yaml")).expect("the fixture is there");
     let auth = "{protocol: HTTP, backendRef: {name: green, port: 8080}, http: {}}";

@@ -71,7 +71,7 @@ impl<A> Attached<A> {
         let before = buckets.remove(hostname);
         let kept = before.iter().flat_map(Bucket::candidates);
         let kept: Vec<_> = kept.filter(|candidate| !outdated.contains(candidate.route())).collect();
-        match Bucket::merged(&kept, &added, &mut self.compiler) {
+        match Bucket::merged(&kept, &added) {
             Some(bucket) => buckets.insert(hostname, bucket),
             None if buckets.values().next().is_none() => _ = self.listeners.remove(listener),
             None => {}

@@ -13,16 +13,15 @@ use foldhash::fast::RandomState;
 use smol_str::SmolStr;
 
 use super::candidate::PathCondition;
-use super::header::HeaderCache;
 use super::lengths::Lengths;
-use super::regex::{Pattern, RegexCompiler};
-use super::regex_set::RegexSet;
+use super::regex::RegexSet;
+use super::scan::Scan;
 use super::{Candidate, Request};
 
 /// Buckets with at most this many candidates are scanned rather than indexed.
 const MAX_SCANNED: usize = 4;
 
-/// From this many regular expressions on, matching them as a set is faster than one after another.
+/// From this many regular expressions on, an index of them is faster than trying one after another.
 const MIN_REGEX_SET: usize = 16;
 
 /// The candidates under one hostname, shared by tables in which they are equal.
@@ -42,17 +41,13 @@ struct Index {
     lengths: Lengths,
     expressions: Run,
     /// All regular expressions as a set, if there are enough of them.
-    regex_set: Option<Arc<RegexSet>>,
+    regex_set: Option<RegexSet>,
     catch_all: Run,
 }
 
 impl<A> Bucket<A> {
     /// Creates a bucket of candidates that are in the order of precedence, and of others; `None` if there are none.
-    pub(super) fn merged(
-        sorted: &[&Candidate<A>],
-        added: &[Candidate<A>],
-        compiler: &mut RegexCompiler,
-    ) -> Option<Self> {
+    pub(super) fn merged(sorted: &[&Candidate<A>], added: &[Candidate<A>]) -> Option<Self> {
         let mut added: Vec<&Candidate<A>> = added.iter().collect();
         // Compute each rank once, since it is gathered from several places in memory.
         added.sort_by_cached_key(|candidate| candidate.rank());
@@ -65,7 +60,7 @@ impl<A> Bucket<A> {
         }
         all.extend_from_slice(rest);
         let candidates: Arc<[Candidate<A>]> = all.into_iter().cloned().collect();
-        let index = (candidates.len() > MAX_SCANNED).then(|| Arc::new(Index::new(&candidates, compiler)));
+        let index = (candidates.len() > MAX_SCANNED).then(|| Arc::new(Index::new(&candidates)));
         (!candidates.is_empty()).then_some(Self { candidates, index })
     }
 
@@ -91,13 +86,14 @@ impl<A> Bucket<A> {
         &'a self,
         path: &str,
         request: &Request<'r>,
-        cache: &mut HeaderCache<'a, 'r>,
+        scan: &mut Scan<'a, 'r>,
     ) -> Option<&'a Candidate<A>> {
         match &self.index {
-            Some(index) => index.first(&self.candidates, path, request, cache),
-            None => {
-                self.candidates.iter().find(|c| c.path.holds(path) && c.other_conditions_hold(request, cache))
-            }
+            Some(index) => index.first(&self.candidates, path, request, scan),
+            None => self
+                .candidates
+                .iter()
+                .find(|c| c.path.holds_in(path, scan) && c.other_conditions_hold(request, scan)),
         }
     }
 }
@@ -110,7 +106,7 @@ impl<A> Clone for Bucket<A> {
 }
 
 impl Index {
-    fn new<A>(candidates: &[Candidate<A>], compiler: &mut RegexCompiler) -> Self {
+    fn new<A>(candidates: &[Candidate<A>]) -> Self {
         let mut index = Self::default();
         let mut start = 0;
         let is_same_run = |a: &Candidate<A>, b: &Candidate<A>| match (&a.path, &b.path) {
@@ -130,7 +126,7 @@ impl Index {
                 }
                 PathCondition::RegularExpression(_) => {
                     index.expressions = start..end;
-                    index.regex_set = regex_set(run, compiler);
+                    index.regex_set = regex_set(run);
                 }
             }
             start = end;
@@ -150,10 +146,10 @@ impl Index {
         candidates: &'a [Candidate<A>],
         path: &str,
         request: &Request<'r>,
-        cache: &mut HeaderCache<'a, 'r>,
+        scan: &mut Scan<'a, 'r>,
     ) -> Option<&'a Candidate<A>> {
         let mut of =
-            |run: &Run| of_run(candidates, run).iter().find(|c| c.other_conditions_hold(request, cache));
+            |run: &Run| of_run(candidates, run).iter().find(|c| c.other_conditions_hold(request, scan));
         if let Some(found) = self.exact.get(path).and_then(&mut of) {
             return Some(found);
         }
@@ -163,9 +159,9 @@ impl Index {
                 return Some(found);
             }
         }
-        let expression = self.first_expression(candidates, path, request, cache);
+        let expression = self.first_expression(candidates, path, request, scan);
         expression.or_else(|| {
-            of_run(candidates, &self.catch_all).iter().find(|c| c.other_conditions_hold(request, cache))
+            of_run(candidates, &self.catch_all).iter().find(|c| c.other_conditions_hold(request, scan))
         })
     }
 
@@ -174,27 +170,30 @@ impl Index {
         candidates: &'a [Candidate<A>],
         path: &str,
         request: &Request<'r>,
-        cache: &mut HeaderCache<'a, 'r>,
+        scan: &mut Scan<'a, 'r>,
     ) -> Option<&'a Candidate<A>> {
         let candidates = of_run(candidates, &self.expressions);
-        match &self.regex_set {
-            Some(expressions) => expressions.find_map(path.as_bytes(), |position| {
-                candidates.get(position).filter(|c| c.other_conditions_hold(request, cache))
-            }),
-            None => candidates.iter().find(|c| c.other_conditions_hold(request, cache) && c.path.holds(path)),
+        let Some(set) = &self.regex_set else {
+            return candidates
+                .iter()
+                .find(|c| c.other_conditions_hold(request, scan) && c.path.holds_in(path, scan));
+        };
+        let positions = set.candidates(path.as_bytes(), &mut scan.budget);
+        let mut holds =
+            |c: &&'a Candidate<A>| c.path.holds_in(path, scan) && c.other_conditions_hold(request, scan);
+        match positions {
+            Some(positions) => positions.into_iter().map(|position| &candidates[position]).find(&mut holds),
+            None => candidates.iter().find(&mut holds),
         }
     }
 }
 
-fn regex_set<A>(run: &[Candidate<A>], compiler: &mut RegexCompiler) -> Option<Arc<RegexSet>> {
-    if run.len() < MIN_REGEX_SET {
-        return None;
-    }
+fn regex_set<A>(run: &[Candidate<A>]) -> Option<RegexSet> {
     let patterns = run.iter().filter_map(|candidate| match &candidate.path {
         PathCondition::RegularExpression(pattern) => Some(pattern),
         PathCondition::Exact(_) | PathCondition::Prefix(_) => None,
     });
-    compiler.regex_set(&patterns.collect::<Vec<&Pattern>>())
+    (run.len() >= MIN_REGEX_SET).then(|| RegexSet::new(&patterns.collect::<Vec<_>>()))
 }
 
 fn of_run<'a, A>(candidates: &'a [Candidate<A>], run: &Run) -> &'a [Candidate<A>] {

@@ -7,12 +7,14 @@ use std::sync::Arc;
 use smol_str::SmolStr;
 
 use super::Request;
-use super::header::{HeaderCache, HeaderCondition};
+use super::budget::Budget;
+use super::header::HeaderCondition;
 use super::method::MethodCondition;
 use super::path;
 use super::query::QueryCondition;
 use super::rank::{HostnameRank, PathRank, Rank};
 use super::regex::{MAX_TEXT, Pattern, RegexCompiler};
+use super::scan::Scan;
 use crate::{Hostname, PathMatch, Route, RouteMatch, RouteName, RouteRule};
 
 /// A rule with its compiled action, shared by its candidates.
@@ -60,6 +62,9 @@ pub struct Selected<'a, A> {
     /// The candidate, which names route, rule and match.
     pub candidate: &'a Candidate<A>,
 }
+
+/// The steps that it takes to evaluate a condition, beside those for looking up and reading its text.
+const CONDITION: usize = 6;
 
 impl<A> Rule<A> {
     pub(super) fn new(name: Arc<RouteName>, route: Arc<Route>, position: usize, action: A) -> Self {
@@ -167,14 +172,14 @@ impl<A> Candidate<A> {
         is_long_path || self.other.as_ref().is_some_and(|conditions| conditions.are_undecided(request))
     }
 
-    /// Returns whether all conditions other than hostname and path hold.
+    /// Returns whether all conditions other than hostname and path hold, or the budget is exhausted.
     #[inline]
     pub(super) fn other_conditions_hold<'c, 'r>(
         &'c self,
         request: &Request<'r>,
-        cache: &mut HeaderCache<'c, 'r>,
+        scan: &mut Scan<'c, 'r>,
     ) -> bool {
-        self.other.as_ref().is_none_or(|conditions| conditions.hold(request, cache))
+        self.other.as_ref().is_none_or(|conditions| conditions.hold(request, scan))
     }
 }
 
@@ -203,10 +208,16 @@ impl Conditions {
         }))
     }
 
-    fn hold<'c, 'r>(&'c self, request: &Request<'r>, cache: &mut HeaderCache<'c, 'r>) -> bool {
-        self.method.as_ref().is_none_or(|method| method.holds(request))
-            && self.headers.iter().all(|condition| condition.holds(request, cache))
-            && self.query.iter().all(|condition| condition.holds(request.query))
+    fn hold<'c, 'r>(&'c self, request: &Request<'r>, scan: &mut Scan<'c, 'r>) -> bool {
+        let may_go_on = |scan: &mut Scan<'c, 'r>| {
+            scan.budget.spend(CONDITION);
+            !scan.budget.is_exhausted()
+        };
+        let hold = may_go_on(scan)
+            && self.method.as_ref().is_none_or(|method| method.holds(request))
+            && self.headers.iter().all(|condition| condition.holds(request, scan) && may_go_on(scan))
+            && self.query.iter().all(|condition| condition.holds(request, scan) && may_go_on(scan));
+        hold || scan.budget.is_exhausted()
     }
 
     fn are_undecided(&self, request: &Request<'_>) -> bool {
@@ -234,14 +245,19 @@ impl PathCondition {
     }
 
     /// Returns whether the condition holds for `path`, in which slashes are merged.
-    #[inline]
     pub(super) fn holds(&self, path: &str) -> bool {
+        self.holds_in(path, &mut Scan::new(Budget::unlimited()))
+    }
+
+    /// Returns the same within the budget of a search.
+    #[inline]
+    pub(super) fn holds_in(&self, path: &str, scan: &mut Scan<'_, '_>) -> bool {
         match self {
             Self::Exact(exact) => exact == path,
             Self::Prefix(prefix) => path
                 .strip_prefix(prefix.as_str())
                 .is_some_and(|rest| prefix.is_empty() || rest.is_empty() || rest.starts_with('/')),
-            Self::RegularExpression(pattern) => pattern.may_match(path.as_bytes()),
+            Self::RegularExpression(pattern) => scan.path_matches(pattern, path),
         }
     }
 }

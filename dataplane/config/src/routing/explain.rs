@@ -3,18 +3,21 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use super::header::HeaderCache;
+use super::budget::Budget;
 use super::path::merge_slashes;
 use super::rank::{Advantage, Rank};
+use super::scan::Scan;
 use super::{Candidate, ListenerTable, Request};
 use crate::{HeaderMatch, PathMatch, ValueMatch};
 
 /// All candidates of a listener in the order of precedence, each with its result.
 ///
-/// Law: its winner is the candidate that [`ListenerTable::select`] returns, or because of which that fails.
+/// Law: its winner is the candidate that [`ListenerTable::select`] returns, and it is refused if and only if that fails.
 pub struct Explanation<'a, A> {
     /// The candidates, in the order of precedence.
     pub candidates: Vec<ExplainedCandidate<'a, A>>,
+    /// Whether the request is refused with [`super::TooLong`], whatever the candidates say.
+    pub is_refused: bool,
 }
 
 /// A candidate and its result for the request.
@@ -66,19 +69,24 @@ pub enum Condition {
 
 impl<'a, A> Explanation<'a, A> {
     pub(super) fn new(listener: &'a ListenerTable<A>, request: &Request<'_>) -> Self {
-        let mut winner = None;
+        let (mut winner, mut scan) = (None, Scan::new(Budget::unlimited()));
+        let path = merge_slashes(request.path);
         let explain = |candidate: &'a Candidate<A>| {
-            let verdict = Verdict::new(mismatch(candidate, request), candidate.rank(), &mut winner);
+            let verdict =
+                Verdict::new(mismatch(candidate, &path, request, &mut scan), candidate.rank(), &mut winner);
             ExplainedCandidate { candidate, verdict }
         };
-        Self { candidates: listener.candidates().map(explain).collect() }
+        Self {
+            candidates: listener.candidates().map(explain).collect(),
+            is_refused: listener.select(request).is_err(),
+        }
     }
 
-    /// Returns the candidate that is selected.
+    /// Returns the candidate that is selected; `None` if none matches, or the request is refused.
     pub fn winner(&self) -> Option<&'a Candidate<A>> {
         self.candidates
             .iter()
-            .find(|explained| explained.verdict == Verdict::Matched)
+            .find(|explained| explained.verdict == Verdict::Matched && !self.is_refused)
             .map(|explained| explained.candidate)
     }
 
@@ -108,14 +116,19 @@ impl Verdict {
     }
 }
 
-/// Returns the first condition that does not hold, in the order host, path, method, headers, query.
-fn mismatch<A>(candidate: &Candidate<A>, request: &Request<'_>) -> Option<Mismatch> {
+/// Returns the first condition that does not hold, in the order host, path, method, headers, query. `path` has its slashes merged.
+fn mismatch<'c, 'r, A>(
+    candidate: &'c Candidate<A>,
+    path: &str,
+    request: &Request<'r>,
+    scan: &mut Scan<'c, 'r>,
+) -> Option<Mismatch> {
     let wanted = candidate.matches();
     if let Some(hostname) = candidate.hostname().filter(|hostname| !hostname.matches(request.host)) {
         let found = (!request.host.is_empty()).then(|| request.host.into());
         return Some(Mismatch { condition: Condition::Hostname, expected: hostname.to_string(), found });
     }
-    if !candidate.path.holds(&merge_slashes(request.path)) {
+    if !candidate.path.holds_in(path, scan) {
         let found = Some(request.path.into());
         return Some(Mismatch { condition: Condition::Path, expected: expected_path(&wanted.path), found });
     }
@@ -125,14 +138,14 @@ fn mismatch<A>(candidate: &Candidate<A>, request: &Request<'_>) -> Option<Mismat
         return Some(Mismatch { condition: Condition::Method, expected: method.method().into(), found });
     }
     for (condition, wanted) in other.headers.iter().zip(&wanted.headers) {
-        if !condition.holds(request, &mut HeaderCache::default()) {
+        if !condition.holds(request, scan) {
             let found = condition.found(request);
             return Some(Mismatch::of(Condition::Header(wanted.name.clone()), wanted, found));
         }
     }
     for (condition, wanted) in other.query.iter().zip(&wanted.query) {
-        if !condition.holds(request.query) {
-            let found = condition.found(request.query);
+        if !condition.holds(request, scan) {
+            let found = scan.parameter(&condition.name, request);
             return Some(Mismatch::of(Condition::Query(wanted.name.clone()), wanted, found));
         }
     }

@@ -5,8 +5,10 @@ use std::borrow::Cow;
 use http::header::{COOKIE, HOST, HeaderMap, HeaderName, HeaderValue};
 
 use super::Request;
+use super::budget::Budget;
 use super::host::host;
 use super::regex::{MAX_TEXT, Pattern, RegexCompiler};
+use super::scan::Scan;
 use crate::{HeaderMatch, ValueMatch};
 
 /// A condition on a value.
@@ -27,10 +29,14 @@ impl Value {
     }
 
     #[inline]
-    pub(super) fn matches(&self, value: &[u8]) -> bool {
+    pub(super) fn matches(&self, value: &[u8], budget: &mut Budget) -> bool {
         match self {
-            Self::Exact(text) => text.as_bytes() == value,
-            Self::RegularExpression(pattern) => pattern.may_match(value),
+            Self::Exact(text) if text.len() != value.len() => false,
+            Self::Exact(text) => {
+                budget.spend(value.len() / 32);
+                text.as_bytes() == value
+            }
+            Self::RegularExpression(pattern) => pattern.may_match(value, budget),
         }
     }
 
@@ -48,14 +54,6 @@ pub(super) struct HeaderCondition {
     pub(super) value: Value,
 }
 
-/// The last header that was looked up: rules for the same path often compare the same header with different values.
-#[derive(Default)]
-pub(super) struct HeaderCache<'c, 'r> {
-    last: Option<(&'c HeaderName, Option<Cow<'r, [u8]>>)>,
-    /// Whether any of them was too long for an expression.
-    pub(super) has_long: bool,
-}
-
 impl HeaderCondition {
     pub(super) fn new(wanted: &HeaderMatch, compiler: &mut RegexCompiler) -> Self {
         let name = wanted.name.parse().ok();
@@ -67,15 +65,8 @@ impl HeaderCondition {
     }
 
     #[inline]
-    pub(super) fn holds<'c, 'r>(&'c self, request: &Request<'r>, cache: &mut HeaderCache<'c, 'r>) -> bool {
-        let Some(name) = &self.name else { return false };
-        if cache.last.as_ref().is_none_or(|(known, _)| *known != name) {
-            let found = self.found(request);
-            cache.has_long |= found.as_ref().is_some_and(|found| found.len() > MAX_TEXT);
-            cache.last = Some((name, found));
-        }
-        let found = cache.last.as_ref().and_then(|(_, found)| found.as_deref());
-        found.is_some_and(|found| self.value.matches(found))
+    pub(super) fn holds<'c, 'r>(&'c self, request: &Request<'r>, scan: &mut Scan<'c, 'r>) -> bool {
+        self.name.as_ref().is_some_and(|name| scan.header_matches(name, &self.value, request))
     }
 
     /// Returns whether the header is too long for the expression that has to match it.
@@ -83,22 +74,26 @@ impl HeaderCondition {
         self.value.is_undecided(self.found(request))
     }
 
-    /// Returns the value of the header in a request. Allocates only to join repeated headers.
-    ///
-    /// `Host` is the request's host: HTTP/2 has no such header (RFC 9113 8.3.1), and no spelling of a host bypasses a route.
-    #[inline]
+    /// Returns the value of the header in a request.
     pub(super) fn found<'a>(&self, request: &Request<'a>) -> Option<Cow<'a, [u8]>> {
-        let name = self.name.as_ref()?;
-        if *name == HOST {
-            return (!request.host.is_empty()).then_some(Cow::Borrowed(request.host.as_bytes()));
-        }
-        let headers = request.headers;
-        let mut lines = headers.get_all(name).iter();
-        let first = lines.next()?;
-        match lines.next() {
-            None => Some(Cow::Borrowed(first.as_bytes())),
-            Some(_) => Some(Cow::Owned(joined(name, headers))),
-        }
+        find(self.name.as_ref()?, request)
+    }
+}
+
+/// Returns the value of a header in a request. Allocates only to join repeated headers.
+///
+/// `Host` is the request's host: HTTP/2 has no such header (RFC 9113 8.3.1), and no spelling of a host bypasses a route.
+#[inline]
+pub(super) fn find<'a>(name: &HeaderName, request: &Request<'a>) -> Option<Cow<'a, [u8]>> {
+    if *name == HOST {
+        return (!request.host.is_empty()).then_some(Cow::Borrowed(request.host.as_bytes()));
+    }
+    let headers = request.headers;
+    let mut lines = headers.get_all(name).iter();
+    let first = lines.next()?;
+    match lines.next() {
+        None => Some(Cow::Borrowed(first.as_bytes())),
+        Some(_) => Some(Cow::Owned(joined(name, headers))),
     }
 }
 
@@ -118,7 +113,7 @@ mod tests {
             HeaderCondition::new(&HeaderMatch { name: name.into(), value }, &mut RegexCompiler::default());
         let request =
             Request { host: "h.example", path: "/", query: None, method: &http::Method::GET, headers };
-        condition.holds(&request, &mut HeaderCache::default())
+        condition.holds(&request, &mut Scan::new(Budget::new()))
     }
 
     fn headers(lines: &[(&'static str, &'static str)]) -> HeaderMap {

@@ -17,9 +17,11 @@
 //! * **Query**: names and values are percent-decoded, `+` is a space, case-sensitive; the first entry of a name counts.
 //! * **Regular expressions**: see [`check_regex`]. They read at most 8 KiB; a request whose rule depends on more is refused
 //!   ([`TooLong`]).
+//! * **Cost**: a request is refused in the same way if finding its rule takes more work than a few milliseconds allow.
 
 mod attached;
 mod bucket;
+mod budget;
 mod candidate;
 pub mod compare;
 mod explain;
@@ -32,8 +34,7 @@ pub mod path;
 mod query;
 mod rank;
 mod regex;
-mod regex_set;
-mod regex_size;
+mod scan;
 mod table;
 
 pub use candidate::{Candidate, Rule, Selected};

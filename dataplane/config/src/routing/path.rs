@@ -40,6 +40,7 @@ pub(super) fn other_readings(path: &str) -> Vec<String> {
     let bare = without_parameters(path);
     let mut readings = vec![without_parameters(&decoded), decode_slashes(&bare), decoded, bare];
     readings.retain(|reading| reading != path);
+    readings.sort_unstable();
     readings.dedup();
     readings
 }
@@ -194,7 +195,7 @@ mod tests {
             ("/a%5Cb", &["/a/b"]),
             ("/a;v=1/b;c", &["/a/b"]),
             ("/a/..;/b", &["/a/../b"]),
-            ("/a;x%2Fb", &["/a/b", "/a", "/a;x/b", "/a"]),
+            ("/a;x%2Fb", &["/a", "/a/b", "/a;x/b"]),
         ] {
             assert_eq!(other_readings(path), expected, "{path}");
         }

@@ -2,9 +2,11 @@
 
 use std::borrow::Cow;
 
+use super::Request;
 use super::header::Value;
 use super::path::escaped_byte;
 use super::regex::RegexCompiler;
+use super::scan::Scan;
 use crate::HeaderMatch;
 
 /// A condition on a query parameter.
@@ -20,33 +22,40 @@ impl QueryCondition {
     }
 
     #[inline]
-    pub(super) fn holds(&self, query: Option<&str>) -> bool {
-        self.found(query).is_some_and(|found| self.value.matches(&found))
+    pub(super) fn holds<'r>(&self, request: &Request<'r>, scan: &mut Scan<'_, 'r>) -> bool {
+        scan.parameter_matches(&self.name, &self.value, request)
     }
 
     /// Returns whether the parameter is too long for the expression that has to match it.
     pub(super) fn is_undecided(&self, query: Option<&str>) -> bool {
-        self.value.is_undecided(self.found(query))
+        self.value.is_undecided(query.and_then(|query| find(&self.name, query)))
     }
+}
 
-    /// Returns the decoded value of the parameter in a request. Allocates only to decode escapes.
-    ///
-    /// HTTPQueryParamMatch: "it is recommended that implementations should match against the first value of the param".
-    /// A parameter without `=` has the empty value.
-    pub(super) fn found<'a>(&self, query: Option<&'a str>) -> Option<Cow<'a, [u8]>> {
-        query?
-            .split('&')
-            .map(|entry| entry.split_once('=').unwrap_or((entry, "")))
-            .find(|(name, _)| equals(name, &self.name))
-            .map(|(_, value)| decoded(value))
-    }
+/// Returns the decoded value of a parameter. Allocates only to decode escapes.
+///
+/// HTTPQueryParamMatch: "it is recommended that implementations should match against the first value of the param".
+pub(super) fn find<'a>(name: &str, query: &'a str) -> Option<Cow<'a, [u8]>> {
+    parameters(query).find(|(found, _)| equals(found, name)).map(|(_, value)| decoded(value))
+}
+
+/// Returns the names and values of a query as they are written. A parameter without `=` has the empty value.
+pub(super) fn parameters(query: &str) -> impl Iterator<Item = (&str, &str)> {
+    let mut rest = query;
+    std::iter::from_fn(move || {
+        // Skips runs of `&` at once.
+        let entry = &rest[rest.bytes().position(|byte| byte != b'&')?..];
+        let (entry, after) = entry.split_once('&').unwrap_or((entry, ""));
+        rest = after;
+        Some(entry.split_once('=').unwrap_or((entry, "")))
+    })
 }
 
 fn equals(encoded: &str, plain: &str) -> bool {
     if is_encoded(encoded) { decode(encoded.as_bytes()).eq(plain.bytes()) } else { encoded == plain }
 }
 
-fn decoded(text: &str) -> Cow<'_, [u8]> {
+pub(super) fn decoded(text: &str) -> Cow<'_, [u8]> {
     if is_encoded(text) {
         Cow::Owned(decode(text.as_bytes()).collect())
     } else {
@@ -81,6 +90,22 @@ fn decode(mut text: &[u8]) -> impl Iterator<Item = u8> {
 mod tests {
     use super::*;
     use crate::ValueMatch;
+    use crate::routing::budget::Budget;
+
+    impl QueryCondition {
+        /// Evaluates the condition on a query that is read directly, and on one that is split once.
+        fn holds_for(&self, query: Option<&str>) -> bool {
+            let (method, headers) = (&http::Method::GET, &http::HeaderMap::new());
+            let request = Request { host: "", path: "/", query, method, headers };
+            let [direct, split] = [0, 10_000].map(|spent| {
+                let mut scan = Scan::new(Budget::new());
+                scan.budget.spend(spent);
+                self.holds(&request, &mut scan)
+            });
+            assert_eq!(direct, split, "{query:?}");
+            direct
+        }
+    }
 
     fn condition(name: &str, value: &str) -> QueryCondition {
         let wanted = HeaderMatch { name: name.into(), value: ValueMatch::Exact(value.into()) };
@@ -90,25 +115,25 @@ mod tests {
     #[test]
     fn first_value_of_a_repeated_parameter_is_matched() {
         let animal = condition("animal", "whale");
-        assert!(animal.holds(Some("a=b&animal=whale&animal=dolphin")));
-        assert!(!animal.holds(Some("animal=dolphin&animal=whale")));
-        assert!(!animal.holds(Some("animals=whale")));
-        assert!(!animal.holds(None));
+        assert!(animal.holds_for(Some("a=b&animal=whale&animal=dolphin")));
+        assert!(!animal.holds_for(Some("animal=dolphin&animal=whale")));
+        assert!(!animal.holds_for(Some("animals=whale")));
+        assert!(!animal.holds_for(None));
     }
 
     #[test]
     fn parameters_are_compared_decoded_and_case_sensitively() {
-        assert!(condition("a b", "c/d").holds(Some("a%20b=c%2Fd")));
-        assert!(condition("a b", "c d").holds(Some("a+b=c+d")));
-        assert!(condition("a", "100%").holds(Some("a=100%")));
-        assert!(!condition("a", "B").holds(Some("a=b")));
-        assert!(!condition("A", "b").holds(Some("a=b")));
+        assert!(condition("a b", "c/d").holds_for(Some("a%20b=c%2Fd")));
+        assert!(condition("a b", "c d").holds_for(Some("a+b=c+d")));
+        assert!(condition("a", "100%").holds_for(Some("a=100%")));
+        assert!(!condition("a", "B").holds_for(Some("a=b")));
+        assert!(!condition("A", "b").holds_for(Some("a=b")));
     }
 
     #[test]
     fn parameter_without_equals_sign_has_the_empty_value() {
-        assert!(condition("debug", "").holds(Some("debug")));
-        assert!(condition("debug", "").holds(Some("debug=")));
-        assert!(condition("debug", "a=b").holds(Some("debug=a=b")));
+        assert!(condition("debug", "").holds_for(Some("debug")));
+        assert!(condition("debug", "").holds_for(Some("debug=")));
+        assert!(condition("debug", "a=b").holds_for(Some("debug=a=b")));
     }
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use super::attached::{Attached, Buckets};
 use super::bucket::Bucket;
-use super::header::HeaderCache;
+use super::budget::Budget;
 use super::host::HostMap;
 use super::path::{self, merge_slashes};
-use super::regex::MAX_TEXT;
+use super::scan::Scan;
 use super::{Candidate, Explanation, Request, Selected};
 use crate::{Config, Hostname, Listener, Port, Protocol, Route, RouteName, RouteRule};
 
@@ -31,8 +31,8 @@ pub struct ListenerTable<A> {
     hosts: Buckets<A>,
 }
 
-/// Why no rule is selected: it depends on a regular expression, and a path, header or query parameter is too long for one. The next
-/// rule might have fewer filters, so the request must not go there either.
+/// Why no rule is selected: it depends on a regular expression, and a path, header or query parameter is too long for one; or
+/// finding it takes more work than a request may cause. The next rule might have fewer filters, so the request must not go there either.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct TooLong;
 
@@ -142,16 +142,26 @@ impl<A> ListenerTable<A> {
         buckets.into_iter().flatten()
     }
 
-    /// Selects the rule for a request; `None` means 404. Does not allocate for ordinary requests.
+    /// Selects the rule for a request; `None` means 404. Does not allocate for ordinary requests and tables.
     ///
     /// If no match under the most specific hostname holds, those under the next one are considered.
     pub fn select(&self, request: &Request<'_>) -> Result<Option<Selected<'_, A>>, TooLong> {
+        self.search(request, &mut Scan::new(Budget::new()))
+    }
+
+    #[inline]
+    fn search<'c, 'r>(
+        &'c self,
+        request: &Request<'r>,
+        scan: &mut Scan<'c, 'r>,
+    ) -> Result<Option<Selected<'c, A>>, TooLong> {
         let path = merge_slashes(request.path);
-        let mut cache = HeaderCache::default();
-        let first = self.hosts.find_map(request.host, |bucket| bucket.first(&path, request, &mut cache));
+        let first = self.hosts.find_map(request.host, |bucket| bucket.first(&path, request, scan));
+        if scan.budget.is_exhausted() {
+            return Err(TooLong);
+        }
         let Some(candidate) = first else { return Ok(None) };
-        let is_long = path.len().max(request.query.map_or(0, str::len)) > MAX_TEXT || cache.has_long;
-        if is_long && candidate.is_undecided(&path, request) {
+        if scan.budget.has_long_text && candidate.is_undecided(&path, request) {
             return Err(TooLong);
         }
         Ok(Some(Selected { action: candidate.rule().action(), candidate }))
@@ -159,13 +169,21 @@ impl<A> ListenerTable<A> {
 
     /// Returns whether a server could read the path of a request as one that another rule takes than the one that was selected, or
     /// none. The client would get past what that rule demands. Does not allocate for ordinary requests.
+    ///
+    /// All other readings together have the budget of one request. A path counts as ambiguous if they exceed it.
     pub fn is_ambiguous(&self, request: &Request<'_>, selected: &Candidate<A>) -> bool {
         let is_selected = |other: &Candidate<A>| {
             other.route() == selected.route() && other.rule().rule().index == selected.rule().rule().index
         };
+        let readings = path::other_readings(request.path);
+        if readings.is_empty() {
+            return false;
+        }
+        let mut scan = Scan::new(Budget::new());
         // Dot segments that were hidden lead out of any prefix, also out of one that a filter puts in front.
-        path::other_readings(request.path).iter().any(|path| {
-            let other = self.select(&Request { path, ..*request });
+        readings.iter().any(|path| {
+            scan.forget_path();
+            let other = self.search(&Request { path, ..*request }, &mut scan);
             path::has_dot_segments(path) || !matches!(other, Ok(Some(other)) if is_selected(other.candidate))
         })
     }

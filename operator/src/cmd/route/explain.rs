@@ -43,6 +43,10 @@ pub fn explain(
     }
     let explanation = listener.explain(&request.routed());
     explained.candidates = candidates(&explanation);
+    if explanation.is_refused {
+        let because = format!("the request is too long for the rules of listener {}", listener.name());
+        return explained.answer(Answer::new(431, because));
+    }
     let Some(winner) = explanation.winner() else {
         let because = format!("no route of listener {} matches", listener.name());
         return explained.answer(Answer::new(404, because));

@@ -5,7 +5,8 @@ use std::collections::{HashMap, HashSet};
 use super::explore::{Pair, Search, Undecided, explore};
 use super::{Decision, SampleRequest};
 use crate::Port;
-use crate::routing::header::HeaderCache;
+use crate::routing::budget::Budget;
+use crate::routing::scan::Scan;
 use crate::routing::{Advantage, Candidate, RouteTable};
 
 /// What is odd about a table.
@@ -128,5 +129,5 @@ fn tie<A>(a: &Candidate<A>, b: &Candidate<A>) -> Option<Advantage> {
 
 fn holds<A>(candidate: &Candidate<A>, request: &SampleRequest) -> bool {
     candidate.path.holds(&request.path)
-        && candidate.other_conditions_hold(&request.routed(), &mut HeaderCache::default())
+        && candidate.other_conditions_hold(&request.routed(), &mut Scan::new(Budget::unlimited()))
 }

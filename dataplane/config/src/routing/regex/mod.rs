@@ -1,28 +1,25 @@
 //! Regular expressions: anchored at both ends, linear in time, bounded in size.
 
+mod engine;
+mod literals;
+mod memo;
+mod set;
+mod size;
+
+use std::fmt;
 use std::sync::{Arc, Weak};
 
-use regex_automata::dfa::{Automaton, StartKind, dense};
-use regex_automata::nfa::thompson::{self, NFA};
-use regex_automata::{Anchored, Input, MatchKind, meta};
 use regex_syntax::ast::Ast;
 use regex_syntax::ast::parse::ParserBuilder;
 use regex_syntax::hir::translate::TranslatorBuilder;
 use regex_syntax::hir::{Hir, Look};
 
-use super::regex_set::RegexSet;
-use super::regex_size;
+use self::engine::Engine;
+use self::literals::Required;
+pub(super) use self::memo::TextMemo;
+pub(super) use self::set::RegexSet;
+use super::budget::Budget;
 use crate::SharedMap;
-
-/// Maximum size in bytes of an expression that is compiled at all: several times what [`check_regex`] permits. What another release of
-/// the operator has accepted may be larger, and a rule that lost its expression would leave its requests to the next one.
-const MAX_SIZE: usize = 1 << 20;
-
-/// Maximum size in bytes of an expression that is compiled to a table, which takes one step per byte and no scratch space.
-const MAX_TABLE_SIZE: usize = 32 << 10;
-
-/// Maximum size in bytes of states that are built as they are met; when exceeded, they are cleared.
-const MAX_STATES_SIZE: usize = 256 << 10;
 
 /// The longest text that an expression reads, in bytes. Clients choose the text, and states that are built as they are met can
 /// take a microsecond for each byte.
@@ -36,7 +33,7 @@ pub(super) const MAX_TEXT: usize = 8 << 10;
 /// Nothing is compiled for this: a route can have thousands of expressions, and large ones take milliseconds.
 pub fn check_regex(pattern: &str) -> Result<(), String> {
     let written = read(pattern)?;
-    regex_size::check(&written)?;
+    size::check(&written)?;
     translate(pattern, &written).map(drop)
 }
 
@@ -44,24 +41,19 @@ pub fn check_regex(pattern: &str) -> Result<(), String> {
 #[derive(Clone, Debug)]
 pub(super) struct Pattern {
     text: Arc<str>,
-    engine: Option<Arc<Engine>>,
+    compiled: Option<Arc<Compiled>>,
 }
 
-#[derive(Debug)]
-enum Engine {
-    /// A table: small, and needs no scratch space. Most expressions.
-    Table(Box<dense::DFA<Vec<u32>>>),
-    /// States are built as they are met, in pooled scratch space, for expressions whose table would be large.
-    Lazy(Box<meta::Regex>),
+struct Compiled {
+    engine: Engine,
+    required: Required,
 }
 
 /// Compiles the expressions of tables. That is expensive compared to everything else in a table, so each is compiled once, for as
 /// long as any table has it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RegexCompiler {
-    patterns: WeakCache<Arc<str>, Engine>,
-    /// Sets by the texts of their members.
-    sets: WeakCache<Arc<[Arc<str>]>, RegexSet>,
+    patterns: WeakCache<Arc<str>, Compiled>,
 }
 
 /// Values by key, for as long as anybody else has them.
@@ -74,14 +66,8 @@ struct WeakCache<K: Ord, V> {
 
 impl RegexCompiler {
     pub(super) fn pattern(&mut self, text: &str) -> Pattern {
-        let (text, engine) = self.patterns.get_or_make(text.into(), || Engine::new(text));
-        Pattern { text, engine }
-    }
-
-    /// Compiles a set of expressions. Listeners with the same routes share it.
-    pub(super) fn regex_set(&mut self, given: &[&Pattern]) -> Option<Arc<RegexSet>> {
-        let texts = given.iter().map(|pattern| Arc::clone(&pattern.text)).collect();
-        self.sets.get_or_make(texts, || RegexSet::new(given.iter().copied())).1
+        let (text, compiled) = self.patterns.get_or_make(text.into(), || Compiled::new(text));
+        Pattern { text, compiled }
     }
 }
 
@@ -121,7 +107,7 @@ impl<K: Ord, V> Default for WeakCache<K, V> {
 impl Pattern {
     #[cfg(test)]
     pub(super) fn new(pattern: &str) -> Self {
-        Self { text: pattern.into(), engine: Engine::new(pattern).map(Arc::new) }
+        Self { text: pattern.into(), compiled: Compiled::new(pattern).map(Arc::new) }
     }
 
     /// Returns the number of characters of the expression as written.
@@ -131,42 +117,32 @@ impl Pattern {
 
     /// Returns the expression as written, unless it is unsupported.
     pub(super) fn text(&self) -> Option<&str> {
-        self.engine.is_some().then_some(&*self.text)
+        self.compiled.is_some().then_some(&*self.text)
     }
 
-    /// Returns whether the expression matches. Says so of every text that is longer than [`MAX_TEXT`], since it may:
-    /// [`super::Candidate::is_undecided`] tells.
-    #[inline]
-    pub(super) fn may_match(&self, text: &[u8]) -> bool {
-        self.engine.as_ref().is_some_and(|engine| text.len() > MAX_TEXT || engine.is_match(text))
+    /// Returns whether the expression matches. Says so of every text that is longer than [`MAX_TEXT`], since it may
+    /// ([`super::Candidate::is_undecided`] tells), and once the budget is exhausted.
+    pub(super) fn may_match(&self, text: &[u8], budget: &mut Budget) -> bool {
+        let Some(compiled) = &self.compiled else { return false };
+        if text.len() > MAX_TEXT {
+            budget.has_long_text = true;
+            return true;
+        }
+        budget.is_exhausted() || compiled.engine.is_match(text, budget) || budget.is_exhausted()
     }
 }
 
-impl Engine {
+impl Compiled {
     /// Compiles an expression; `None` if it cannot be parsed or is too large, which is true of none that [`check_regex`] accepts.
     fn new(pattern: &str) -> Option<Self> {
         let hir = parse(pattern).ok()?;
-        let config = thompson::Config::new().utf8(false).nfa_size_limit(Some(MAX_SIZE)).shrink(false);
-        let nfa = thompson::Compiler::new().configure(config).build_from_hir(&hir).ok()?;
-        if let Some(table) = table(&nfa) {
-            return Some(Self::Table(Box::new(table)));
-        }
-        let config = meta::Config::new()
-            .utf8_empty(false)
-            .nfa_size_limit(Some(MAX_SIZE))
-            .hybrid_cache_capacity(MAX_STATES_SIZE)
-            .onepass_size_limit(Some(MAX_TABLE_SIZE));
-        let lazy = meta::Builder::new().configure(config).build_from_hir(&hir).ok()?;
-        Some(Self::Lazy(Box::new(lazy)))
+        Some(Self { engine: Engine::new(&hir)?, required: Required::new(&hir) })
     }
+}
 
-    fn is_match(&self, text: &[u8]) -> bool {
-        let input = Input::new(text).anchored(Anchored::Yes).earliest(true);
-        match self {
-            // The only errors are those of expressions that no table is built from.
-            Self::Table(table) => matches!(table.try_search_fwd(&input), Ok(Some(_))),
-            Self::Lazy(lazy) => lazy.is_match(input),
-        }
+impl fmt::Debug for Compiled {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Compiled").finish_non_exhaustive()
     }
 }
 
@@ -189,16 +165,6 @@ fn translate(pattern: &str, written: &Ast) -> Result<Hir, String> {
     Ok(Hir::concat(vec![Hir::look(Look::Start), hir, Hir::look(Look::End)]))
 }
 
-fn table(nfa: &NFA) -> Option<dense::DFA<Vec<u32>>> {
-    let config = dense::Config::new()
-        .start_kind(StartKind::Anchored)
-        .match_kind(MatchKind::LeftmostFirst)
-        .accelerate(false)
-        .dfa_size_limit(Some(MAX_TABLE_SIZE))
-        .determinize_size_limit(Some(4 * MAX_TABLE_SIZE));
-    dense::Builder::new().configure(config).build_from_nfa(nfa).ok()
-}
-
 /// Returns the last line of a parser message, which states the error; the lines before it draw its place.
 fn last_line(message: &str) -> String {
     let line = message.lines().last().unwrap_or_default();
@@ -210,7 +176,7 @@ mod tests {
     use super::*;
 
     fn matches(pattern: &str, text: &str) -> bool {
-        Pattern::new(pattern).may_match(text.as_bytes())
+        Pattern::new(pattern).may_match(text.as_bytes(), &mut Budget::new())
     }
 
     #[test]
@@ -235,7 +201,7 @@ mod tests {
         assert!(!matches(r"\d+", "٤"));
         assert!(matches(r"(?u)\d+", "٤"));
         assert!(matches(".*", "é"));
-        assert!(Pattern::new(".*").may_match(&[0xff]));
+        assert!(Pattern::new(".*").may_match(&[0xff], &mut Budget::new()));
     }
 
     #[test]
@@ -287,9 +253,9 @@ mod tests {
                 let more = count | (1 << bit);
                 if check_regex(&repeated(more)).is_ok() { more } else { count }
             });
-            let size = match Engine::new(&repeated(count)).expect("it is supported") {
+            let size = match Compiled::new(&repeated(count)).expect("it is supported").engine {
                 Engine::Table(table) => table.memory_usage(),
-                Engine::Lazy(lazy) => lazy.memory_usage(),
+                Engine::Large { nfa, .. } => nfa.memory_usage(),
             };
             assert!(count > 1 && size < 2 << 20, "{part} {count} times: {size} bytes");
         }
@@ -297,18 +263,18 @@ mod tests {
 
     #[test]
     fn expressions_are_compiled_once() {
-        let same = |a: &Option<Arc<RegexSet>>, b: &Option<Arc<RegexSet>>| {
-            a.as_ref().zip(b.as_ref()).is_some_and(|(a, b)| Arc::ptr_eq(a, b))
-        };
+        let compiled = |pattern: &Pattern| pattern.compiled.as_ref().map(Arc::as_ptr);
         let mut compiler = RegexCompiler::default();
-        let given = ["/a.*", "/b.*"].map(|text| compiler.pattern(text));
-        let given = [&given[0], &given[1]];
-        let first = compiler.regex_set(&given);
-        assert!(same(&first, &compiler.regex_set(&given)));
-        assert!(!same(&first, &compiler.regex_set(&given[..1])));
-        let mut compiler = compiler.clone();
-        assert!(same(&first, &compiler.regex_set(&given)));
-        assert!(Arc::ptr_eq(&compiler.pattern("/a.*").text, &given[0].text));
+        let [a, b] = ["/a.*", "/b.*"].map(|text| compiler.pattern(text));
+        assert_ne!(compiled(&a), compiled(&b));
+        let again = compiler.clone().pattern("/a.*");
+        assert_eq!(compiled(&again), compiled(&a));
+        assert!(Arc::ptr_eq(&again.text, &a.text));
+    }
+
+    #[test]
+    fn unicode_word_boundaries_are_supported() {
+        assert!(matches(r"(?u).*\bé", "a é") && !matches(r"(?u).*\bé", "aé"));
     }
 
     #[test]
@@ -323,7 +289,7 @@ mod tests {
     #[test]
     fn expressions_with_large_tables_are_compiled_lazily() {
         let pattern = "(?:.*[ab].{12})|[a-z0-9-]{1,63}";
-        assert!(matches!(*Pattern::new(pattern).engine.expect("it compiles"), Engine::Lazy(_)));
+        assert!(matches!(Compiled::new(pattern).expect("it compiles").engine, Engine::Large { .. }));
         assert!(matches(pattern, "xxb012345678901"));
         assert!(matches(pattern, "my-service-1"));
         assert!(!matches(pattern, "MY"));
