@@ -2,19 +2,23 @@
 //!
 //! A hostname is resolved as soon as a backend has it, and again when its TTL is over. New addresses become endpoints like those
 //! of any other change of the configuration, so no request waits for an answer. While there is none, the last good addresses
-//! are kept (RFC 8767).
+//! are kept (RFC 8767). IPv4 and IPv6 each have their own addresses and TTL.
+
+mod address;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
 use domain::base::iana::{Rcode, Rtype};
 use domain::base::name::Name;
-use domain::rdata::{A, Aaaa};
+use domain::base::wire::ParseError;
+use domain::rdata::{A, Aaaa, Soa};
 use domain::resolv::StubResolver;
+use domain::resolv::stub::Answer;
 use domain::resolv::stub::conf::{ResolvConf, ServerConf, Transport};
 use postern_common::Backoff;
 use postern_config::{Backend, Config, Hostname};
@@ -23,6 +27,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
+use self::address::{has_route, is_allowed};
 use crate::settings::Dns;
 
 /// The addresses of external hostnames. One that was never resolved has none.
@@ -41,14 +46,21 @@ struct Context {
     /// The domains of the cluster's own names, each with a dot in front.
     cluster_domains: Vec<String>,
     allow_loopback: bool,
-    lookups: Semaphore,
+    /// One for each family, so that unanswered queries for one do not hold up those for the other.
+    lookups: [Semaphore; 2],
     addresses: watch::Sender<Arc<HostAddresses>>,
 }
 
+/// The addresses of a hostname in each of [`FAMILIES`]; `None` until the first query has ended.
+type Families = [Option<Vec<IpAddr>>; 2];
+
+const FAMILIES: [Rtype; 2] = [Rtype::A, Rtype::AAAA];
+/// How long the first answer for one family waits for that for the other (RFC 8305 section 3).
+const RESOLUTION_DELAY: Duration = Duration::from_millis(50);
 /// Bounds of the time for which an answer is used, whatever its TTL is.
 const MIN_TTL: Duration = Duration::from_secs(1);
 const MAX_TTL: Duration = Duration::from_secs(3600);
-/// How long it takes to ask again for a hostname without addresses.
+/// How long it takes to ask again for a hostname without any address, and after a negative answer without an SOA record.
 const NO_ADDRESS_TTL: Duration = Duration::from_secs(5);
 /// The pause after a failure.
 const BACKOFF: Backoff = Backoff::new(MIN_TTL, Duration::from_secs(15));
@@ -145,31 +157,76 @@ async fn follow_all(context: &Arc<Context>, mut hostnames: watch::Receiver<BTree
     }
 }
 
-/// Resolves a hostname again and again.
+/// Resolves a hostname again and again, for each family by itself: some servers fail or ignore the queries for one of them.
 async fn follow(context: Arc<Context>, hostname: Hostname) {
+    let families = watch::Sender::new(Families::default());
+    let changes = families.subscribe();
+    tokio::join!(
+        follow_family(&context, &hostname, 0, &families),
+        follow_family(&context, &hostname, 1, &families),
+        publish_changes(&context, &hostname, changes),
+    );
+}
+
+/// Keeps the addresses of one of [`FAMILIES`] current.
+async fn follow_family(
+    context: &Context,
+    hostname: &Hostname,
+    at: usize,
+    families: &watch::Sender<Families>,
+) {
+    let set = |addresses| families.send_modify(|families| families[at] = Some(addresses));
     let mut good_at: Option<Instant> = None;
     let mut failures: u32 = 0;
     loop {
-        let pause = match context.resolve(&hostname).await {
+        match context.resolve(hostname, FAMILIES[at]).await {
             Ok((addresses, ttl)) => {
                 (good_at, failures) = (Some(Instant::now()), 0);
-                context.publish(&hostname, addresses);
-                ttl
+                set(addresses);
+                // A long negative TTL must not keep a host out of reach that is being set up, or has moved to the other family.
+                let has_none = async {
+                    sleep(NO_ADDRESS_TTL).await;
+                    // The sender outlives this.
+                    let _ =
+                        families.subscribe().wait_for(|all| all.iter().flatten().all(Vec::is_empty)).await;
+                };
+                // Either way, it is time to ask again.
+                let _ = timeout(ttl, has_none).await;
             }
             Err(error) => {
                 // One warning for each outage.
                 if failures == 0 {
-                    tracing::warn!(%hostname, error, "cannot resolve an external hostname, will retry");
+                    let query = FAMILIES[at];
+                    tracing::warn!(%hostname, %query, error, "cannot resolve an external hostname, will retry");
                 }
                 if good_at.is_none_or(|at| at.elapsed() > MAX_STALE) {
-                    context.publish(&hostname, Vec::new());
+                    set(Vec::new());
                 }
-                let pause = BACKOFF.delay(failures);
+                sleep(BACKOFF.delay(failures)).await;
                 failures = failures.saturating_add(1);
-                pause
             }
-        };
-        sleep(pause).await;
+        }
+    }
+}
+
+/// Publishes the addresses of both families, in ascending order, whenever one of them has an answer.
+async fn publish_changes(context: &Context, hostname: &Hostname, mut families: watch::Receiver<Families>) {
+    let is_complete = |families: &Families| families.iter().all(Option::is_some);
+    while families.changed().await.is_ok() {
+        // If the other family takes longer, it is added later.
+        let _ = timeout(RESOLUTION_DELAY, families.wait_for(is_complete)).await;
+        let found = families.borrow_and_update().clone();
+        let mut addresses: Vec<IpAddr> = found.iter().flatten().flatten().copied().collect();
+        // Machines often have no route to IPv6 addresses.
+        if addresses.iter().any(|address| has_route(*address)) {
+            addresses.retain(|address| has_route(*address));
+        } else if !is_complete(&found) {
+            continue;
+        }
+        addresses.sort_unstable();
+        addresses.dedup();
+        addresses.truncate(MAX_ADDRESSES);
+        context.publish(hostname, addresses);
     }
 }
 
@@ -188,7 +245,7 @@ impl Context {
             resolver: StubResolver::from_conf(config),
             cluster_domains,
             allow_loopback: dns.allow_loopback,
-            lookups: Semaphore::new(MAX_LOOKUPS),
+            lookups: FAMILIES.map(|_| Semaphore::new(MAX_LOOKUPS)),
             addresses,
         }
     }
@@ -198,6 +255,9 @@ impl Context {
             let is_changed = all.0.get(hostname) != Some(&addresses);
             if is_changed {
                 tracing::debug!(%hostname, ?addresses, "an external hostname has new addresses");
+                if addresses.is_empty() {
+                    tracing::warn!(%hostname, "an external hostname has no usable address");
+                }
                 Arc::make_mut(all).0.insert(hostname.clone(), addresses);
             }
             is_changed
@@ -214,26 +274,23 @@ impl Context {
         });
     }
 
-    /// Returns the addresses of a hostname in ascending order, and for how long they are good. That it has none is an answer,
-    /// too.
-    async fn resolve(&self, hostname: &Hostname) -> Result<(Vec<IpAddr>, Duration), String> {
+    /// Returns the addresses of one family that a hostname has and that may be used, and for how long they are good. That it has none
+    /// is an answer, too.
+    async fn resolve(&self, hostname: &Hostname, family: Rtype) -> Result<(Vec<IpAddr>, Duration), String> {
         let dotted = format!(".{hostname}");
         if self.cluster_domains.iter().any(|domain| dotted.ends_with(domain.as_str())) {
             return Err("it is a name of the cluster: use a Service".into());
         }
         // The name is absolute: no domain is searched, and /etc/hosts is not read.
         let name = Name::vec_from_str(&hostname.to_string()).map_err(|error| error.to_string())?;
-        let _permit = self.lookups.acquire().await.map_err(|error| error.to_string())?;
-        // Some servers answer for one of the two only.
-        let (mut addresses, ttl) =
-            match tokio::join!(self.look_up(&name, Rtype::A), self.look_up(&name, Rtype::AAAA),) {
-                (Ok((mut v4, one)), Ok((v6, other))) => {
-                    v4.extend(v6);
-                    (v4, one.min(other))
-                }
-                (Ok(found), Err(_)) | (Err(_), Ok(found)) if !found.0.is_empty() => found,
-                (Err(error), _) | (_, Err(error)) => return Err(error),
-            };
+        let lookups = &self.lookups[usize::from(family == Rtype::AAAA)];
+        let _permit = lookups.acquire().await.map_err(|error| error.to_string())?;
+        let answer = self.resolver.query((&name, family)).await.map_err(|error| error.to_string())?;
+        match answer.header().rcode() {
+            Rcode::NOERROR | Rcode::NXDOMAIN => {}
+            code => return Err(format!("the DNS server answers {code}")),
+        }
+        let (mut addresses, ttl) = read(&answer).map_err(|error| error.to_string())?;
         addresses.retain(|address| {
             let is_allowed = is_allowed(*address, self.allow_loopback);
             if !is_allowed {
@@ -241,80 +298,27 @@ impl Context {
             }
             is_allowed
         });
-        // Machines often have no route to IPv6 addresses.
-        if addresses.iter().any(|address| has_route(*address)) {
-            addresses.retain(|address| has_route(*address));
-        }
-        addresses.sort_unstable();
-        addresses.dedup();
-        addresses.truncate(MAX_ADDRESSES);
-        Ok((addresses, ttl))
-    }
-
-    async fn look_up(&self, name: &Name<Vec<u8>>, kind: Rtype) -> Result<(Vec<IpAddr>, Duration), String> {
-        let answer = self.resolver.query((name, kind)).await.map_err(|error| error.to_string())?;
-        match answer.header().rcode() {
-            Rcode::NOERROR | Rcode::NXDOMAIN => {}
-            code => return Err(format!("the DNS server answers {code}")),
-        }
-        let (mut addresses, mut ttl) = (Vec::new(), MAX_TTL);
-        for record in answer.answer().map_err(|error| error.to_string())? {
-            let record = record.map_err(|error| error.to_string())?;
-            ttl = ttl.min(record.ttl().into_duration());
-            if let Ok(Some(a)) = record.to_record::<A>() {
-                addresses.push(a.data().addr().into());
-            } else if let Ok(Some(aaaa)) = record.to_record::<Aaaa>() {
-                addresses.push(aaaa.data().addr().into());
-            }
-        }
-        let ttl = if addresses.is_empty() { NO_ADDRESS_TTL } else { ttl.max(MIN_TTL) };
-        Ok((addresses, ttl))
+        Ok((addresses, ttl.clamp(MIN_TTL, MAX_TTL)))
     }
 }
 
-/// Returns whether an address may be used. Whoever controls the DNS of a hostname must not reach what trusts this machine or
-/// its link, such as a cloud's metadata service.
-fn is_allowed(address: IpAddr, allow_loopback: bool) -> bool {
-    let address = address.to_canonical();
-    let is_link_local = match address {
-        IpAddr::V4(v4) => v4.is_link_local() || v4.is_broadcast(),
-        IpAddr::V6(v6) => v6.is_unicast_link_local(),
-    };
-    let is_external = !is_link_local && !address.is_unspecified() && !address.is_multicast();
-    is_external && (allow_loopback || !address.is_loopback())
-}
-
-/// Returns whether the machine has a route to an address. Connecting a UDP socket sends nothing.
-fn has_route(address: IpAddr) -> bool {
-    let any: IpAddr = match address {
-        IpAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
-        IpAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
-    };
-    UdpSocket::bind((any, 0)).and_then(|socket| socket.connect((address, 53))).is_ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// This test opens no socket, so that a broken guard cannot send anything to these addresses.
-    #[test]
-    fn link_local_and_other_special_addresses_are_never_allowed() {
-        let allowed = |text: &str| [false, true].map(|it| is_allowed(text.parse().expect("an address"), it));
-        for text in [
-            "169.254.169.254",
-            "::ffff:169.254.169.254",
-            "fe80::1",
-            "0.0.0.0",
-            "::",
-            "224.0.0.1",
-            "255.255.255.255",
-        ] {
-            assert_eq!(allowed(text), [false, false], "{text}");
+/// Returns the addresses in an answer, and its TTL.
+fn read(answer: &Answer) -> Result<(Vec<IpAddr>, Duration), ParseError> {
+    let (mut addresses, mut ttl) = (Vec::new(), Duration::MAX);
+    for record in answer.answer()? {
+        let record = record?;
+        ttl = ttl.min(record.ttl().into_duration());
+        if let Ok(Some(a)) = record.to_record::<A>() {
+            addresses.push(a.data().addr().into());
+        } else if let Ok(Some(aaaa)) = record.to_record::<Aaaa>() {
+            addresses.push(aaaa.data().addr().into());
         }
-        assert_eq!(
-            ["127.0.0.1", "::1", "192.0.2.1"].map(allowed),
-            [[false, true], [false, true], [true, true]]
-        );
     }
+    if addresses.is_empty() {
+        // RFC 2308 section 5: the TTL of a negative answer is the lower of the SOA record's TTL and its field MINIMUM.
+        let soa = answer.authority()?.limit_to::<Soa<_>>().find_map(Result::ok);
+        let negative = soa.map(|soa| soa.ttl().min(soa.data().minimum()).into_duration());
+        ttl = ttl.min(negative.unwrap_or(NO_ADDRESS_TTL));
+    }
+    Ok((addresses, ttl))
 }
