@@ -3,7 +3,8 @@
 //! Backends: a low-discrepancy sequence (steps of the golden ratio) over the cumulative weights. The shares
 //! are as exact as those of a random choice, but a backend with a tenth of the weight gets about every tenth
 //! request instead of bursts. Endpoints: power of two choices, the less busy of two random ones. That needs
-//! no lock, avoids slow endpoints, and does not send all workers to the same one.
+//! no lock, avoids slow endpoints, and does not send all workers to the same one. An endpoint that
+//! fails fast is never busy, so its [health](super::health) comes before its load.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -12,8 +13,10 @@ use std::time::{Duration, Instant};
 
 use postern_config::{BackendKey, ProxyProtocol};
 
+use super::health::{self, EjectionPolicy, Health};
 use super::persistence::Persistence;
 use super::retry_budget::RetryBudget;
+use crate::net::LogLimit;
 use crate::telemetry::traces::request::Callee;
 use crate::tls::EndpointTls;
 
@@ -39,6 +42,9 @@ pub(crate) struct Backend {
     pub(crate) persistence: Option<Arc<Persistence>>,
     /// The version of the PROXY protocol header that begins each connection.
     pub(crate) proxy_protocol: Option<ProxyProtocol>,
+    pub(super) ejection: EjectionPolicy,
+    /// Limits the warnings about ejected endpoints.
+    pub(super) ejection_log: Arc<LogLimit>,
 }
 
 /// The index of a backend in the state that it was compiled for.
@@ -50,6 +56,7 @@ pub(crate) struct BackendIndex(pub(crate) usize);
 pub(crate) struct Endpoint {
     pub(crate) address: SocketAddr,
     in_flight: AtomicU32,
+    pub(super) health: Health,
     /// When the last connection attempt failed, in milliseconds since the first use; 0 if never.
     last_failure: AtomicU64,
     /// Until when the connections that it has cost by responses which nobody wants are accounted for, in the same way.
@@ -64,6 +71,11 @@ pub(crate) struct InFlight(Arc<Endpoint>);
 const STEP: u64 = 0x9E37_79B9_7F4A_7C15;
 /// How long an endpoint is avoided after a failed connection, as long as there are others.
 const FAILURE_COOLDOWN: Duration = Duration::from_secs(1);
+/// An endpoint that fails more often than the one that it is compared with wins one in this many comparisons at most. Its fair share
+/// would be one in two.
+const FAILING_ODDS: u8 = 3;
+/// How many endpoints are drawn in place of one that should be avoided, before all are searched.
+const MAX_REDRAWS: usize = 8;
 /// How often an endpoint may cost a connection by responses that nobody wants: 4 times a second, also all at once. Closing one while
 /// data is under way, and making the next, takes longer than many requests.
 const CUTOFF_INTERVAL: Duration = Duration::from_millis(250);
@@ -109,8 +121,19 @@ impl Backend {
         persistence: Option<Arc<Persistence>>,
         proxy_protocol: Option<ProxyProtocol>,
     ) -> Self {
-        let endpoints = endpoints.into_iter().collect();
-        Self { name: key.to_string().into(), retry_budget, endpoints, tls, persistence, proxy_protocol }
+        let backend = Self {
+            name: key.to_string().into(),
+            retry_budget,
+            endpoints: endpoints.into_iter().collect(),
+            tls,
+            persistence,
+            proxy_protocol,
+            ejection: EjectionPolicy::DEFAULT,
+            ejection_log: Arc::default(),
+        };
+        // The endpoints that took the traffic of ejected ones may be gone.
+        health::readmit_if_too_few_work(&backend, milliseconds());
+        backend
     }
 
     pub(crate) fn endpoints(&self) -> &[Arc<Endpoint>] {
@@ -124,7 +147,7 @@ impl Backend {
     }
 
     /// Returns the endpoint with this address, if it is there.
-    fn find(&self, address: SocketAddr) -> Option<&Arc<Endpoint>> {
+    pub(crate) fn find(&self, address: SocketAddr) -> Option<&Arc<Endpoint>> {
         // They are in the order of the configuration, which is ascending.
         let at = self.endpoints.binary_search_by_key(&address, |endpoint| endpoint.address).ok()?;
         self.endpoints.get(at)
@@ -135,41 +158,98 @@ impl Backend {
         self.find(address).is_some()
     }
 
-    /// Counts the endpoint with this address as busy; `None` if it is gone.
+    /// Counts the endpoint with this address as busy. Returns `None` if it is gone, or known to be down while another one is not.
     pub(crate) fn take(&self, address: SocketAddr) -> Option<InFlight> {
-        self.find(address).map(|endpoint| InFlight::new(Arc::clone(endpoint)))
+        let endpoint = self.find(address)?;
+        let is_left = endpoint.health.is_down() && self.draw_best(&[]).drawbacks(&[]) == Drawbacks::NONE;
+        (!is_left).then(|| InFlight::new(Arc::clone(endpoint)))
     }
 
-    /// Chooses an endpoint and counts it as busy. Chooses one that has `failed` only if there is no other, and then
-    /// the one that did so first. Returns `None` if the backend has no endpoints.
+    /// Chooses an endpoint and counts it as busy. Returns `None` if the backend has no endpoints.
+    ///
+    /// `failed` are the endpoints at which the same request has failed, in that order. [`Drawbacks`] says which ones are chosen only
+    /// if there is no other.
     pub(crate) fn choose(&self, failed: &[SocketAddr]) -> Option<InFlight> {
         let chosen = match &*self.endpoints {
             [] => return None,
             [only] => only,
-            many => {
-                let first = fastrand::usize(..many.len());
-                let second = (first + fastrand::usize(1..many.len())) % many.len();
-                let (a, b) = (&many[first], &many[second]);
-                if b.cost(failed) < a.cost(failed) { b } else { a }
-            }
-        };
-        // Both random choices may be unavailable although others are not.
-        let chosen = match chosen.cost(failed) {
-            PENALTY.. => self.endpoints.iter().min_by_key(|endpoint| endpoint.cost(failed)).unwrap_or(chosen),
-            _ => chosen,
+            _ => match self.draw_two() {
+                [a, b] if failed.is_empty() && a.is_flawless() && b.is_flawless() => less_busy(a, b),
+                drawn => self.choose_by_health(drawn, failed, milliseconds),
+            },
         };
         Some(InFlight::new(Arc::clone(chosen)))
     }
+
+    /// Draws two different endpoints. There have to be that many.
+    #[inline]
+    pub(super) fn draw_two(&self) -> [&Arc<Endpoint>; 2] {
+        let count = self.endpoints.len();
+        let first = fastrand::usize(..count);
+        [&self.endpoints[first], &self.endpoints[(first + fastrand::usize(1..count)) % count]]
+    }
+
+    /// Chooses one of two endpoints of which at least one has failed, or a better one in their place.
+    #[cold]
+    pub(super) fn choose_by_health<'a>(
+        &'a self,
+        drawn: [&'a Arc<Endpoint>; 2],
+        failed: &[SocketAddr],
+        now: impl Fn() -> u64,
+    ) -> &'a Arc<Endpoint> {
+        // A retry is no trial: it may be the last chance of its request.
+        let mut ejected = drawn.into_iter().filter(|it| failed.is_empty() && it.health.is_ejected());
+        if let Some(on_trial) = ejected.find(|it| it.health.begin_trial(&self.ejection, now())) {
+            return on_trial;
+        }
+        let [a, b] =
+            drawn.map(|it| if it.drawbacks(failed) == Drawbacks::NONE { it } else { self.draw_best(failed) });
+        let (better, worse) = if a.health.fails_more_than(&b.health) { (b, a) } else { (a, b) };
+        match worse.health.fails_more_than(&better.health) {
+            false => less_busy(a, b),
+            true if fastrand::u8(..FAILING_ODDS) == 0 => less_busy(worse, better),
+            true => better,
+        }
+    }
+
+    /// Draws one of the endpoints with the least drawbacks. There has to be an endpoint.
+    fn draw_best(&self, failed: &[SocketAddr]) -> &Arc<Endpoint> {
+        let draw = || fastrand::usize(..self.endpoints.len());
+        let mut drawn = std::iter::repeat_with(|| &self.endpoints[draw()]).take(MAX_REDRAWS);
+        drawn.find(|it| it.drawbacks(failed) == Drawbacks::NONE).unwrap_or_else(|| {
+            // From a random place on, so that equal endpoints share the traffic.
+            let (before, after) = self.endpoints.split_at(draw());
+            after.iter().chain(before).min_by_key(|it| it.drawbacks(failed)).unwrap_or(&after[0])
+        })
+    }
 }
 
-/// The cost added to endpoints that should be avoided.
-const PENALTY: u64 = 1 << 32;
+/// Returns the endpoint with fewer exchanges under way, or the first one if they have as many.
+#[inline]
+fn less_busy<'a>(a: &'a Arc<Endpoint>, b: &'a Arc<Endpoint>) -> &'a Arc<Endpoint> {
+    if b.in_flight.load(Relaxed) < a.in_flight.load(Relaxed) { b } else { a }
+}
+
+/// The reasons to avoid an endpoint, the strongest first.
+#[derive(Eq, Ord, PartialEq, PartialOrd)]
+struct Drawbacks {
+    /// Whether it has refused a connection. Even an endpoint that has responded with an error is more likely to serve a retry.
+    is_refusing: bool,
+    /// The place of its last failure among those of the same request.
+    failed_at: Option<usize>,
+    is_ejected: bool,
+}
+
+impl Drawbacks {
+    const NONE: Self = Self { is_refusing: false, failed_at: None, is_ejected: false };
+}
 
 impl Endpoint {
     pub(crate) fn new(address: SocketAddr) -> Self {
         Self {
             address,
             in_flight: AtomicU32::new(0),
+            health: Health::default(),
             last_failure: AtomicU64::new(0),
             cutoffs_until: AtomicU64::new(0),
         }
@@ -209,11 +289,17 @@ impl Endpoint {
         self.in_flight.load(Relaxed) as usize > max
     }
 
-    fn cost(&self, failed: &[SocketAddr]) -> u64 {
-        let busy = u64::from(self.in_flight.load(Relaxed));
-        let place = failed.iter().rposition(|address| *address == self.address);
-        busy + if self.has_just_failed() { PENALTY } else { 0 }
-            + place.map_or(0, |place| 2 * PENALTY * (place as u64 + 1))
+    #[inline]
+    fn is_flawless(&self) -> bool {
+        self.health.is_flawless() && !self.has_just_failed()
+    }
+
+    fn drawbacks(&self, failed: &[SocketAddr]) -> Drawbacks {
+        Drawbacks {
+            is_refusing: self.health.is_unreachable() || self.has_just_failed(),
+            failed_at: failed.iter().rposition(|address| *address == self.address),
+            is_ejected: self.health.is_ejected(),
+        }
     }
 }
 

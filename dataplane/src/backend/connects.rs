@@ -21,6 +21,12 @@ impl Connects {
         Self { left: backend.endpoints().len().min(MAX_CONNECTS), failed: Vec::new() }
     }
 
+    /// Begins a retry after `endpoint` has failed. Like the first attempt, it may try several endpoints until one accepts.
+    pub(crate) fn retry(&mut self, backend: &Backend, endpoint: SocketAddr) {
+        self.left = Self::new(backend).left;
+        self.failed.push(endpoint);
+    }
+
     /// Chooses the next endpoint; `None` if the backend has none.
     pub(crate) fn choose(&self, backend: &Backend) -> Option<InFlight> {
         backend.choose(&self.failed)

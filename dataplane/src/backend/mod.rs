@@ -5,6 +5,7 @@ mod connection_limit;
 mod connects;
 mod dial;
 mod dial_layer4;
+mod health;
 mod keep_alive;
 mod login;
 pub(crate) mod persistence;
@@ -22,6 +23,7 @@ pub(crate) use self::dial::{
     Caller, Connection, DialError, Dialer, connect, connect_unpooled, record_failure,
 };
 pub(crate) use self::dial_layer4::{Opening, connect_layer4};
+pub(crate) use self::health::Outcome;
 pub(crate) use self::login::{LoginRequest, Logins, Purpose, User};
 pub(crate) use self::pool::{OwnConnections, clear, close_unused, sweep};
 pub(crate) use self::proxy_protocol::ProxyHeader;

@@ -10,7 +10,7 @@ use hyper_util::rt::TokioIo;
 use postern_config::AppProtocol;
 use tonic::transport::Endpoint;
 
-use crate::backend::{self, Backend};
+use crate::backend::{self, Backend, Outcome};
 use crate::codec::http2::conn::Http2Conn;
 use crate::state::{Destination, Shared, State};
 use crate::telemetry::otlp::{Client, Collector, Connected, ExportError, Exporter};
@@ -24,6 +24,7 @@ pub(super) struct Exporters {
 }
 
 /// The collector that the configuration of a Gateway names.
+#[derive(Clone)]
 struct NamedCollector {
     shared: Arc<Shared>,
     /// Finds the destination of this signal in a state.
@@ -77,6 +78,7 @@ impl NamedCollector {
             backend.choose(&[]).ok_or_else(|| ExportError::temporary("it has no ready endpoint"))?;
         let conn = backend::connect_unpooled(backend, &endpoint, to.protocol, &self.shared.dialer).await;
         let conn = conn.map_err(ExportError::temporary)?;
+        backend.observe(&endpoint, Outcome::Success, &self.shared.dialer);
         self.endpoint = Some((endpoint.address, tls_id(backend), to.protocol, to.authority.clone()));
         if to.protocol == AppProtocol::Http1 {
             let opened = hyper::client::conn::http1::handshake(TokioIo::new(conn)).await;

@@ -1,5 +1,6 @@
 //! Callouts: requests of the gateway's own, which filters send to other services to learn what to do.
 
+use std::net::SocketAddr;
 use std::pin::pin;
 
 use bytes::{Bytes, BytesMut};
@@ -8,7 +9,7 @@ use postern_config::AppProtocol;
 use tokio::time::{Instant, timeout};
 
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Caller, Connection, LoginRequest, Purpose, Resends};
+use crate::backend::{self, Backend, Caller, Connection, LoginRequest, Outcome, Purpose, Resends};
 use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
@@ -38,6 +39,12 @@ pub(super) struct CalloutResponse {
 /// The largest body of a response, in bytes.
 const MAX_RESPONSE: usize = 256 * 1024;
 
+impl CalloutResponse {
+    fn grpc_status(&self) -> Option<u8> {
+        self.trailers.as_ref().and_then(grpc_status).or_else(|| grpc_status(&self.headers))
+    }
+}
+
 impl Callout {
     /// Sends the request and returns the response. Fails if there is none within `Limits::callout`.
     pub(super) async fn send(
@@ -48,21 +55,32 @@ impl Callout {
         trace: &RequestTrace,
     ) -> Result<CalloutResponse, Fault> {
         let began = Instant::now();
-        let trying = self.try_endpoints(backend, protocol, caller, trace);
-        let responded = timeout(caller.dialer.limits.callout, trying).await;
-        let response = responded.map_err(|_| Fault::Timeout)??;
+        let mut last = None;
+        let trying = self.try_endpoints(backend, protocol, caller, trace, &mut last);
+        let responded = timeout(caller.dialer.limits.callout, trying).await.unwrap_or(Err(Fault::Timeout));
+        if let Some((address, is_connected)) = last
+            && let Some(endpoint) = backend.find(address)
+        {
+            let outcome = match &responded {
+                Ok(response) => Outcome::of_response(response.status, response.grpc_status()),
+                Err(fault) => Outcome::of_fault(fault, is_connected),
+            };
+            backend.observe(endpoint, outcome, caller.dialer);
+        }
+        let response = responded?;
         caller.dialer.metrics.callout(&backend.name, began.elapsed());
         Ok(response)
     }
 
     /// Tries another endpoint if one refuses the connection, and a new connection if a kept one was closed. Services that
-    /// decide can be asked twice.
+    /// decide can be asked twice. Sets `last` to the endpoint that is being tried, and whether there is a connection to it.
     async fn try_endpoints(
         &self,
         backend: &Backend,
         protocol: AppProtocol,
         caller: Caller<'_>,
         trace: &RequestTrace,
+        last: &mut Option<(SocketAddr, bool)>,
     ) -> Result<CalloutResponse, Fault> {
         let mut resends = Resends::new(backend);
         let login = caller.login_for(backend, Purpose::Callout, None, &self.head.headers);
@@ -70,6 +88,7 @@ impl Callout {
         let mut held = login.as_ref().and_then(LoginRequest::endpoint);
         loop {
             let kept = held.take().and_then(|held| backend.take(held));
+            let is_pinned = kept.is_some();
             let endpoint = kept.or_else(|| resends.connects.choose(backend)).ok_or(Fault::NoEndpoint)?;
             let path = Some(&*self.path_and_query);
             let (mut span, headers) = trace.client_span(&self.head, path, backend.callee(&endpoint));
@@ -80,13 +99,18 @@ impl Callout {
                 resends.needs_own_connection(protocol),
                 caller,
             );
+            *last = Some((endpoint.address, false));
             let outcome = match connecting.await {
-                Ok(connection) => self.exchange(connection, headers.as_ref(), caller).await,
+                Ok(connection) => {
+                    // A client with a login could aim bad requests at its endpoint.
+                    *last = (!is_pinned).then_some((endpoint.address, true));
+                    self.exchange(connection, headers.as_ref(), caller).await
+                }
                 Err(error) => Err(error.into()),
             };
             span.answered(outcome.as_ref().map(|response| response.status).map_err(Fault::reason));
-            if let Ok(CalloutResponse { headers, trailers, .. }) = &outcome {
-                span.grpc_answered(trailers.as_ref().and_then(grpc_status).or_else(|| grpc_status(headers)));
+            if let Ok(response) = &outcome {
+                span.grpc_answered(response.grpc_status());
             }
             span.end(outcome.as_ref().map_err(Fault::reason));
             match outcome {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::route::{Fault, Record, choose};
-use crate::backend::{self, Backend, Connects, DialError, InFlight, Opening, ProxyHeader};
+use crate::backend::{self, Backend, Connects, DialError, InFlight, Opening, Outcome, ProxyHeader};
 use crate::net::{Cause, Conn, Relay, TlsSession};
 use crate::state::Shared;
 use crate::telemetry::report::ConnectionReport;
@@ -77,10 +77,12 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
         _ => connection.server_name().unwrap_or_default(),
     };
     let backend = choose(&shared.state.load(), &connection.listener, server_name, record)?;
-    let (_in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
+    let (in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
     if let Tls::Cancel { request, .. } = &connection.tls {
         return cancel(&endpoint, request, shared.settings.limits.handshake).await;
     }
+    let connected = Instant::now();
+    backend.observe(&in_flight, Outcome::Begun, &shared.dialer);
     let idle = shared.settings.limits.tunnel_idle;
     let relay = Relay { client: &connection.conn, endpoint: &endpoint, idle, resets_endpoint: true };
     let outcome = tokio::select! {
@@ -89,6 +91,8 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
         never = watch(&endpoint) => match never {},
     };
     record.sent = endpoint.bytes_read();
+    let is_reset = outcome.as_ref().is_err_and(|broken| matches!(broken.cause, Cause::Endpoint(_)));
+    backend.observe(&in_flight, Outcome::of_connection(record.sent, connected, is_reset), &shared.dialer);
     outcome.map_err(|broken| match broken.cause {
         Cause::Client | Cause::Endpoint(_) => Fault::Reset,
         Cause::Idle => {

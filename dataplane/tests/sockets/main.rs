@@ -2,6 +2,7 @@
 
 mod auth;
 mod bodies;
+mod endpoints;
 mod forwarding;
 mod generated;
 mod http;

@@ -46,11 +46,17 @@ impl Backends {
         BackendIndex(index)
     }
 
-    /// Begins anew. TLS settings keep their identities, by which connections are kept.
+    /// Begins anew. TLS settings keep their identities, by which connections are kept, and endpoints their health.
     pub(super) fn forget_indices(&mut self) {
         let (tls, wanted) = (std::mem::take(&mut self.tls), std::mem::take(&mut self.wanted));
-        *self = Self { tls, wanted, hosts: Arc::clone(&self.hosts), ..Self::default() };
+        let renumbered = Self { tls, wanted, hosts: Arc::clone(&self.hosts), ..Self::default() };
+        let before = std::mem::replace(self, renumbered);
         for (key, backend) in &self.wanted.clone() {
+            if let Some(kept) = before.index.get(key).map(|index| &before.all[*index]) {
+                let BackendIndex(index) = self.index(key);
+                self.count_addresses(kept, 1);
+                self.all[index] = Arc::clone(kept);
+            }
             self.replace(key, Some(backend));
         }
     }
@@ -96,8 +102,8 @@ impl Backends {
         }
     }
 
-    /// Returns what takes the place of a backend; `None` if it is as wanted. Endpoints that stay keep their in-flight counts, and a
-    /// retry budget what was counted.
+    /// Returns what takes the place of a backend; `None` if it is as wanted. Endpoints that stay keep their in-flight counts and
+    /// their health, and a retry budget what was counted.
     fn successor(&self, key: &BackendKey, now: &Backend, wanted: &config::Backend) -> Option<Backend> {
         let addresses = self.hosts.endpoints(wanted);
         let tls = self.tls.get(key);

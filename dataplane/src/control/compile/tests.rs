@@ -169,3 +169,18 @@ fn renumbered_backends_keep_rules_on_their_targets() {
         );
     }
 }
+
+#[test]
+fn endpoints_keep_their_state_when_backends_are_renumbered() {
+    let mut compiler = Compiler::new().expect("random numbers");
+    let endpoint = |state: &State| {
+        let named = state.backends.iter().find(|backend| *backend.name == *"test/s1:80");
+        Arc::clone(&named.expect("the backend").endpoints()[0])
+    };
+    let before = compile(&mut compiler, config(1..MAX_STALE_BACKENDS + 10));
+    compile(&mut compiler, config([1]));
+    let after = compile(&mut compiler, config([1, 2]));
+    assert_eq!(after.backends.len(), 2);
+    assert!(Arc::ptr_eq(&endpoint(&before), &endpoint(&after)));
+    assert!(after.has_endpoint(endpoint(&after).address, None));
+}

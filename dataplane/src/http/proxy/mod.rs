@@ -5,6 +5,7 @@
 
 mod exchange;
 mod grpc_web;
+mod health;
 mod kept_body;
 mod listener_filters;
 mod mirror;
@@ -95,7 +96,10 @@ pub(super) async fn serve(
     let outcome = tokio::select! {
         biased;
         outcome = forward(downstream, context, &matched, state, deadlines, &mut filters, &mut record) => outcome,
-        expired = deadlines.expired(timer) => Err(overdue(expired, downstream, &record)),
+        expired = deadlines.expired(timer) => {
+            health::report_cancelled(&context.shared, downstream, &record);
+            Err(overdue(expired, downstream, &record))
+        }
     };
     conclude(downstream, outcome, &filters, matched.label(context), &mut record).await;
     record.report(downstream, context, Some(&matched), began)
@@ -312,7 +316,7 @@ async fn forward<'a>(
             timeouts: &rule.timeouts,
         },
     };
-    call.run(downstream, record).await.map(|()| None)
+    call.run(downstream, record).await
 }
 
 /// Sends the local reply that a filter or a fault asks for. A response that has begun is aborted instead.

@@ -8,6 +8,7 @@ use postern_config::routing;
 use tokio::time::Instant;
 
 use super::exchange::ResponseProgress;
+use super::health::PendingAttempt;
 use super::upload::Upload;
 use super::{Ended, MatchedRoute};
 use crate::backend::User;
@@ -32,6 +33,8 @@ pub(super) struct RequestRecord {
     pub(super) tries: u32,
     /// Whether anything of the request was sent to the endpoint that was tried last.
     pub(super) is_sent: bool,
+    /// The attempt that is waiting for its response head.
+    pub(super) pending: Option<PendingAttempt>,
     pub(super) connect: Option<Duration>,
     pub(super) upload: Upload,
     pub(super) progress: ResponseProgress,

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::BytesMut;
+use http::{Method, StatusCode, header};
 use postern_common::Backoff;
 use postern_config::Retry;
 
@@ -10,6 +12,9 @@ use super::record::RequestRecord;
 use crate::backend::RetryBudget;
 use crate::backend::upstream::Upstream;
 use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::settings::Limits;
+use crate::telemetry::grpc::grpc_status;
 
 /// The retries that a request may still have.
 pub(super) struct Retries<'a> {
@@ -17,12 +22,18 @@ pub(super) struct Retries<'a> {
     budget: Option<Arc<RetryBudget>>,
     /// How many it has had.
     count: u32,
+    /// The last response that was retried. Boxed, since few requests have one.
+    kept: Option<Box<LocalReply>>,
 }
 
 /// The pause before the first retry of rules that do not say.
 const DEFAULT_BACKOFF: Duration = Duration::from_millis(25);
 /// Pauses double until they are this many times as long as the first one.
 const MAX_GROWTH: u32 = 8;
+/// The largest body of a retried response that is read and kept, in bytes.
+const MAX_KEPT: usize = 64 * 1024;
+/// The gRPC status with which a server rejects a call that it has not processed.
+const UNAVAILABLE: u8 = 14;
 
 impl<'a> Retries<'a> {
     /// Starts with the first attempt, which counts for the budget of the backend.
@@ -30,27 +41,60 @@ impl<'a> Retries<'a> {
         if let Some(budget) = &budget {
             budget.record_request();
         }
-        Self { policy, budget, count: 0 }
+        Self { policy, budget, count: 0, kept: None }
     }
 
     /// Returns whether the rule retries an attempt with this outcome.
     ///
-    /// "Implementations SHOULD NOT retry by default on failures where the request may have been processed": of these, only
-    /// expired attempts are retried, and only if the method is idempotent. A response with a listed status is retried
-    /// whatever the method, since the author of the rule has decided that.
+    /// "Implementations SHOULD NOT retry by default on failures where the request may have been processed". Such requests are retried
+    /// only if their method is idempotent: after an expired attempt, and after a broken connection if the rule lists the 502 that the
+    /// client would get. A response with a listed status is retried whatever the method, since the author of the rule has decided that.
     pub(super) fn applies(
         &self,
         outcome: &Result<Upstream, Fault>,
-        is_idempotent: bool,
+        method: &Method,
         record: &RequestRecord,
     ) -> bool {
         let Some(policy) = self.policy.filter(|policy| self.count < policy.limit()) else { return false };
+        let is_listed = |status: StatusCode| policy.codes.contains(&status.as_u16());
         record.upload.is_replayable()
             && match outcome {
-                Ok(upstream) => policy.codes.contains(&upstream.head().status.as_u16()),
-                Err(Fault::Timeout) => is_idempotent || !record.is_sent,
+                Ok(upstream) => {
+                    let head = upstream.head();
+                    is_listed(head.status)
+                        || (record.progress.is_grpc && grpc_status(head.headers) == Some(UNAVAILABLE))
+                }
+                Err(Fault::Timeout) => method.is_idempotent() || !record.is_sent,
+                Err(Fault::Stale(_) | Fault::Upstream(_) | Fault::Reset(_)) => {
+                    method.is_idempotent() && is_listed(StatusCode::BAD_GATEWAY)
+                }
                 Err(fault) => fault.is_refused() || matches!(fault, Fault::Unprocessed(_)),
             }
+    }
+
+    /// Reads the rest of a response that is retried, keeps it, and returns its connection to the pool. Returns `None` and closes the
+    /// connection if the body breaks off or is larger than [`MAX_KEPT`].
+    pub(super) async fn keep(&mut self, mut upstream: Upstream, limits: &Limits) -> Option<()> {
+        let (status, mut headers) = (upstream.head().status, upstream.head().headers.clone());
+        let announced = headers.get(header::CONTENT_LENGTH).and_then(|it| it.to_str().ok()?.parse().ok());
+        let mut body = BytesMut::new();
+        while !upstream.is_done().ok()? {
+            if body.len().max(announced.unwrap_or(0)) > MAX_KEPT {
+                return None;
+            }
+            let Some(chunk) = upstream.read_body().await.ok()? else { break };
+            body.extend_from_slice(&chunk);
+        }
+        upstream.return_to_pool(limits);
+        headers.remove(header::TRANSFER_ENCODING);
+        self.kept = Some(Box::new(LocalReply { headers, body: body.freeze(), ..LocalReply::new(status) }));
+        Some(())
+    }
+
+    /// Returns what the client gets after the last attempt has had a fault: in place of a 502, the last response if there was one.
+    pub(super) fn last_response(&mut self, fault: Fault) -> Result<LocalReply, Fault> {
+        let kept = self.kept.take().filter(|_| fault.status() == Some(StatusCode::BAD_GATEWAY));
+        kept.map(|kept| *kept).ok_or(fault)
     }
 
     /// Takes the next retry. Returns the pause before it, or `None` if the budget of the backend is used up.

@@ -10,6 +10,7 @@ use postern_config::{AppProtocol, Retry};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::exchange::{ResponseOptions, receive_head, respond};
+use super::health::{self, PendingAttempt};
 use super::record::RequestRecord;
 use super::retry::Retries;
 use super::upload::Upload;
@@ -23,6 +24,7 @@ use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::RequestHead;
+use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
 use crate::codec::upgrade;
 use crate::http::context::ConnectionContext;
@@ -55,12 +57,13 @@ pub(super) struct UpstreamCall<'a> {
 const DISCARD_TIME: Duration = Duration::from_millis(25);
 
 impl UpstreamCall<'_> {
-    /// Sends the request and copies the response to the client.
+    /// Sends the request and copies the response to the client. Returns the response of an earlier attempt if the client has to get
+    /// that instead.
     pub(super) async fn run(
         &mut self,
         downstream: &mut Downstream,
         record: &mut RequestRecord,
-    ) -> Result<(), Fault> {
+    ) -> Result<Option<LocalReply>, Fault> {
         let mut retries = Retries::new(self.retry, self.backend.retry_budget.clone());
         let mut resends = Resends::new(&self.backend);
         self.login = self.context.caller().login_for(
@@ -80,6 +83,7 @@ impl UpstreamCall<'_> {
         loop {
             record.tries += 1;
             let kept = held.and_then(|held| self.backend.take(held));
+            let is_pinned = kept.is_some();
             let endpoint =
                 kept.or_else(|| resends.connects.choose(&self.backend)).ok_or(Fault::NoEndpoint)?;
             record.endpoint = Some(endpoint.address);
@@ -88,7 +92,9 @@ impl UpstreamCall<'_> {
                 record.trace.client_span(downstream.request(), path, self.backend.callee(&endpoint));
             span.resent(record.tries - 1);
             let is_new = resends.needs_own_connection(self.protocol);
+            record.pending = Some(PendingAttempt { backend: self.backend_index, is_pinned });
             let outcome = self.attempt(&endpoint, is_new, trace.as_ref(), downstream, record).await;
+            record.pending = None;
             span.answered(outcome.as_ref().map(|upstream| upstream.head().status).map_err(Fault::reason));
             if let Err(fault) = &outcome {
                 let is_repeatable = is_repeatable(downstream, &record.upload);
@@ -107,8 +113,13 @@ impl UpstreamCall<'_> {
                     continue;
                 }
             }
-            if !retries.applies(&outcome, downstream.request().method.is_idempotent(), record) {
-                let upstream = outcome?;
+            let verdict = health::of_head(outcome.as_ref(), is_pinned, record);
+            self.backend.observe(&endpoint, verdict, &self.context.shared.dialer);
+            if !retries.applies(&outcome, &downstream.request().method, record) {
+                let upstream = match outcome {
+                    Ok(upstream) => upstream,
+                    Err(fault) => return retries.last_response(fault).map(Some),
+                };
                 let options = self.options_for(endpoint.address);
                 let RequestRecord { upload, progress, .. } = record;
                 let ended = tokio::select! {
@@ -116,18 +127,22 @@ impl UpstreamCall<'_> {
                     ended = respond(downstream, upstream, upload, &options, self.deadlines, progress) => ended,
                     () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
                 };
+                if let Some(verdict) = health::of_end(verdict, &ended, progress.grpc_status) {
+                    self.backend.observe(&endpoint, verdict, &self.context.shared.dialer);
+                }
                 span.grpc_answered(progress.grpc_status);
                 span.end(ended.as_ref().map_err(Fault::reason));
-                return ended;
+                return ended.map(|()| None);
             }
             span.end(outcome.as_ref().map_err(Fault::reason));
-            resends.connects.failed.push(endpoint.address);
+            let failed = endpoint.address;
             drop(endpoint);
             record.upload.stop();
             // Boxed: retries are rare, and their future would enlarge that of every request.
             let unwanted = outcome.ok().filter(|_| record.upload.is_sent());
-            Box::pin(self.pause(retries.take(), unwanted, downstream)).await?;
+            Box::pin(self.pause(&mut retries, unwanted, downstream)).await?;
             self.refresh_backend();
+            resends.connects.retry(&self.backend, failed);
         }
     }
 
@@ -146,19 +161,20 @@ impl UpstreamCall<'_> {
     }
 
     /// Waits before a retry, or fails at once if there is none. `unwanted` is the response that is retried. Its rest is read,
-    /// so that its connection can be used again.
+    /// so that its connection can be used again, and kept in case no later attempt gets a response.
     async fn pause(
         &self,
-        pause: Option<Duration>,
+        retries: &mut Retries<'_>,
         unwanted: Option<Upstream>,
         downstream: &mut Downstream,
     ) -> Result<(), Fault> {
+        let pause = retries.take();
         let until = Instant::now() + pause.unwrap_or(DISCARD_TIME);
         self.deadlines.pause(until);
         let waiting = async {
             if let Some(upstream) = unwanted {
                 // A connection whose response is too long is closed.
-                let _ = timeout_at(until, upstream.discard(self.context.limits())).await;
+                let _ = timeout_at(until, retries.keep(upstream, self.context.limits())).await;
             }
             if pause.is_none() {
                 return Err(Fault::RetryBudget);

@@ -58,6 +58,9 @@ impl Tally {
         );
         let retries = all().map(|(labels, it)| (labels, it.retries as f64));
         out.numbers(Kind::Counter, "postern_retries", "Attempts after the first one of a request", retries);
+        let ejections = all().map(|(labels, it)| (labels, it.ejections as f64));
+        let help = "Times that an endpoint was taken out of service because it failed";
+        out.numbers(Kind::Counter, "postern_endpoint_ejections", help, ejections);
     }
 }
 

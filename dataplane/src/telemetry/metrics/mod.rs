@@ -105,6 +105,8 @@ struct BackendSeries {
     first_byte: Histogram,
     /// Attempts after the first one of a request.
     retries: u64,
+    /// How often an endpoint was taken out of service.
+    ejections: u64,
 }
 
 /// The limit on series, unless the configuration has another.
@@ -224,6 +226,11 @@ impl Metrics {
         });
     }
 
+    /// Counts an endpoint of a backend that was taken out of service.
+    pub(crate) fn endpoint_ejected(&self, backend: &str) {
+        update(|shard| shard.tally.update_backend(backend, |series| series.ejections += 1));
+    }
+
     /// Counts a failed connection to an endpoint.
     pub(crate) fn connect_failed(&self) {
         self.0.connects_failed.fetch_add(1, Relaxed);
@@ -316,6 +323,7 @@ impl BackendSeries {
     fn add(&mut self, other: &Self) {
         self.first_byte.add(&other.first_byte);
         self.retries += other.retries;
+        self.ejections += other.ejections;
     }
 }
 

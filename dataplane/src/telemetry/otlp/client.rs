@@ -1,5 +1,7 @@
 //! One export on an open connection, over gRPC or HTTP.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use http::uri::PathAndQuery;
 use http::{HeaderMap, Request, header};
@@ -7,11 +9,11 @@ use http_body_util::{BodyExt, Full, Limited};
 use hyper::client::conn::http1::SendRequest;
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceResponse;
 use prost::Message;
-use tonic::Code;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic_prost::ProstCodec;
 
+use super::retry;
 use super::signal::{ExportRequest, Signal};
 
 /// A connection to a collector.
@@ -22,8 +24,10 @@ pub(crate) enum Client {
 
 /// Why records were not taken.
 pub(crate) enum ExportError {
-    /// It may be different the next time.
+    /// There was no response, which may be different the next time.
     Temporary(String),
+    /// The collector may take them later, and may have said how much later.
+    Busy(String, Option<Duration>),
     /// The collector does not want these.
     Refused(String),
 }
@@ -74,10 +78,7 @@ async fn call<R: Signal>(
     let mut request = tonic::Request::new(message);
     *request.metadata_mut() = MetadataMap::from_headers(headers);
     let response = client.unary(request, PathAndQuery::from_static(R::METHOD), ProstCodec::default()).await;
-    response.map(tonic::Response::into_inner).map_err(|status| {
-        let kind = if is_final(status.code()) { ExportError::Refused } else { ExportError::Temporary };
-        kind(format!("{}: {}", status.code(), status.message()))
-    })
+    response.map(tonic::Response::into_inner).map_err(|status| retry::of_grpc(&status))
 }
 
 async fn post(
@@ -91,23 +92,6 @@ async fn post(
             let body = Limited::new(body, MAX_RESPONSE).collect().await.ok();
             Ok(body.and_then(|body| Response::decode(body.to_bytes()).ok()).unwrap_or_default())
         }
-        // OTLP has no other status tried again.
-        429 | 502..=504 => Err(ExportError::temporary(head.status)),
-        _ => Err(ExportError::Refused(head.status.to_string())),
+        _ => Err(retry::of_http(head.status, &head.headers)),
     }
-}
-
-/// Returns whether a collector that answers like this will not take the same records later. What is left are signs of overload and
-/// of lost connections.
-fn is_final(code: Code) -> bool {
-    matches!(
-        code,
-        Code::AlreadyExists
-            | Code::FailedPrecondition
-            | Code::InvalidArgument
-            | Code::NotFound
-            | Code::PermissionDenied
-            | Code::Unauthenticated
-            | Code::Unimplemented
-    )
 }

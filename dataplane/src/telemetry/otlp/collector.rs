@@ -5,8 +5,9 @@ use postern_config::ObjectKey;
 
 use super::client::{Client, ExportError};
 
-/// Finds a collector and connects to it. The implementation needs backends, which are in a higher layer.
-pub(crate) trait Collector: Send + 'static {
+/// Finds a collector and connects to it. The implementation needs backends, which are in a higher layer. Each connection has a clone
+/// of its own.
+pub(crate) trait Collector: Clone + Send + 'static {
     /// Returns what an export needs. The client is `open` if that still leads to the collector.
     async fn connect(&mut self, open: Option<Client>) -> Result<Connected, ExportError>;
 }

@@ -1,18 +1,22 @@
 //! Sends records to a collector by OTLP, on a thread of its own, so that a slow collector delays nobody.
 
+use std::cell::Cell;
 use std::io;
 use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use futures::future::LocalBoxFuture;
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt, StreamExt};
 use tokio::runtime;
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout};
 
-use super::Queue;
-use super::client::{Client, ExportError};
-use super::collector::{Collector, Connected};
-use super::signal::{ExportRequest, Signal};
+use super::collector::Collector;
+use super::sender::{Batch, Sender, Throttle};
+use super::signal::Signal;
+use super::{MAX_QUEUED, Queue};
 use crate::net::LogLimit;
 
 /// The thread that sends records. Dropping this sends the last ones.
@@ -22,26 +26,27 @@ pub(crate) struct Exporter {
 }
 
 /// What the thread works with.
-struct Export<C, R> {
-    collector: C,
-    client: Option<Client>,
-    source: Arc<Queue<R>>,
+struct Export<'a, C, R> {
+    source: &'a Queue<R>,
     queue: mpsc::UnboundedReceiver<Vec<R>>,
-    /// The records that are being sent.
-    batch: Vec<R>,
-    log_limit: LogLimit,
+    /// The records for the next export.
+    next: Batch<'a, R>,
+    /// When they are sent.
+    due: Instant,
+    /// The senders without an export. The last one is taken first, so that light traffic needs a single connection.
+    idle: Vec<Sender<'a, C>>,
+    /// The exports under way, each of which returns its sender.
+    busy: FuturesUnordered<LocalBoxFuture<'a, Sender<'a, C>>>,
 }
 
 /// How long records wait for others, so that few messages are sent.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// From this many on, records are sent at once.
 const BATCH_SIZE: usize = 512;
-/// How long the collector may take to answer.
-const TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a batch is tried, so that a collector that is replaced loses nothing. After that, newer ones are more useful.
-const RETRY_TIMEOUT: Duration = Duration::from_secs(20);
-/// The pause after a failure.
-const PAUSE: Duration = Duration::from_secs(1);
+/// The most bytes of records in one export. Collectors take messages of 4 MiB unless they are told otherwise.
+const MAX_BATCH_BYTES: usize = 2 << 20;
+/// The most exports under way, each on a connection of its own. With a round trip of 200 ms, they carry 40,000 records a second.
+const MAX_EXPORTS: usize = 4;
 /// How long shutdown waits for the last records to be sent.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -53,23 +58,30 @@ impl Exporter {
         let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
         let (stop, mut stopped) = oneshot::channel();
         let (to, queue) = mpsc::unbounded_channel();
-        let mut export = Export {
-            collector,
-            client: None,
-            source: Arc::clone(records),
-            queue,
-            batch: Vec::new(),
-            log_limit: LogLimit::default(),
-        };
+        let source = Arc::clone(records);
         let thread = std::thread::Builder::new().name(format!("postern-{}", R::NAME)).spawn(move || {
             runtime.block_on(async {
+                let log_limit = LogLimit::default();
+                let warn = move |error: &str| {
+                    if log_limit.permits() {
+                        tracing::warn!(error, "the collector does not take {}", R::NAME);
+                    }
+                };
+                let throttle = Throttle { until: Cell::new(Instant::now()), warn: Box::new(warn) };
+                let mut export = Export {
+                    source: &source,
+                    queue,
+                    next: Batch::new(&source),
+                    due: Instant::now(),
+                    idle: (0..MAX_EXPORTS).map(|_| Sender::new(collector.clone(), &throttle)).collect(),
+                    busy: FuturesUnordered::new(),
+                };
                 tokio::select! {
                     () = export.run() => {}
                     _ = &mut stopped => {}
                 }
-                if timeout(SHUTDOWN_TIMEOUT, export.finish()).await.is_err() {
-                    export.source.lose(export.batch.len());
-                }
+                // Batches that are not sent by then count themselves as lost.
+                let _ = timeout(SHUTDOWN_TIMEOUT, export.finish()).await;
             });
         })?;
         records.to.get_or_init(|| to);
@@ -87,67 +99,61 @@ impl Drop for Exporter {
     }
 }
 
-impl<C: Collector, R: Signal> Export<C, R> {
+impl<C: Collector, R: Signal> Export<'_, C, R> {
     async fn run(&mut self) {
-        while let Some(records) = self.queue.recv().await {
-            self.take(records);
-            let until = Instant::now() + INTERVAL;
-            while self.batch.len() < BATCH_SIZE
-                && let Ok(Some(more)) = timeout_at(until, self.queue.recv()).await
-            {
-                self.take(more);
+        loop {
+            let count = self.next.records.len();
+            let can_send = count > 0 && !self.idle.is_empty();
+            if can_send && (count >= BATCH_SIZE || Instant::now() >= self.due) {
+                self.send_next();
+                continue;
             }
-            self.send().await;
+            tokio::select! {
+                Some(sender) = self.busy.next() => self.idle.push(sender),
+                records = self.queue.recv(), if count < BATCH_SIZE => match records {
+                    Some(records) => self.take(records),
+                    None => return,
+                },
+                () = sleep_until(self.due), if can_send => {}
+            }
         }
     }
 
     fn take(&mut self, records: Vec<R>) {
+        if self.next.records.is_empty() {
+            self.due = Instant::now() + INTERVAL;
+        }
         self.source.room.add_permits(records.len());
-        self.batch.extend(records);
+        self.next.records.extend(records);
     }
 
-    /// Sends what is left.
+    /// Starts an export of all that has been queued, as far as one message can take it. Does nothing without an idle sender.
+    fn send_next(&mut self) {
+        let Some(mut sender) = self.idle.pop() else { return };
+        while self.next.records.len() < MAX_QUEUED
+            && let Ok(records) = self.queue.try_recv()
+        {
+            self.take(records);
+        }
+        let batch = self.next.split_to(MAX_BATCH_BYTES);
+        let sending = async move {
+            sender.send(batch).await;
+            sender
+        };
+        self.busy.push(sending.boxed_local());
+    }
+
+    /// Sends what is left, and waits for the exports under way.
     async fn finish(&mut self) {
         while let Ok(records) = self.queue.try_recv() {
             self.take(records);
         }
-        self.send().await;
-    }
-
-    /// Sends the batch, or gives it up.
-    async fn send(&mut self) {
-        let until = Instant::now() + RETRY_TIMEOUT;
-        while !self.batch.is_empty() {
-            let was_connected = self.client.is_some();
-            let sent = timeout(TIMEOUT, self.try_send()).await;
-            let sent = sent.unwrap_or_else(|_| Err(ExportError::Temporary("it does not answer".into())));
-            let (error, is_over) = match sent {
-                Ok(refused) => {
-                    self.source.lose(refused);
-                    return self.batch.clear();
-                }
-                Err(ExportError::Refused(error)) => (error, true),
-                Err(ExportError::Temporary(error)) => (error, Instant::now() >= until),
-            };
-            self.client = None;
-            if !is_over && was_connected {
-                // Collectors close connections now and then.
-                continue;
+        loop {
+            while !self.next.records.is_empty() && !self.idle.is_empty() {
+                self.send_next();
             }
-            if self.log_limit.permits() {
-                tracing::warn!(error, "the collector does not take {}", R::NAME);
-            }
-            if is_over {
-                self.source.lose(self.batch.len());
-                return self.batch.clear();
-            }
-            sleep(PAUSE).await;
+            let Some(sender) = self.busy.next().await else { return };
+            self.idle.push(sender);
         }
-    }
-
-    /// Sends the batch once. Returns how many of its records the collector has refused.
-    async fn try_send(&mut self) -> Result<usize, ExportError> {
-        let Connected { client, service, headers } = self.collector.connect(self.client.take()).await?;
-        self.client.insert(client).export::<R>(ExportRequest::new(&service, &self.batch), headers).await
     }
 }

@@ -3,6 +3,8 @@
 mod client;
 mod collector;
 mod export;
+mod retry;
+mod sender;
 mod signal;
 
 use std::sync::{Arc, OnceLock};

@@ -21,6 +21,9 @@ pub(crate) trait Signal: Send + Sync + 'static {
 
     /// Returns the record in protobuf.
     fn encoded(&self) -> Vec<u8>;
+
+    /// Returns its size in protobuf, in bytes.
+    fn size(&self) -> usize;
 }
 
 /// A span that has ended, in protobuf.
@@ -63,6 +66,10 @@ impl Signal for EncodedSpan {
     fn encoded(&self) -> Vec<u8> {
         self.0.clone()
     }
+
+    fn size(&self) -> usize {
+        self.0.len()
+    }
 }
 
 impl Signal for LogRecord {
@@ -71,6 +78,10 @@ impl Signal for LogRecord {
 
     fn encoded(&self) -> Vec<u8> {
         self.encode_to_vec()
+    }
+
+    fn size(&self) -> usize {
+        self.encoded_len()
     }
 }
 

@@ -42,8 +42,17 @@ struct SpanContext {
     trace: TraceId,
     span: SpanId,
     is_sampled: bool,
+    /// The flag `random` of the trace that a client has told. Level 2 of Trace Context wants it passed on.
+    is_random: bool,
     /// The value of `tracestate`.
     state: Option<Arc<str>>,
+}
+
+impl SpanContext {
+    /// Returns the flags of `traceparent`.
+    fn flags(&self) -> u8 {
+        u8::from(self.is_sampled) | u8::from(self.is_random) << 1
+    }
 }
 
 impl Tracer {
@@ -70,7 +79,8 @@ impl Tracer {
         let (trace, parent_id) = parent.ids.unwrap_or_else(|| (new_trace_id(), SpanId::INVALID));
         let is_first = parent_id == SpanId::INVALID;
         let span = if is_sampled || is_first { new_span_id() } else { parent_id };
-        let context = SpanContext { trace, span, is_sampled, state: parent.state };
+        let context =
+            SpanContext { trace, span, is_sampled, is_random: parent.is_random, state: parent.state };
         let span = is_sampled.then(|| {
             let mut span = Box::new(Span::new(SpanKind::Server, &context, parent_id, queue));
             span.custom = self.custom_attributes(headers);

@@ -26,6 +26,8 @@ pub(super) struct Parent {
     pub(super) ids: Option<(TraceId, SpanId)>,
     /// Whether the trace is sampled, if that was decided.
     pub(super) is_sampled: Option<bool>,
+    /// Whether the trace ID is known to be random, which consistent sampling relies on.
+    pub(super) is_random: bool,
     /// What tracing systems say to each other, as the value of `tracestate`.
     pub(super) state: Option<Arc<str>>,
 }
@@ -80,12 +82,12 @@ impl TraceHeaders {
 
     /// Calls `put` with the name and the value of each header.
     pub(crate) fn for_each(&self, mut put: impl FnMut(&HeaderName, &[u8])) {
-        let SpanContext { trace, span, is_sampled, state } = &self.context;
+        let SpanContext { trace, span, is_sampled, state, .. } = &self.context;
         let mut parent = *b"00-00000000000000000000000000000000-0000000000000000-00";
         hexadecimal(&trace.to_bytes(), &mut parent[3..]);
         hexadecimal(&span.to_bytes(), &mut parent[36..]);
-        parent[54] += u8::from(*is_sampled);
-        let (trace, span, sampled) = (&parent[3..35], &parent[36..52], &parent[54..]);
+        parent[54] += self.context.flags();
+        let (trace, span, sampled) = (&parent[3..35], &parent[36..52], &[b'0' + u8::from(*is_sampled)][..]);
         if self.formats.w3c {
             put(&TRACEPARENT, &parent);
             state.iter().for_each(|state| put(&TRACESTATE, state.as_bytes()));
@@ -133,6 +135,7 @@ fn w3c(headers: &HeaderMap) -> Option<Parent> {
     Some(Parent {
         ids: Some(ids(trace, 32..=32, span, 16..=16)?),
         is_sampled: Some(flags & 1 == 1),
+        is_random: flags & 2 == 2,
         state: state(headers),
     })
 }
@@ -233,8 +236,8 @@ mod tests {
 
     /// Returns what a backend gets of a request with these headers.
     fn propagated(format: TraceFormat, is_sampled: bool, sent: &HeaderMap) -> HeaderMap {
-        let state = read(format, sent).and_then(|parent| parent.state);
-        let context = SpanContext { trace: TRACE.into(), span: SPAN.into(), is_sampled, state };
+        let Parent { is_random, state, .. } = read(format, sent).unwrap_or_default();
+        let context = SpanContext { trace: TRACE.into(), span: SPAN.into(), is_sampled, is_random, state };
         let ours = TraceHeaders { formats: Formats::new(&[format]), context };
         let kept = sent.iter().filter(|(name, _)| !ours.replaces(name));
         let mut all: HeaderMap = kept.map(|(name, value)| (name.clone(), value.clone())).collect();
@@ -248,7 +251,7 @@ mod tests {
             ("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00", false),
             ("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01", true),
             // "The behavior of other flags [..] is not defined"
-            ("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-fe", false),
+            ("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-fc", false),
             ("cc-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01-what-comes-later", true),
         ] {
             let found = read(TraceFormat::W3c, &headers(&[("traceparent", value)]));

@@ -34,7 +34,7 @@ impl Span {
     /// Begins a span. `parent` is invalid for the first one of a trace.
     pub(super) fn new(kind: SpanKind, context: &SpanContext, parent: SpanId, queue: &Arc<SpanQueue>) -> Self {
         let has_parent = parent != SpanId::INVALID;
-        let mut flags = u32::from(context.is_sampled) | SpanFlags::ContextHasIsRemoteMask as u32;
+        let mut flags = u32::from(context.flags()) | SpanFlags::ContextHasIsRemoteMask as u32;
         if has_parent && kind == SpanKind::Server {
             flags |= SpanFlags::ContextIsRemoteMask as u32;
         }

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 pub(super) use self::queue::MirrorBody;
 use self::queue::Queue;
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Caller, InFlight, Purpose, User};
+use crate::backend::{self, Backend, Caller, InFlight, Outcome, Purpose, User};
 use crate::codec::RequestHeader;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
@@ -162,6 +162,11 @@ impl MirroredRequest {
         self.context.shared.metrics.mirrors_skipped(usize::from(!self.is_sent.load(Relaxed)));
         self.span.answered(outcome.as_ref().copied().map_err(Fault::reason));
         self.span.end(outcome.as_ref().map_err(Fault::reason));
+        let verdict = match &outcome {
+            Ok(status) => Outcome::of_response(*status, None),
+            Err(fault) => Outcome::of_fault(fault, true),
+        };
+        self.backend.observe(&self.slot.0, verdict, &self.context.shared.dialer);
         if let Err(fault) = outcome {
             let (backend, reason) = (&*self.backend.name, fault.reason());
             tracing::debug!(backend, reason, cause = fault.cause(), "mirrored request failed");

@@ -1,0 +1,277 @@
+//! Passive health checks: what the outcomes of requests and connections say about an endpoint.
+//!
+//! An endpoint can lose its traffic in two ways:
+//! * It is **ejected** if it fails much more often than the other endpoints of its backend ([`outliers`]). From time to time it gets
+//!   one request as a trial, and a success brings it back.
+//! * It is **unreachable** if it does not accept a connection. It is then tried in the background ([`probe`]).
+//!
+//! Either kind is still chosen when there is no other endpoint.
+
+mod outcome;
+mod outliers;
+mod probe;
+#[cfg(test)]
+mod tests;
+
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use postern_common::Backoff;
+
+pub(crate) use self::outcome::Outcome;
+pub(super) use self::outliers::readmit_if_too_few_work;
+use super::balance::{Backend, Endpoint, milliseconds};
+use super::dial::Dialer;
+use crate::net::LogLimit;
+use crate::telemetry::metrics::Metrics;
+
+/// When an endpoint of a backend is ejected, and for how long.
+#[derive(Clone, Debug)]
+pub(crate) struct EjectionPolicy {
+    /// The number of recent failures that eject an endpoint while the others have none.
+    failures: u32,
+    /// How many more failures it takes for each recent failure of the other endpoints.
+    peer_factor: u32,
+    /// The share of its latest requests that an endpoint has to fail to be ejected, in percent.
+    failure_percent: u32,
+    /// The largest share of the reachable endpoints that is ejected, in percent.
+    max_ejected_percent: usize,
+    /// The time until the next trial, by the number of ejections and failed trials before it.
+    time: Backoff,
+    /// How long an endpoint has to be back before its next ejection is the shortest one again.
+    forget_after: Duration,
+    /// The pause before a connection attempt in the background, by the number of those that have failed.
+    probe_pause: Backoff,
+}
+
+impl EjectionPolicy {
+    pub(super) const DEFAULT: Self = Self {
+        failures: 8,
+        peer_factor: 3,
+        failure_percent: 33,
+        max_ejected_percent: 50,
+        time: Backoff::new(Duration::from_secs(2), Duration::from_secs(30)),
+        forget_after: Duration::from_secs(60),
+        probe_pause: Backoff::new(Duration::from_secs(1), Duration::from_secs(4)).with_jitter(1.0..1.25),
+    };
+}
+
+/// The health of one endpoint, shared by all workers.
+///
+/// Choosing an endpoint that is in service and recording a success take no lock. Workers may overwrite each other's update of a rate,
+/// which is an estimate anyway.
+#[derive(Debug, Default)]
+pub(super) struct Health {
+    /// The moving average of failures over about [`SHORT_WINDOW`] outcomes, where [`ALWAYS`] is 100 %.
+    short_rate: AtomicU32,
+    /// The same over about [`LONG_WINDOW`] outcomes. It is the last of the two to reach zero.
+    long_rate: AtomicU32,
+    /// Changed only while `ejection` is locked.
+    is_ejected: AtomicBool,
+    is_unreachable: AtomicBool,
+    /// Whether a trial or a probe has failed since the endpoint lost its traffic.
+    is_confirmed: AtomicBool,
+    /// Whether a task is trying to connect to it.
+    has_probe: AtomicBool,
+    ejection: Mutex<Ejection>,
+}
+
+/// The current or last ejection of an endpoint. Times are those of [`milliseconds`].
+#[derive(Debug, Default)]
+struct Ejection {
+    /// How often its time has doubled.
+    doublings: u32,
+    /// When the next trial is due.
+    trial_at: u64,
+    /// Whether the next outcome is that of a trial.
+    is_on_trial: bool,
+    ended_at: Option<u64>,
+}
+
+/// The failure rate of an endpoint that always fails.
+const ALWAYS: u32 = 1 << 20;
+/// The short average follows changes quickly. The long one is steady enough to compare endpoints by.
+const SHORT_WINDOW: u32 = 16;
+const LONG_WINDOW: u32 = 256;
+
+impl Health {
+    /// Returns whether the endpoint is in service and has not failed for a long time.
+    #[inline]
+    pub(super) fn is_flawless(&self) -> bool {
+        self.long_rate.load(Relaxed) == 0 && !self.is_unreachable() && !self.is_ejected()
+    }
+
+    #[inline]
+    pub(super) fn is_ejected(&self) -> bool {
+        self.is_ejected.load(Relaxed)
+    }
+
+    #[inline]
+    pub(super) fn is_unreachable(&self) -> bool {
+        self.is_unreachable.load(Relaxed)
+    }
+
+    /// Returns whether the endpoint has lost its traffic, and a trial or a probe has shown that it still fails.
+    pub(super) fn is_down(&self) -> bool {
+        self.is_confirmed.load(Relaxed) && (self.is_ejected() || self.is_unreachable())
+    }
+
+    /// Returns whether this endpoint has lately failed at least once more than another one.
+    pub(super) fn fails_more_than(&self, other: &Self) -> bool {
+        self.short_rate.load(Relaxed) >= other.short_rate.load(Relaxed) + ALWAYS / SHORT_WINDOW
+    }
+
+    /// Begins a trial of an ejected endpoint if one is due. Returns whether the caller has to send its request there.
+    pub(super) fn begin_trial(&self, policy: &EjectionPolicy, now: u64) -> bool {
+        let mut ejection = self.lock();
+        let is_due = self.is_ejected() && !self.is_unreachable() && now >= ejection.trial_at;
+        if is_due {
+            ejection.is_on_trial = true;
+            // A trial may have no outcome, for example if its client leaves.
+            ejection.schedule_trial(policy, now);
+        }
+        is_due
+    }
+
+    fn record_success(&self, now: impl FnOnce() -> u64) {
+        for (rate, window) in [(&self.short_rate, SHORT_WINDOW), (&self.long_rate, LONG_WINDOW)] {
+            let before = rate.load(Relaxed);
+            rate.store(before - before.div_ceil(window), Relaxed);
+        }
+        self.pass_trial(now);
+    }
+
+    /// Ends the ejection if the endpoint is on trial. Requests that were under way when it was ejected prove nothing.
+    fn pass_trial(&self, now: impl FnOnce() -> u64) {
+        if self.is_ejected() && self.lock().is_on_trial {
+            self.readmit(now());
+        }
+    }
+
+    fn record_failure(&self, policy: &EjectionPolicy, now: u64) {
+        for (rate, window) in [(&self.short_rate, SHORT_WINDOW), (&self.long_rate, LONG_WINDOW)] {
+            let before = rate.load(Relaxed);
+            rate.store(before + (ALWAYS - before) / window, Relaxed);
+        }
+        if self.is_ejected() {
+            let mut ejection = self.lock();
+            if std::mem::take(&mut ejection.is_on_trial) {
+                ejection.doublings = ejection.doublings.saturating_add(1);
+                ejection.schedule_trial(policy, now);
+                self.is_confirmed.store(true, Relaxed);
+            }
+        }
+    }
+
+    /// Takes the endpoint out of service. Returns false if another worker has just done that.
+    fn eject(&self, policy: &EjectionPolicy, now: u64) -> bool {
+        let mut ejection = self.lock();
+        if self.is_ejected.swap(true, Relaxed) {
+            return false;
+        }
+        let is_recent = |at| Duration::from_millis(now.saturating_sub(at)) < policy.forget_after;
+        let is_repeated = ejection.ended_at.is_some_and(is_recent);
+        ejection.doublings = if is_repeated { ejection.doublings.saturating_add(1) } else { 0 };
+        ejection.schedule_trial(policy, now);
+        self.is_confirmed.store(false, Relaxed);
+        true
+    }
+
+    /// Ends an ejection. The rates stay, so that an endpoint that fails part of the time is soon ejected again.
+    fn readmit(&self, now: u64) {
+        let mut ejection = self.lock();
+        if self.is_ejected.swap(false, Relaxed) {
+            (ejection.is_on_trial, ejection.ended_at) = (false, Some(now));
+        }
+    }
+
+    /// Records that the endpoint has accepted a connection.
+    fn reached(&self) {
+        if self.is_unreachable() {
+            self.is_unreachable.store(false, Relaxed);
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Ejection> {
+        self.ejection.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Ejection {
+    fn schedule_trial(&mut self, policy: &EjectionPolicy, now: u64) {
+        let time = u64::try_from(policy.time.delay(self.doublings).as_millis()).unwrap_or(u64::MAX);
+        self.trial_at = now.saturating_add(time);
+    }
+}
+
+impl Backend {
+    /// Records the outcome of a request or a connection at one of the endpoints, which may eject it or bring it back.
+    #[inline]
+    pub(crate) fn observe(&self, endpoint: &Endpoint, outcome: Outcome, dialer: &Dialer) {
+        if outcome != Outcome::Success || !endpoint.health.is_flawless() {
+            self.observe_trouble(endpoint, outcome, dialer);
+        }
+    }
+
+    #[cold]
+    fn observe_trouble(&self, endpoint: &Endpoint, outcome: Outcome, dialer: &Dialer) {
+        if self.endpoints().len() < 2 {
+            // There is no other endpoint to prefer.
+            return;
+        }
+        let health = &endpoint.health;
+        match outcome {
+            Outcome::Inconclusive => {}
+            Outcome::Success => {
+                health.reached();
+                health.record_success(milliseconds);
+            }
+            Outcome::Begun => {
+                health.reached();
+                health.pass_trial(milliseconds);
+            }
+            Outcome::Failure => {
+                if outliers::record_failure(self, endpoint, milliseconds()) {
+                    let cause = "it fails much more often than the other endpoints";
+                    Reporter::new(self, dialer).ejected(endpoint, cause);
+                }
+            }
+            Outcome::NoConnection => {
+                Reporter::new(self, dialer).unreachable(endpoint);
+                probe::start(self, endpoint, dialer);
+            }
+            Outcome::AbandonedConnect => probe::start(self, endpoint, dialer),
+        }
+    }
+}
+
+/// Counts and logs the endpoints of a backend that lose their traffic.
+struct Reporter {
+    backend: Arc<str>,
+    log_limit: Arc<LogLimit>,
+    metrics: Metrics,
+}
+
+impl Reporter {
+    fn new(backend: &Backend, dialer: &Dialer) -> Self {
+        let (log_limit, metrics) = (Arc::clone(&backend.ejection_log), dialer.metrics.clone());
+        Self { backend: Arc::clone(&backend.name), log_limit, metrics }
+    }
+
+    /// Marks an endpoint as unreachable, and reports that unless it was already.
+    fn unreachable(&self, endpoint: &Endpoint) {
+        if !endpoint.health.is_unreachable.swap(true, Relaxed) {
+            endpoint.health.is_confirmed.store(false, Relaxed);
+            self.ejected(endpoint, "it does not accept connections");
+        }
+    }
+
+    fn ejected(&self, endpoint: &Endpoint, cause: &'static str) {
+        self.metrics.endpoint_ejected(&self.backend);
+        if self.log_limit.permits() {
+            let (backend, endpoint) = (&*self.backend, endpoint.address);
+            tracing::warn!(backend, %endpoint, cause, "ejected an endpoint until it works again");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! Decides by comparison with the other endpoints of a backend whether one is ejected.
+//!
+//! Failures that requests provoke are spread over all endpoints, so they make none of them an outlier. A count of failures in a row
+//! would let any client that knows a bad request eject healthy endpoints.
+
+use std::sync::atomic::Ordering::Relaxed;
+
+use super::{ALWAYS, EjectionPolicy, Health, LONG_WINDOW};
+use crate::backend::balance::{Backend, Endpoint};
+
+/// How many endpoints a failure may compare on average. Larger backends are compared after only some of their failures.
+const MAX_COMPARED: usize = 64;
+
+/// Records a failure of an endpoint. Returns whether that has ejected it.
+pub(super) fn record_failure(backend: &Backend, endpoint: &Endpoint, now: u64) -> bool {
+    let (policy, health) = (&backend.ejection, &endpoint.health);
+    health.record_failure(policy, now);
+    let fails_often = health.short_rate.load(Relaxed) >= ALWAYS / 100 * policy.failure_percent;
+    if !fails_often || health.is_ejected() || fastrand::usize(..backend.endpoints().len()) >= MAX_COMPARED {
+        return false;
+    }
+    if are_enough(backend, |peer| is_working(peer) && is_outlier(health, peer, policy)) {
+        return health.eject(policy, now);
+    }
+    readmit_if_too_few_work(backend, now);
+    false
+}
+
+/// Ends all ejections if the endpoints that would have to take the traffic are failing too, or are gone.
+pub(in crate::backend) fn readmit_if_too_few_work(backend: &Backend, now: u64) {
+    if !are_enough(backend, is_working) {
+        let ejected = backend.endpoints().iter().filter(|endpoint| endpoint.health.is_ejected());
+        ejected.for_each(|endpoint| endpoint.health.readmit(now));
+    }
+}
+
+/// Returns whether the reachable endpoints that pass a test are at least the share that has to stay in service.
+fn are_enough(backend: &Backend, test: impl Fn(&Health) -> bool) -> bool {
+    let all = backend.endpoints().iter().map(|endpoint| &endpoint.health);
+    let (reachable, passed) = all
+        .filter(|health| !health.is_unreachable())
+        .fold((0, 0), |(reachable, passed), health| (reachable + 1, passed + usize::from(test(health))));
+    passed > 0 && passed * 100 >= reachable * (100 - backend.ejection.max_ejected_percent)
+}
+
+/// Returns whether an endpoint is in service and serves most of its requests.
+fn is_working(health: &Health) -> bool {
+    !health.is_ejected() && health.short_rate.load(Relaxed) < ALWAYS / 2
+}
+
+/// Returns whether an endpoint has failed so much more often than a peer that chance does not explain it.
+fn is_outlier(health: &Health, peer: &Health, policy: &EjectionPolicy) -> bool {
+    // Less half a failure, since the first ones have faded a little when the last one is recorded.
+    let margin = policy.failures * (ALWAYS / LONG_WINDOW) - ALWAYS / LONG_WINDOW / 2;
+    health.long_rate.load(Relaxed) >= margin + policy.peer_factor * peer.long_rate.load(Relaxed)
+}

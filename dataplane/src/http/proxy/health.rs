@@ -1,0 +1,71 @@
+//! Reports the outcome of each attempt of a request to the passive health checks of its backend.
+
+use super::record::RequestRecord;
+use crate::backend::upstream::Upstream;
+use crate::backend::{BackendIndex, Outcome};
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::state::Shared;
+use crate::telemetry::grpc::grpc_status;
+
+/// An attempt that has no response head yet.
+#[derive(Clone, Copy)]
+pub(super) struct PendingAttempt {
+    pub(super) backend: BackendIndex,
+    /// Whether the client's session has decided the endpoint.
+    pub(super) is_pinned: bool,
+}
+
+/// Judges an attempt by its response head, or by the fault that it had instead.
+///
+/// A client with a session could aim bad requests at one endpoint, so only its connection attempts count.
+#[inline]
+pub(super) fn of_head(head: Result<&Upstream, &Fault>, is_pinned: bool, record: &RequestRecord) -> Outcome {
+    match head {
+        Err(fault) if !record.is_sent => Outcome::of_fault(fault, false),
+        _ if is_pinned => Outcome::Inconclusive,
+        Err(fault) => Outcome::of_fault(fault, true),
+        Ok(upstream) if record.progress.is_grpc => {
+            let (head, status) = (upstream.head(), grpc_status(upstream.head().headers));
+            match Outcome::of_response(head.status, status) {
+                // The status of the call is in the trailers.
+                Outcome::Success if status.is_none() => Outcome::Begun,
+                outcome => outcome,
+            }
+        }
+        Ok(upstream) => Outcome::of_response(upstream.head().status, None),
+    }
+}
+
+/// Judges the end of a response whose head had the outcome `head`. Returns `None` if there is nothing to add.
+#[inline]
+pub(super) fn of_end(head: Outcome, ended: &Result<(), Fault>, grpc_status: Option<u8>) -> Option<Outcome> {
+    match (head, ended) {
+        // Timeouts are left out, since a client that reads slowly causes them too.
+        (Outcome::Success | Outcome::Begun, Err(Fault::Upstream(_) | Fault::Reset(_))) => {
+            Some(Outcome::Failure)
+        }
+        (Outcome::Begun, _) => Some(Outcome::of_response(http::StatusCode::OK, grpc_status)),
+        _ => None,
+    }
+}
+
+/// Reports the attempt that was cancelled, if any, because a timeout of the whole request has expired.
+#[cold]
+pub(super) fn report_cancelled(shared: &Shared, downstream: &Downstream, record: &RequestRecord) {
+    let (Some(attempt), Some(address)) = (record.pending, record.endpoint) else { return };
+    let state = shared.state.load();
+    // Backends may have been renumbered since.
+    let backend =
+        state.backends.get(attempt.backend.0).filter(|it| Some(&it.name) == record.backend.as_ref());
+    let Some(backend) = backend else { return };
+    let Some(endpoint) = backend.find(address) else { return };
+    if !record.is_sent {
+        // A slow client may have left too little time to connect, so a probe decides whether the endpoint is unreachable.
+        backend.observe(endpoint, Outcome::AbandonedConnect, &shared.dialer);
+    }
+    let is_client_late = record.is_sent && record.upload.awaits_client(downstream);
+    if !attempt.is_pinned && !is_client_late {
+        backend.observe(endpoint, Outcome::Failure, &shared.dialer);
+    }
+}

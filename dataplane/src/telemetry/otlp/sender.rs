@@ -1,0 +1,136 @@
+//! Delivers batches of records over one connection, and tries them again while the collector is away or busy.
+
+use std::cell::Cell;
+use std::time::Duration;
+
+use postern_common::Backoff;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+
+use super::Queue;
+use super::client::{Client, ExportError};
+use super::collector::{Collector, Connected};
+use super::signal::{ExportRequest, Signal};
+
+/// Sends one batch at a time.
+pub(super) struct Sender<'a, C> {
+    collector: C,
+    client: Option<Client>,
+    throttle: &'a Throttle,
+}
+
+/// What the senders of an exporter share.
+pub(super) struct Throttle {
+    /// Until when the collector has asked not to get anything.
+    pub(super) until: Cell<Instant>,
+    /// Logs why an export has failed.
+    pub(super) warn: Box<dyn Fn(&str)>,
+}
+
+/// Records on their way to the collector. Those that it still has when it is dropped are counted as lost.
+pub(super) struct Batch<'a, R> {
+    pub(super) records: Vec<R>,
+    source: &'a Queue<R>,
+}
+
+/// How long the collector may take to answer.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a batch is tried, so that a collector that is replaced loses nothing. After that, newer ones are more useful.
+const RETRY_TIMEOUT: Duration = Duration::from_secs(20);
+/// The pause after a failure.
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(4)).with_jitter(0.5..1.0);
+/// The longest pause that a collector can ask for.
+const MAX_DELAY: Duration = Duration::from_secs(300);
+
+impl<'a, R: Signal> Batch<'a, R> {
+    pub(super) fn new(source: &'a Queue<R>) -> Self {
+        Self { records: Vec::new(), source }
+    }
+
+    /// Takes the first records that have at most so many bytes together, and at least one.
+    pub(super) fn split_to(&mut self, max_bytes: usize) -> Self {
+        let mut bytes = 0;
+        let beyond = self.records.iter().position(|record| {
+            bytes += record.size();
+            bytes > max_bytes
+        });
+        let rest = beyond.map_or_else(Vec::new, |beyond| self.records.split_off(beyond.max(1)));
+        Self { records: std::mem::replace(&mut self.records, rest), source: self.source }
+    }
+}
+
+impl<R> Drop for Batch<'_, R> {
+    fn drop(&mut self) {
+        self.source.lose(self.records.len());
+    }
+}
+
+impl<'a, C: Collector> Sender<'a, C> {
+    pub(super) fn new(collector: C, throttle: &'a Throttle) -> Self {
+        Self { collector, client: None, throttle }
+    }
+
+    /// Sends a batch, or gives it up.
+    pub(super) async fn send<R: Signal>(&mut self, mut batch: Batch<'_, R>) {
+        let (until, mut failures) = (Instant::now() + RETRY_TIMEOUT, 0);
+        loop {
+            // Another sender may extend the pause meanwhile.
+            while Instant::now() < self.throttle.until.get() {
+                sleep_until(self.throttle.until.get()).await;
+            }
+            let was_connected = self.client.is_some();
+            let sent = timeout(TIMEOUT, self.try_send(&batch.records)).await;
+            let error = match sent.unwrap_or_else(|_| Err(ExportError::temporary("it does not answer"))) {
+                Ok(refused) => return batch.records.truncate(refused),
+                Err(error) => error,
+            };
+            // The next connection may lead to another endpoint.
+            self.client = None;
+            let is_over = matches!(error, ExportError::Refused(_)) || Instant::now() >= until;
+            let error = match error {
+                // Collectors close connections now and then.
+                ExportError::Temporary(_) if was_connected && !is_over => continue,
+                ExportError::Busy(error, Some(delay)) => {
+                    self.throttle
+                        .until
+                        .set(self.throttle.until.get().max(Instant::now() + delay.min(MAX_DELAY)));
+                    error
+                }
+                ExportError::Temporary(error)
+                | ExportError::Busy(error, None)
+                | ExportError::Refused(error) => error,
+            };
+            (self.throttle.warn)(&error);
+            if is_over {
+                return;
+            }
+            sleep(BACKOFF.delay(failures)).await;
+            failures += 1;
+        }
+    }
+
+    /// Sends records once. Returns how many of them the collector has refused.
+    async fn try_send<R: Signal>(&mut self, records: &[R]) -> Result<usize, ExportError> {
+        let Connected { client, service, headers } = self.collector.connect(self.client.take()).await?;
+        self.client.insert(client).export::<R>(ExportRequest::new(&service, records), headers).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+    use super::super::EncodedSpan;
+    use super::*;
+
+    #[test]
+    fn batches_are_split_by_size_and_count_what_is_not_sent() {
+        let lost = Arc::new(AtomicUsize::new(0));
+        let counter = Arc::clone(&lost);
+        let queue = Queue::new(move |count| _ = counter.fetch_add(count, Relaxed));
+        let mut all = Batch::new(&queue);
+        all.records.extend([40, 60, 500, 10, 10].map(|size| EncodedSpan(vec![0; size])));
+        assert_eq!([(); 4].map(|()| all.split_to(100).records.len()), [2, 1, 2, 0]);
+        assert_eq!(lost.load(Relaxed), 5);
+    }
+}

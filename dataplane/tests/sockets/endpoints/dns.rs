@@ -1,0 +1,128 @@
+//! The IPv4 and IPv6 addresses of an external hostname are kept and refreshed independently. All addresses are those of loopback.
+
+use std::net::{Ipv4Addr, Ipv6Addr, UdpSocket};
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+use std::sync::{Arc, Mutex};
+
+use domain::base::iana::{Rcode, Rtype};
+use domain::base::message::Message;
+use domain::base::message_builder::MessageBuilder;
+use domain::base::record::Ttl;
+use domain::rdata::{A, Aaaa, Soa};
+use postern_dataplane::Dns;
+use postern_dataplane_support::TIMEOUT;
+use postern_dataplane_support::blocking::Gateway;
+use serde_json::json;
+
+use super::{GET, Server, config_to, until};
+
+/// What a DNS server does with the queries for one family.
+#[derive(Clone, Copy)]
+enum Reply {
+    /// The address of loopback, with a TTL of one second.
+    Address,
+    /// No address, and an SOA record with this TTL and this MINIMUM.
+    Negative(u32, u32),
+    Failure,
+    Silence,
+}
+
+/// The replies for IPv4 and IPv6, and how many queries there were for each.
+struct Zone {
+    replies: Mutex<[Reply; 2]>,
+    queries: [AtomicUsize; 2],
+}
+
+impl Zone {
+    fn respond(&self, query: &[u8]) -> Option<Vec<u8>> {
+        let query = Message::from_octets(query).expect("a query");
+        let question = query.sole_question().expect("a question");
+        let (name, family) = (question.qname(), usize::from(question.qtype() == Rtype::AAAA));
+        let reply = self.replies.lock().expect("no panic")[family];
+        self.queries[family].fetch_add(1, SeqCst);
+        let code = if matches!(reply, Reply::Failure) { Rcode::SERVFAIL } else { Rcode::NOERROR };
+        let mut response = MessageBuilder::new_vec().start_answer(&query, code).expect("room");
+        let second = Ttl::from_secs(1);
+        match reply {
+            Reply::Address if family == 0 => {
+                response.push((name, second, A::new(Ipv4Addr::LOCALHOST))).expect("room")
+            }
+            Reply::Address => response.push((name, second, Aaaa::new(Ipv6Addr::LOCALHOST))).expect("room"),
+            Reply::Negative(ttl, minimum) => {
+                let mut response = response.authority();
+                let soa = Soa::new(name, name, 1.into(), second, second, second, Ttl::from_secs(minimum));
+                response.push((name, Ttl::from_secs(ttl), soa)).expect("room");
+                return Some(response.finish());
+            }
+            Reply::Failure => {}
+            Reply::Silence => return None,
+        }
+        Some(response.finish())
+    }
+
+    /// Waits for so many more queries for a family.
+    fn await_queries(&self, family: usize, count: usize) {
+        let before = self.queries[family].load(SeqCst);
+        until("queries", || self.queries[family].load(SeqCst) >= before + count);
+    }
+}
+
+/// Starts a DNS server, and a gateway that forwards to an external host with the port of `server`.
+fn start(replies: [Reply; 2], server: &Server) -> (Gateway, Arc<Zone>) {
+    let socket = UdpSocket::bind("127.0.0.1:0").expect("a free port");
+    socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+    let dns = Dns { server: socket.local_addr().ok(), allow_loopback: true };
+    assert!(dns.server.is_some());
+    let zone = Arc::new(Zone { replies: replies.into(), queries: Default::default() });
+    let served = Arc::clone(&zone);
+    std::thread::spawn(move || {
+        let mut buffer = [0; 1500];
+        while let Ok((length, client)) = socket.recv_from(&mut buffer) {
+            if let Some(response) = served.respond(&buffer[..length]) {
+                socket.send_to(&response, client).expect("sent");
+            }
+        }
+    });
+    let mut config = config_to(json!({}), &[]);
+    config["backends"]["shop/web:80"]["externalHostname"] =
+        json!({ "hostname": "api.example", "port": server.address().port() });
+    (Gateway::with(|settings| settings.dns = dns, config), zone)
+}
+
+#[test]
+fn failure_for_one_family_keeps_its_addresses() {
+    // It listens on IPv4 only.
+    let server = Server::start(200);
+    let (gateway, zone) = start([Reply::Address, Reply::Negative(1, 1)], &server);
+    until("an address", || gateway.ask(GET).status == 200);
+    *zone.replies.lock().expect("no panic") = [Reply::Failure, Reply::Address];
+    zone.await_queries(1, 3);
+    assert_eq!(gateway.ask(GET).status, 200);
+}
+
+#[test]
+fn ignored_queries_for_one_family_do_not_delay_the_other() {
+    let server = Server::start(200);
+    let (gateway, zone) = start([Reply::Address, Reply::Silence], &server);
+    zone.await_queries(0, 1);
+    assert_eq!(gateway.ask(GET).status, 200);
+}
+
+#[test]
+fn negative_answer_has_the_ttl_of_its_soa_record() {
+    let server = Server::start(200);
+    let zones = [(300, 300), (1, 300), (300, 1)]
+        .map(|(ttl, minimum)| start([Reply::Address, Reply::Negative(ttl, minimum)], &server));
+    zones[0].1.await_queries(0, 3);
+    let queries = zones.each_ref().map(|(_, zone)| zone.queries[1].load(SeqCst));
+    assert!(queries[0] == 1 && queries[1] > 1 && queries[2] > 1, "{queries:?}");
+}
+
+#[test]
+fn host_without_any_address_is_asked_for_again_in_spite_of_a_long_negative_ttl() {
+    let server = Server::start(200);
+    let (gateway, zone) = start([Reply::Negative(3600, 3600); 2], &server);
+    assert_eq!(gateway.ask(GET).status, 503);
+    zone.replies.lock().expect("no panic")[0] = Reply::Address;
+    until("an address", || gateway.ask(GET).status == 200);
+}
