@@ -10,6 +10,9 @@ use crate::support::{
     Ask, Table, explain, expression, http_listener, listener, nothing, prefix, route, table,
 };
 
+/// As many rules as a namespace may have by default.
+const RULES: usize = 10_000;
+
 /// Returns a table with a rule for each of `count` matches, whose index is its number.
 fn rules(count: usize, matching: impl Fn(usize) -> RouteMatch) -> Table {
     let rule = |index| RouteRule { index, name: None, matches: vec![matching(index)], action: nothing() };
@@ -18,12 +21,6 @@ fn rules(count: usize, matching: impl Fn(usize) -> RouteMatch) -> Table {
     config.listeners.insert("web".into(), http_listener(80, None));
     config.routes.insert("HTTPRoute/shop/web".parse().expect("a name"), Arc::new(route));
     table(&config)
-}
-
-/// Returns how many different expressions a large table has. Each takes milliseconds to compile in a test build, so the default is
-/// low; `EXPRESSIONS=10000` tries as many as a namespace may have.
-fn expressions() -> usize {
-    std::env::var("EXPRESSIONS").map_or(300, |count| count.parse().expect("a number"))
 }
 
 fn exact(name: &str, value: &str) -> HeaderMatch {
@@ -71,7 +68,7 @@ fn noise(length: usize) -> String {
 #[test]
 fn query_is_split_once_for_all_rules() {
     let table =
-        rules(10_000, |n| RouteMatch { query: vec![exact("tenant", &format!("t{n}"))], ..prefix("/") });
+        rules(RULES, |n| RouteMatch { query: vec![exact("tenant", &format!("t{n}"))], ..prefix("/") });
     let many: String = (0..9000).map(|n| format!("p{n}=&")).collect();
     for before in ["", "a=1&", &"&".repeat(60_000), &"a&".repeat(30_000), &many] {
         assert_eq!(decide(&table, &get(&format!("/?{before}tenant=t9999&tenant=t1"), &[])), Ok(Some(9999)));
@@ -81,7 +78,7 @@ fn query_is_split_once_for_all_rules() {
 
 #[test]
 fn headers_are_joined_once_for_all_rules_and_readings_of_a_path() {
-    let table = rules(10_000, |n| {
+    let table = rules(RULES, |n| {
         let headers =
             vec![exact("x-env", "prod"), exact("x-zone", "a,b"), exact("x-tenant", &format!("t{n}"))];
         RouteMatch { headers, ..prefix("/") }
@@ -96,8 +93,8 @@ fn headers_are_joined_once_for_all_rules_and_readings_of_a_path() {
 }
 
 #[test]
-fn ordinary_paths_find_their_rule_among_many_expressions() {
-    let (table, last) = (rules(expressions(), |n| expression(&format!(".*/s{n}/.*"))), expressions() - 1);
+fn ordinary_paths_find_their_rule_among_10_000_expressions() {
+    let (table, last) = (rules(RULES, |n| expression(&format!(".*/s{n}/.*"))), RULES - 1);
     assert_eq!(decide(&table, &get(&format!("/shop/s{last}/items;v=2/a%2Fb"), &[])), Ok(Some(last)));
     assert_eq!(decide(&table, &get(&format!("/{}/s7/", noise(8000)), &[])), Ok(Some(7)));
     assert_eq!(decide(&table, &get("/shop/items/17", &[])), Ok(None));
@@ -107,12 +104,12 @@ fn ordinary_paths_find_their_rule_among_many_expressions() {
 }
 
 #[test]
-fn ordinary_cookies_find_their_rule_among_many_expressions() {
-    let table = rules(expressions(), |n| RouteMatch {
+fn ordinary_cookies_find_their_rule_among_10_000_expressions() {
+    let table = rules(RULES, |n| RouteMatch {
         headers: vec![matching("cookie", &format!("(?i).*id={n};.*"))],
         ..prefix("/")
     });
-    let last = expressions() - 1;
+    let last = RULES - 1;
     let cookie = format!("session={}; ID={last}; theme=dark", noise(8000));
     assert_eq!(decide(&table, &get("/", &[("cookie", &cookie)])), Ok(Some(last)));
     let near_misses: String = (0..1000).map(|n| format!("id={n}x={n};")).collect();
@@ -121,7 +118,7 @@ fn ordinary_cookies_find_their_rule_among_many_expressions() {
 
 #[test]
 fn expression_that_many_rules_share_reads_its_text_once() {
-    let table = rules(10_000, |n| {
+    let table = rules(RULES, |n| {
         let headers = vec![matching("user-agent", ".*[A-Z].*"), exact("x-tenant", &format!("t{n}"))];
         RouteMatch { headers, ..expression("/[a-z]+/.*") }
     });
