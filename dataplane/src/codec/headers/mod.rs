@@ -194,7 +194,7 @@ impl<'a> RequestHead<'a> {
         }
         out.extend_from_slice(b"\r\n");
         if let Some(received) = header_case::of(self.request) {
-            header_case::restore(&mut out[start..], received);
+            header_case::restore_request(&mut out[start..], received);
         }
     }
 

@@ -36,6 +36,33 @@ pub(crate) fn restore(written: &mut [u8], received: &[u8]) {
     }
 }
 
+/// Does the same for the head of a request, except for the names whose spelling a client must not choose. A backend that compares
+/// names exactly would overlook `content-LENGTH` and take the body for the next request, or overlook who the client is.
+#[cold]
+pub(crate) fn restore_request(written: &mut [u8], received: &[u8]) {
+    const FIXED: [&str; 11] = [
+        "Client-Cert",
+        "Client-Cert-Chain",
+        "Content-Length",
+        "Forwarded",
+        "Host",
+        "Transfer-Encoding",
+        "X-Forwarded-For",
+        "X-Forwarded-Host",
+        "X-Forwarded-Port",
+        "X-Forwarded-Proto",
+        "X-Real-IP",
+    ];
+    restore(written, received);
+    for line in written.split_mut(|byte| *byte == b'\n') {
+        let Some(length) = name_length(line) else { continue };
+        let name = &mut line[..length];
+        if let Some(fixed) = FIXED.iter().find(|fixed| fixed.as_bytes().eq_ignore_ascii_case(name)) {
+            name.copy_from_slice(fixed.as_bytes());
+        }
+    }
+}
+
 /// Returns the length of the name in a line; `None` for other lines than those of headers, such as the first one.
 fn name_length(line: &[u8]) -> Option<usize> {
     let name = line[..memchr::memchr(b':', line)?].trim_ascii_end();

@@ -8,7 +8,7 @@ fn start(keeps_case: bool, filters: Value, response: &'static str) -> (Gateway, 
     let backend = Backend::start(move |mut peer| {
         while let Some(request) = peer.request() {
             // The backend looks for this name in lower case only.
-            if request.head.contains("Content-length: 2") {
+            if request.head.contains("Content-Length: 2") {
                 peer.bytes(2);
             }
             peer.send(response);
@@ -48,9 +48,22 @@ fn names_keep_their_case_and_added_ones_are_capitalized() {
     for request in backend.await_received(2) {
         assert_lines(
             &request.head,
-            &["POST /a:b HTTP/1.1\r\nHOST: a", "SOAPAction: z", "lower: 1", "x-A: 1\r\nX-a: 2"],
+            &["POST /a:b HTTP/1.1\r\nHost: a", "SOAPAction: z", "lower: 1", "x-A: 1\r\nX-a: 2"],
         );
-        assert_lines(&request.head, &["Content-length: 2", "X-New: 1", "X-Forwarded-For: ", "Via: "]);
+        assert_lines(&request.head, &["Content-Length: 2", "X-New: 1", "X-Forwarded-For: ", "Via: "]);
+    }
+}
+
+#[test]
+fn client_cannot_hide_framing_or_its_address_by_their_spelling() {
+    for (framing, expected) in [
+        ("content-LENGTH: 2\r\n\r\nok", "Content-Length: 2"),
+        ("transfer-ENCODING: chunked\r\n\r\n0\r\n\r\n", "Transfer-Encoding: chunked"),
+    ] {
+        let (gateway, backend) = start(true, json!([]), RESPONSE);
+        let mut client = gateway.client();
+        client.send(&format!("POST /a:b HTTP/1.1\r\nhOST: a\r\nx-forwarded-FOR: 192.0.2.1\r\n{framing}"));
+        assert_lines(&backend.await_received(1)[0].head, &[expected, "Host: a", "X-Forwarded-For: 127."]);
     }
 }
 
