@@ -91,9 +91,10 @@ fn of_certificate(error: &CertificateError) -> (&'static str, &'static str) {
         CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. } => {
             ("client_certificate_expired", "the client certificate, or an intermediate one, is not valid yet")
         }
-        CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
-            (INVALID, "the extended key usage of the client certificate does not include clientAuth")
-        }
+        CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => (
+            INVALID,
+            "the extended key usage of the client certificate does not include clientAuth, or its key usage lacks digitalSignature",
+        ),
         CertificateError::BadSignature => (
             INVALID,
             "a signature is wrong: the client does not have the key of its certificate, another CA of the same name issued it, \

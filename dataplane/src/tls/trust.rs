@@ -61,7 +61,7 @@ impl Trust {
 
     /// Returns whether a certificate is itself trusted. The same key is not enough: its owner could claim anything with it.
     pub(super) fn contains(&self, der: &[u8], x509: &X509Certificate<'_>) -> bool {
-        self.certificates.contains(der) || self.renewable.contains(&identity(x509))
+        self.certificates.contains(der) || (is_self_issued(x509) && self.renewable.contains(&identity(x509)))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use postern_dataplane::ForwardedCertificate;
-use rcgen::{DistinguishedName, DnType, KeyPair, SanType};
+use rcgen::{DistinguishedName, DnType, IsCa, KeyPair, KeyUsagePurpose, SanType};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::version::TLS13;
@@ -211,8 +211,7 @@ fn self_signed_certificate_that_is_trusted_itself_is_accepted() {
     let (ada, eve) = (Ca::root("ada"), Ca::root("eve"));
     let mutual = Mutual::start(&[&ada], false);
     for (ca, status) in [(&ada, Some(200)), (&eve, None), (&Ca::root("ada"), None)] {
-        let key = KeyPair::from_pem(&ca.issuer.key().serialize_pem()).expect("a key");
-        let credential = Credential { chain: Vec::new(), key }.with(ca);
+        let credential = own_credential(ca);
         for version in VERSIONS {
             assert_eq!(mutual.status(&mutual.client(version, Some(&credential)), "/plain"), status);
         }
@@ -221,6 +220,48 @@ fn self_signed_certificate_that_is_trusted_itself_is_accepted() {
     mutual
         .world
         .await_metric("postern_tls_handshake_errors_total{reason=\"client_certificate_untrusted\"} 2");
+}
+
+fn own_credential(ca: &Ca) -> Credential {
+    let key = KeyPair::from_pem(&ca.issuer.key().serialize_pem()).expect("a key");
+    Credential { chain: Vec::new(), key }.with(ca)
+}
+
+#[test]
+fn trusted_certificate_that_is_no_ca_vouches_only_for_itself() {
+    let (eve, ca) = (Ca::root_with("eve", |params| params.is_ca = IsCa::ExplicitNoCa), Ca::root("root"));
+    // The same subject and key, with a name that nobody has trusted.
+    let mut renamed = own_credential(&eve);
+    let mut params = rcgen::CertificateParams::new(["ada.test".to_owned()]).expect("a name");
+    params.distinguished_name = DistinguishedName::new();
+    params.distinguished_name.push(DnType::CommonName, "eve");
+    renamed.chain = vec![params.self_signed(&renamed.key).expect("a certificate").into()];
+    // The same subject, key and names, in the name of an issuer that backends may look for.
+    let mut adopted = own_credential(&eve);
+    params.subject_alt_names.clear();
+    adopted.chain =
+        vec![params.signed_by(&adopted.key, &Ca::root("root").issuer).expect("a certificate").into()];
+    for trusted in [&[&eve][..], &[&eve, &ca]] {
+        let mutual = Mutual::start(trusted, false);
+        let status = |it: &Credential| mutual.status(&mutual.client(&TLS13, Some(it)), "/plain");
+        assert_eq!(status(&own_credential(&eve)), Some(200));
+        assert_eq!([&eve.issue(), &eve.issue_version1(VALID), &renamed, &adopted].map(status), [None; 4]);
+    }
+    let mutual = Mutual::start(&[&eve], true);
+    for (credential, count) in [(own_credential(&eve), 1), (eve.issue(), 0)] {
+        assert_eq!(mutual.status(&mutual.client(&TLS13, Some(&credential)), "/plain"), Some(200));
+        assert_eq!(mutual.world.forwarded("client-cert").len(), count);
+    }
+}
+
+#[test]
+fn ca_whose_key_is_only_for_certificates_is_no_client() {
+    use KeyUsagePurpose::{DigitalSignature, KeyCertSign};
+    for (usages, status) in [(vec![KeyCertSign], None), (vec![KeyCertSign, DigitalSignature], Some(200))] {
+        let ca = Ca::root_with("root", |params| params.key_usages = usages);
+        let mutual = Mutual::start(&[&ca], false);
+        assert_eq!(mutual.status(&mutual.client(&TLS13, Some(&own_credential(&ca))), "/plain"), status);
+    }
 }
 
 #[test]
