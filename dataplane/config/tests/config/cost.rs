@@ -117,6 +117,17 @@ fn ordinary_cookies_find_their_rule_among_10_000_expressions() {
 }
 
 #[test]
+fn long_cookie_is_served_beside_one_list_of_words_that_it_does_not_have() {
+    let words: Vec<_> =
+        noise(1200).as_bytes().chunks(12).map(String::from_utf8_lossy).map(String::from).collect();
+    let headers = vec![matching("cookie", &format!("(?i).*(?:{}).*", words.join("|")))];
+    let table = rules(1, |_| RouteMatch { headers: headers.clone(), ..prefix("/") });
+    assert_eq!(decide(&table, &get("/", &[("cookie", &"theme=dark; ".repeat(650))])), Ok(None));
+    let cookie = format!("{}user={}", "theme=dark; ".repeat(50), words[99]);
+    assert_eq!(decide(&table, &get("/", &[("cookie", &cookie)])), Ok(Some(0)));
+}
+
+#[test]
 fn expression_that_many_rules_share_reads_its_text_once() {
     let table = rules(RULES, |n| {
         let headers = vec![matching("user-agent", ".*[A-Z].*"), exact("x-tenant", &format!("t{n}"))];

@@ -15,7 +15,7 @@ use regex_syntax::hir::translate::TranslatorBuilder;
 use regex_syntax::hir::{Hir, Look};
 
 use self::engine::Engine;
-use self::literals::Required;
+use self::literals::{Required, TrigramSet};
 pub(super) use self::memo::TextMemo;
 pub(super) use self::set::RegexSet;
 use super::budget::Budget;
@@ -24,6 +24,9 @@ use crate::SharedMap;
 /// The longest text that an expression reads, in bytes. Clients choose the text, and states that are built as they are met can
 /// take a microsecond for each byte.
 pub(super) const MAX_TEXT: usize = 8 << 10;
+
+/// From this many bytes on, one search with a large expression can take much of the budget.
+const LONG_TEXT: usize = 512;
 
 /// Returns why an expression is not supported, as a message for its author.
 ///
@@ -127,6 +130,12 @@ impl Pattern {
         if text.len() > MAX_TEXT {
             budget.has_long_text = true;
             return true;
+        }
+        // In a heavy search, `TextMemo` has compared the literals already.
+        let is_costly =
+            text.len() >= LONG_TEXT && matches!(compiled.engine, Engine::Large { .. }) && !budget.is_heavy();
+        if is_costly && !compiled.required.is_in(&TrigramSet::new(text, budget), budget) {
+            return false;
         }
         budget.is_exhausted() || compiled.engine.is_match(text, budget) || budget.is_exhausted()
     }
