@@ -60,7 +60,7 @@ const RESOLUTION_DELAY: Duration = Duration::from_millis(50);
 /// Bounds of the time for which an answer is used, whatever its TTL is.
 const MIN_TTL: Duration = Duration::from_secs(1);
 const MAX_TTL: Duration = Duration::from_secs(3600);
-/// How long it takes to ask again for a hostname without any address, and after a negative answer without an SOA record.
+/// How long it takes to ask again for a hostname without any reachable address, and after a negative answer without an SOA record.
 const NO_ADDRESS_TTL: Duration = Duration::from_secs(5);
 /// The pause after a failure.
 const BACKOFF: Backoff = Backoff::new(MIN_TTL, Duration::from_secs(15));
@@ -187,8 +187,7 @@ async fn follow_family(
                 let has_none = async {
                     sleep(NO_ADDRESS_TTL).await;
                     // The sender outlives this.
-                    let _ =
-                        families.subscribe().wait_for(|all| all.iter().flatten().all(Vec::is_empty)).await;
+                    let _ = families.subscribe().wait_for(|all| is_out_of_reach(all, has_route)).await;
                 };
                 // Either way, it is time to ask again.
                 let _ = timeout(ttl, has_none).await;
@@ -207,6 +206,11 @@ async fn follow_family(
             }
         }
     }
+}
+
+/// Returns whether a hostname has no address that this machine has a route to.
+fn is_out_of_reach(families: &Families, has_route: impl Fn(IpAddr) -> bool) -> bool {
+    !families.iter().flatten().flatten().copied().any(has_route)
 }
 
 /// Publishes the addresses of both families, in ascending order, whenever one of them has an answer.
@@ -321,4 +325,19 @@ fn read(answer: &Answer) -> Result<(Vec<IpAddr>, Duration), ParseError> {
         ttl = ttl.min(negative.unwrap_or(NO_ADDRESS_TTL));
     }
     Ok((addresses, ttl))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn host_with_only_ipv6_addresses_is_out_of_reach_without_a_route_to_them() {
+        let [v4, v6] = ["192.0.2.1", "2001:db8::1"].map(|it| Some(vec![it.parse().expect("an address")]));
+        let only_v4 = |address: IpAddr| address.is_ipv4();
+        assert!(is_out_of_reach(&[Some(Vec::new()), None], |_| true));
+        assert!(is_out_of_reach(&[Some(Vec::new()), v6.clone()], only_v4));
+        assert!(!is_out_of_reach(&[Some(Vec::new()), v6.clone()], |_| true));
+        assert!(!is_out_of_reach(&[v4, v6], only_v4));
+    }
 }
