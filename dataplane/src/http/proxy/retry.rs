@@ -32,7 +32,7 @@ const DEFAULT_BACKOFF: Duration = Duration::from_millis(25);
 const MAX_GROWTH: u32 = 8;
 /// The largest body of a retried response that is read and kept, in bytes.
 const MAX_KEPT: usize = 64 * 1024;
-/// The gRPC status with which a server rejects a call that it has not processed.
+/// The gRPC status that corresponds to 503. A handler may return it after it has acted on the call, so a rule has to list 503.
 const UNAVAILABLE: u8 = 14;
 
 impl<'a> Retries<'a> {
@@ -62,7 +62,9 @@ impl<'a> Retries<'a> {
                 Ok(upstream) => {
                     let head = upstream.head();
                     is_listed(head.status)
-                        || (record.progress.is_grpc && grpc_status(head.headers) == Some(UNAVAILABLE))
+                        || (record.progress.is_grpc
+                            && is_listed(StatusCode::SERVICE_UNAVAILABLE)
+                            && grpc_status(head.headers) == Some(UNAVAILABLE))
                 }
                 Err(Fault::Timeout) => method.is_idempotent() || !record.is_sent,
                 Err(Fault::Stale(_) | Fault::Upstream(_) | Fault::Reset(_)) => {

@@ -57,7 +57,14 @@ fn client_gets_the_last_response_if_later_attempts_get_none() {
 }
 
 #[test]
-fn grpc_call_that_is_rejected_as_unavailable_is_retried() {
+fn grpc_call_that_is_rejected_as_unavailable_is_retried_only_if_the_rule_lists_503() {
+    assert_eq!(grpc_status_with(json!({ "attempts": 2, "codes": [503] })), "13");
+    assert_eq!(grpc_status_with(json!({ "attempts": 2, "codes": [502] })), "14");
+    assert_eq!(grpc_status_with(json!({ "attempts": 2 })), "14");
+}
+
+/// Returns the status that a gRPC call gets under a rule with these retries.
+fn grpc_status_with(retry: serde_json::Value) -> http::HeaderValue {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
     let (runtime, count) = (runtime.expect("a runtime"), Arc::new(AtomicUsize::new(0)));
     let address = runtime.block_on(h2c::serve(move |_, mut respond| {
@@ -68,10 +75,10 @@ fn grpc_call_that_is_rejected_as_unavailable_is_retried() {
         async move { drop(respond.send_response(head.body(()).expect("a head"), true)) }
     }));
     let backends = json!([{ "target": { "backend": "shop/web:80" }, "weight": 1, "protocol": "h2c" }]);
-    let gateway = gateway_to(json!({ "retry": { "attempts": 2 }, "backends": backends }), &[address]);
+    let gateway = gateway_to(json!({ "retry": retry, "backends": backends }), &[address]);
     let reply = runtime.block_on(async {
         let call = Request::post("http://a/cafe.Menu/Order").header("content-type", "application/grpc");
         h2c::ask(&h2c::connect(gateway.address(80)).await, call.body("").expect("a request")).await
     });
-    assert_eq!(reply.expect("a response").head.headers["grpc-status"], "13");
+    reply.expect("a response").head.headers["grpc-status"].clone()
 }
