@@ -72,6 +72,8 @@ pub(super) struct Health {
     is_unreachable: AtomicBool,
     /// Whether a trial or a probe has failed since the endpoint lost its traffic.
     is_confirmed: AtomicBool,
+    /// The moving average of failures over about [`SESSION_WINDOW`] requests of sessions, since the endpoint was ejected.
+    session_rate: AtomicU32,
     /// Whether a task is trying to connect to it.
     has_probe: AtomicBool,
     ejection: Mutex<Ejection>,
@@ -94,6 +96,8 @@ const ALWAYS: u32 = 1 << 20;
 /// The short average follows changes quickly. The long one is steady enough to compare endpoints by.
 const SHORT_WINDOW: u32 = 16;
 const LONG_WINDOW: u32 = 256;
+/// With this window, two failures in a row raise a rate above a third.
+const SESSION_WINDOW: u32 = 4;
 
 impl Health {
     /// Returns whether the endpoint is in service and has not failed for a long time.
@@ -113,8 +117,18 @@ impl Health {
     }
 
     /// Returns whether the endpoint has lost its traffic, and a trial or a probe has shown that it still fails.
+    ///
+    /// An ejected endpoint also has to fail its sessions: one that is full or draining turns away new clients only.
     pub(super) fn is_down(&self) -> bool {
-        self.is_confirmed.load(Relaxed) && (self.is_ejected() || self.is_unreachable())
+        let fails_sessions = || self.is_ejected() && self.session_rate.load(Relaxed) > ALWAYS / 3;
+        self.is_confirmed.load(Relaxed) && (self.is_unreachable() || fails_sessions())
+    }
+
+    fn record_in_session(&self, has_failed: bool) {
+        if self.is_ejected() {
+            let kept = self.session_rate.load(Relaxed) / SESSION_WINDOW * (SESSION_WINDOW - 1);
+            self.session_rate.store(kept + u32::from(has_failed) * (ALWAYS / SESSION_WINDOW), Relaxed);
+        }
     }
 
     /// Returns whether this endpoint has lately failed at least once more than another one.
@@ -175,6 +189,7 @@ impl Health {
         ejection.doublings = if is_repeated { ejection.doublings.saturating_add(1) } else { 0 };
         ejection.schedule_trial(policy, now);
         self.is_confirmed.store(false, Relaxed);
+        self.session_rate.store(0, Relaxed);
         true
     }
 
@@ -223,6 +238,7 @@ impl Backend {
         let health = &endpoint.health;
         match outcome {
             Outcome::Inconclusive => {}
+            Outcome::InSession { has_failed } => health.record_in_session(has_failed),
             Outcome::Success => {
                 health.reached();
                 health.record_success(milliseconds);

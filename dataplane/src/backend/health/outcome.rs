@@ -15,6 +15,9 @@ pub(crate) enum Outcome {
     Begun,
     /// The endpoint has reported an error of its own, broken off, or not responded in time.
     Failure,
+    /// A success or a failure of a request whose session has decided the endpoint. Its client could aim bad requests there, so this
+    /// only decides whether sessions leave an endpoint that other requests have ejected.
+    InSession { has_failed: bool },
     /// The endpoint has refused the connection, or not accepted it in time.
     NoConnection,
     /// The request has ended while there was no connection yet, which may or may not be the fault of the endpoint.
@@ -27,6 +30,17 @@ pub(crate) enum Outcome {
 const SHORT_CONNECTION: Duration = Duration::from_secs(1);
 
 impl Outcome {
+    /// Returns what the outcome counts as. `is_pinned` says whether the client's session has decided the endpoint.
+    #[inline]
+    pub(crate) fn pinned_if(self, is_pinned: bool) -> Self {
+        match self {
+            _ if !is_pinned => self,
+            Self::Success | Self::Failure => Self::InSession { has_failed: self == Self::Failure },
+            Self::Begun => Self::Inconclusive,
+            _ => self,
+        }
+    }
+
     /// Judges a forwarded connection that has just ended, by the bytes that the endpoint has sent since it was `connected`, and by
     /// whether it has reset the connection.
     ///

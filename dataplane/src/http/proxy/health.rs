@@ -17,13 +17,10 @@ pub(super) struct PendingAttempt {
 }
 
 /// Judges an attempt by its response head, or by the fault that it had instead.
-///
-/// A client with a session could aim bad requests at one endpoint, so only its connection attempts count.
 #[inline]
-pub(super) fn of_head(head: Result<&Upstream, &Fault>, is_pinned: bool, record: &RequestRecord) -> Outcome {
+pub(super) fn of_head(head: Result<&Upstream, &Fault>, record: &RequestRecord) -> Outcome {
     match head {
         Err(fault) if !record.is_sent => Outcome::of_fault(fault, false),
-        _ if is_pinned => Outcome::Inconclusive,
         Err(fault) => Outcome::of_fault(fault, true),
         Ok(upstream) if record.progress.is_grpc => {
             let (head, status) = (upstream.head(), grpc_status(upstream.head().headers));
@@ -65,7 +62,7 @@ pub(super) fn report_cancelled(shared: &Shared, downstream: &Downstream, record:
         backend.observe(endpoint, Outcome::AbandonedConnect, &shared.dialer);
     }
     let is_client_late = record.is_sent && record.upload.awaits_client(downstream);
-    if !attempt.is_pinned && !is_client_late {
-        backend.observe(endpoint, Outcome::Failure, &shared.dialer);
+    if !is_client_late {
+        backend.observe(endpoint, Outcome::Failure.pinned_if(attempt.is_pinned), &shared.dialer);
     }
 }

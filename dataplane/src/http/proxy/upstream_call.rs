@@ -113,8 +113,8 @@ impl UpstreamCall<'_> {
                     continue;
                 }
             }
-            let verdict = health::of_head(outcome.as_ref(), is_pinned, record);
-            self.backend.observe(&endpoint, verdict, &self.context.shared.dialer);
+            let verdict = health::of_head(outcome.as_ref(), record);
+            self.backend.observe(&endpoint, verdict.pinned_if(is_pinned), &self.context.shared.dialer);
             if !retries.applies(&outcome, &downstream.request().method, record) {
                 let upstream = match outcome {
                     Ok(upstream) => upstream,
@@ -128,7 +128,11 @@ impl UpstreamCall<'_> {
                     () = self.deadlines.attempt_expired(), if self.limit.is_some() => Err(Fault::Timeout),
                 };
                 if let Some(verdict) = health::of_end(verdict, &ended, progress.grpc_status) {
-                    self.backend.observe(&endpoint, verdict, &self.context.shared.dialer);
+                    self.backend.observe(
+                        &endpoint,
+                        verdict.pinned_if(is_pinned),
+                        &self.context.shared.dialer,
+                    );
                 }
                 span.grpc_answered(progress.grpc_status);
                 span.end(ended.as_ref().map_err(Fault::reason));

@@ -71,7 +71,7 @@ fn bad_requests_eject_no_endpoint() {
 }
 
 #[test]
-fn session_cannot_eject_its_endpoint_and_leaves_one_that_keeps_failing() {
+fn session_cannot_eject_its_endpoint_and_leaves_only_one_that_keeps_failing_it() {
     let servers = [Server::start(200), Server::start(200)];
     let backends = json!([{
         "target": { "backend": "shop/web:80" }, "weight": 1,
@@ -87,11 +87,11 @@ fn session_cannot_eject_its_endpoint_and_leaves_one_that_keeps_failing() {
     assert_eq!((own.requests(), ejections(&gateway)), (51, 0));
     own.status.store(503, SeqCst);
     await_ejection(&gateway);
-    until("another endpoint", || {
-        // One of these is the trial.
-        gateway.ask(GET);
-        gateway.ask(&pinned("/")).status == 200
-    });
+    until("a failed trial", || gateway.ask(GET).status == 503);
+    let before = own.requests();
+    assert_eq!(failures(&gateway, &pinned("/good"), 10), 0);
+    assert_eq!(own.requests(), before + 10, "the endpoint still serves the session");
+    until("another endpoint", || gateway.ask(&pinned("/")).status == 200);
 }
 
 #[test]

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 const GET: &str = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
-/// An endpoint that responds with a status that can be changed, and with 500 to requests for `/bad`.
+/// An endpoint that responds with a status that can be changed, but always with 500 to `/bad` and with 200 to `/good`.
 struct Server {
     backend: Backend,
     status: Arc<AtomicU16>,
@@ -28,7 +28,11 @@ impl Server {
         let current = Arc::clone(&status);
         let backend = Backend::start(move |mut peer| {
             while let Some(request) = peer.request() {
-                let status = if request.head.contains(" /bad ") { 500 } else { current.load(SeqCst) };
+                let status = match request.head.split(' ').nth(1) {
+                    Some("/bad") => 500,
+                    Some("/good") => 200,
+                    _ => current.load(SeqCst),
+                };
                 peer.send(format!("HTTP/1.1 {status} \r\nContent-Length: 0\r\n\r\n"));
             }
         });
