@@ -129,7 +129,8 @@ async fn accept_streams(
             continue;
         }
         frames.record_request();
-        streams.spawn(serve_stream(Box::new(stream), Arc::clone(context)));
+        // Boxed: tokio moves the future of a task about ten times, which costs more than an allocation at this size.
+        streams.spawn(Box::pin(serve_stream(Box::new(stream), Arc::clone(context))));
         remaining = remaining.saturating_sub(1);
         let is_last = remaining == 0 || context.shared.overload.stops(Step::KeepAlive);
         if is_last && goaway_sent.is_none() {
