@@ -62,7 +62,7 @@ fn client_cannot_hide_framing_or_its_address_by_their_spelling() {
     ] {
         let (gateway, backend) = start(true, json!([]), RESPONSE);
         let mut client = gateway.client();
-        client.send(&format!("POST /a:b HTTP/1.1\r\nhOST: a\r\nx-forwarded-FOR: 192.0.2.1\r\n{framing}"));
+        client.send(format!("POST /a:b HTTP/1.1\r\nhOST: a\r\nx-forwarded-FOR: 192.0.2.1\r\n{framing}"));
         assert_lines(&backend.await_received(1)[0].head, &[expected, "Host: a", "X-Forwarded-For: 127."]);
     }
 }
