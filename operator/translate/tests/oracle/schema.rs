@@ -37,7 +37,7 @@ fn our_schemas_say_what_upstreams_say() {
 }
 
 /// What differs, and why.
-const KNOWN: [(&str, &str); 9] = [
+const KNOWN: [(&str, &str); 13] = [
     ("field is immutable", "a manifest has no object before it"),
     ("addresses[].oneOf", "a rule of ours says it, with a message"),
     ("value must be an IPv4 or IPv6 address when type is IPAddress", "that rule"),
@@ -47,6 +47,13 @@ const KNOWN: [(&str, &str); 9] = [
     ("Hostnames must be valid based on RFC-1123", "the pattern of each hostname says the same"),
     ("Wildcards on hostnames must be the first label", "that pattern"),
     ("type must be one of ['Exact', 'PathPrefix', 'RegularExpression']", "the enum beside it says the same"),
+    (
+        "must not list control headers: ours alone",
+        "upstream's admission policy says it, and a test compares with that",
+    ),
+    ("allowedResponseHeaders[].minLength: ours alone", "that policy"),
+    ("allowedResponseHeaders[].maxLength: ours alone", "that policy"),
+    ("allowedResponseHeaders[].pattern: ours alone", "that policy"),
 ];
 
 /// Every keyword of a schema by its place; of rules the messages.
