@@ -17,7 +17,11 @@ tests:
       - { series: 'http_server_request_duration_seconds_count{http_response_status_code="500",error_type="x"}', values: 0+100x60 }
       - { series: 'postern_overload_step{gateway="cafe/web"}', values: 1x60 }
       - { series: 'postern_certificate_expiry_timestamp_seconds{namespace="cafe",secret="web"}', values: 700000x60 }
+      - { series: 'postern_watch_age_seconds{pod="a",kind="EndpointSlice"}', values: 30x60 }
+      # The API server is away for three minutes.
+      - { series: 'postern_watch_age_seconds{pod="b",kind="EndpointSlice"}', values: 30x56 90 150 210 5 }
     promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 59m, exp_samples: [] }
       - { expr: 'ALERTS', eval_time: 60m, exp_samples: [] }
   - name: every alert fires for its cause
     interval: 1m
@@ -32,6 +36,9 @@ tests:
         values: 0+10x70
       - { series: 'postern_overload_step{gateway="cafe/web"}', values: 2x70 }
       - { series: 'postern_certificate_expiry_timestamp_seconds{namespace="cafe",secret="web"}', values: 600000x70 }
+      - { series: 'postern_watch_age_seconds{pod="a",kind="EndpointSlice"}', values: 0+60x70 }
+      - { series: 'postern_watch_age_seconds{pod="a",kind="Gateway"}', values: 0+60x70 }
+      - { series: 'postern_watch_age_seconds{pod="b",kind="EndpointSlice"}', values: 30x70 }
     promql_expr_test:
       - expr: sum by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 65m
@@ -41,3 +48,4 @@ tests:
           - { labels: '{alertname="PosternGatewayNotProgrammed"}', value: 1 }
           - { labels: '{alertname="PosternHasNoLeader"}', value: 1 }
           - { labels: '{alertname="PosternIsOverloaded"}', value: 1 }
+          - { labels: '{alertname="PosternIsStale"}', value: 1 }

@@ -10,6 +10,13 @@ groups:
         annotations:
           summary: No operator of Postern leads
           description: Gateways serve what they had, and nobody makes changes to pods, addresses and statuses.
+      - alert: PosternIsStale
+        expr: max by (namespace, pod) (postern_watch_age_seconds) > 120
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The operator {{ $labels.pod }} has had no news of some kinds for {{ $value | humanizeDuration }}'
+          description: Its data planes get no changes of them, so requests may go to pods that are gone.
       - alert: PosternGatewayNotProgrammed
         expr: >-
           max by (namespace) (postern_objects{kind="Gateway",state="accepted"})

@@ -239,10 +239,10 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch]
-  # Their annotations name the release and the channel of the Gateway API.
+  # A CRD says whether its kind is installed, and its annotations name the release and the channel of the Gateway API.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
-    resourceNames: [backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, referencegrants.gateway.networking.k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
+    resourceNames: [backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, posternparameters.postern.dev, referencegrants.gateway.networking.k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
     verbs: [get]
 ---
 # Source: postern/templates/rbac/status.yaml
@@ -823,6 +823,13 @@ spec:
           annotations:
             summary: No operator of Postern leads
             description: Gateways serve what they had, and nobody makes changes to pods, addresses and statuses.
+        - alert: PosternIsStale
+          expr: max by (namespace, pod) (postern_watch_age_seconds) > 120
+          for: 3m
+          labels: { severity: critical }
+          annotations:
+            summary: 'The operator {{ $labels.pod }} has had no news of some kinds for {{ $value | humanizeDuration }}'
+            description: Its data planes get no changes of them, so requests may go to pods that are gone.
         - alert: PosternGatewayNotProgrammed
           expr: >-
             max by (namespace) (postern_objects{kind="Gateway",state="accepted"})

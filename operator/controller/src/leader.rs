@@ -1,5 +1,6 @@
 //! Leader election: the holder of a Lease writes. Times of other machines are never compared with ours.
 
+use std::pin::pin;
 use std::time::Duration;
 
 use k8s_openapi::api::coordination::v1::{Lease, LeaseSpec};
@@ -8,7 +9,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::api::PostParams;
 use kube::{Api, Client};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep_until, timeout};
 
 /// Time until the Lease of a holder that does not renew it expires.
 const LEASE_DURATION: Duration = Duration::from_secs(15);
@@ -16,6 +17,8 @@ const LEASE_DURATION: Duration = Duration::from_secs(15);
 const RENEW_DEADLINE: Duration = Duration::from_secs(10);
 /// Interval at which the holder renews the Lease, and others try to acquire it.
 const RETRY_PERIOD: Duration = Duration::from_secs(2);
+/// Time limit for each request. As in client-go, it is half of [`RENEW_DEADLINE`], so that one that hangs leaves time for another.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A candidate for a Lease.
 pub struct Election {
@@ -26,13 +29,22 @@ pub struct Election {
     observed: Option<(LeaseSpec, Instant)>,
     /// When we last acquired or renewed it.
     renewed: Option<Instant>,
+    /// The Lease as our last request has written it. With it, a renewal needs no GET.
+    written: Option<Lease>,
 }
 
 impl Election {
     /// Creates the candidate `identity` for the Lease `name`.
     pub fn new(client: Client, namespace: &str, name: &str, identity: &str) -> Self {
         let leases = Api::namespaced(client, namespace);
-        Self { leases, name: name.into(), identity: identity.into(), observed: None, renewed: None }
+        Self {
+            leases,
+            name: name.into(),
+            identity: identity.into(),
+            observed: None,
+            renewed: None,
+            written: None,
+        }
     }
 
     /// Acquires the Lease whenever it is free and renews it, until `stop`; then releases it.
@@ -50,9 +62,15 @@ impl Election {
             _ = stop.wait_for(|stop| *stop) => return,
         }
         loop {
-            self.acquire_or_renew(&leads).await;
+            let round = async {
+                let next = Instant::now() + RETRY_PERIOD;
+                self.acquire_or_renew(&leads).await;
+                // The pause ends at the deadline, if that comes first, so that the next round gives up the lead in time.
+                let deadline = self.renewed.map(|renewed| renewed + RENEW_DEADLINE);
+                sleep_until(deadline.filter(|_| *leads.borrow()).map_or(next, |it| it.min(next))).await;
+            };
             tokio::select! {
-                () = sleep(RETRY_PERIOD) => {}
+                () = round => {}
                 _ = stop.wait_for(|stop| *stop) => break,
             }
         }
@@ -63,23 +81,24 @@ impl Election {
 
     /// Tries once to acquire or renew the Lease, and publishes whether we lead.
     async fn acquire_or_renew(&mut self, leads: &watch::Sender<bool>) {
-        let held = match timeout(RETRY_PERIOD, self.attempt()).await {
-            Ok(Ok(held)) => held,
-            Ok(Err(error)) => {
-                tracing::debug!(%error, "cannot acquire or renew the Lease");
-                self.is_within_deadline(Instant::now())
+        let (identity, deadline) =
+            (self.identity.clone(), self.renewed.map(|renewed| renewed + RENEW_DEADLINE));
+        let result = {
+            let mut attempt = pin!(self.attempt());
+            tokio::select! {
+                biased;
+                // The lead ends at the deadline, however long the request that is under way takes.
+                () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
+                    publish(leads, false, &identity);
+                    attempt.await
+                }
+                result = &mut attempt => result,
             }
-            Err(_) => self.is_within_deadline(Instant::now()),
         };
-        if held && leads.send_if_modified(|leads| !std::mem::replace(leads, true)) {
-            tracing::info!(identity = self.identity, "acquired the Lease: this replica writes");
+        if let Err(error) = result {
+            tracing::debug!(%error, "cannot acquire or renew the Lease");
         }
-        if !held && leads.send_if_modified(|leads| std::mem::replace(leads, false)) {
-            tracing::warn!(
-                identity = self.identity,
-                "lost the Lease: this replica serves configuration and writes nothing"
-            );
-        }
+        publish(leads, self.is_within_deadline(Instant::now()), &identity);
     }
 
     /// Returns whether we may go on without a renewal.
@@ -87,34 +106,42 @@ impl Election {
         self.renewed.is_some_and(|renewed| now < renewed + RENEW_DEADLINE)
     }
 
-    async fn attempt(&mut self) -> kube::Result<bool> {
-        let began = Instant::now();
-        let Some(mut lease) = self.leases.get_opt(&self.name).await? else {
-            let metadata = ObjectMeta { name: Some(self.name.clone()), ..ObjectMeta::default() };
-            let spec = self.holder_spec(None);
-            let lease = Lease { metadata, spec: Some(spec) };
-            let made = self.leases.create(&PostParams::default(), &lease).await?;
-            self.record_renewal(made, began);
-            return Ok(true);
-        };
-        let spec = lease.spec.clone().unwrap_or_default();
-        if self.observed.as_ref().is_none_or(|(known, _)| *known != spec) {
-            self.observed = Some((spec.clone(), began));
-        }
-        if !self.is_free(&spec, began) {
-            self.renewed = None;
-            return Ok(false);
-        }
-        lease.spec = Some(self.holder_spec(Some(&spec)));
-        match self.leases.replace(&self.name, &PostParams::default(), &lease).await {
-            Ok(lease) => {
-                self.record_renewal(lease, began);
-                Ok(true)
+    /// Writes the Lease if it is ours or free. `renewed` tells the result.
+    async fn attempt(&mut self) -> kube::Result<()> {
+        if let Some(lease) = self.written.take() {
+            match self.write(lease).await {
+                // Somebody else has written it.
+                Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => {}
+                result => return result,
             }
-            // Another candidate was faster; the next round sees who.
-            Err(kube::Error::Api(status)) if status.code == 409 => Ok(self.is_within_deadline(began)),
-            Err(error) => Err(error),
         }
+        let Some(lease) = within_limit(self.leases.get_opt(&self.name)).await? else {
+            let metadata = ObjectMeta { name: Some(self.name.clone()), ..ObjectMeta::default() };
+            return self.write(Lease { metadata, spec: None }).await;
+        };
+        // The holder may have renewed it while our request was under way, so its time counts from the response.
+        let (spec, now) = (lease.spec.clone().unwrap_or_default(), Instant::now());
+        if self.observed.as_ref().is_none_or(|(known, _)| *known != spec) {
+            self.observed = Some((spec.clone(), now));
+        }
+        if !self.is_free(&spec, now) {
+            self.renewed = None;
+            return Ok(());
+        }
+        self.write(lease).await
+    }
+
+    /// Writes a Lease with us as its holder. Fails with a conflict if it has changed since it was read.
+    async fn write(&mut self, mut lease: Lease) -> kube::Result<()> {
+        let (began, params) = (Instant::now(), PostParams::default());
+        lease.spec = Some(self.holder_spec(lease.spec.as_ref()));
+        let written = match lease.metadata.resource_version {
+            Some(_) => within_limit(self.leases.replace(&self.name, &params, &lease)).await?,
+            None => within_limit(self.leases.create(&params, &lease)).await?,
+        };
+        self.observed = Some((written.spec.clone().unwrap_or_default(), began));
+        (self.renewed, self.written) = (Some(began), Some(written));
+        Ok(())
     }
 
     fn is_free(&self, spec: &LeaseSpec, now: Instant) -> bool {
@@ -146,14 +173,16 @@ impl Election {
         }
     }
 
-    fn record_renewal(&mut self, lease: Lease, at: Instant) {
-        self.observed = Some((lease.spec.unwrap_or_default(), at));
-        self.renewed = Some(at);
-    }
-
     /// Releases the Lease, so that another replica can acquire it at once.
     async fn release(&self) {
-        if let Ok(Err(error)) = timeout(RETRY_PERIOD, self.clear_holder()).await {
+        let clear = async {
+            match self.clear_holder().await {
+                // Our last renewal was still under way.
+                Err(kube::Error::Api(status)) if status.code == 409 => self.clear_holder().await,
+                result => result,
+            }
+        };
+        if let Err(error) = within_limit(clear).await {
             tracing::debug!(%error, "cannot release the Lease: it will expire");
         }
     }
@@ -170,11 +199,28 @@ impl Election {
     }
 }
 
+/// Publishes whether this replica leads, and logs a change.
+fn publish(leads: &watch::Sender<bool>, is_held: bool, identity: &str) {
+    if !leads.send_if_modified(|leads| std::mem::replace(leads, is_held) != is_held) {
+        return;
+    }
+    if is_held {
+        tracing::info!(identity, "acquired the Lease: this replica writes");
+    } else {
+        tracing::warn!(identity, "lost the Lease: this replica serves configuration and writes nothing");
+    }
+}
+
+/// Fails if a request takes longer than [`REQUEST_TIMEOUT`].
+async fn within_limit<T>(request: impl Future<Output = kube::Result<T>>) -> kube::Result<T> {
+    timeout(REQUEST_TIMEOUT, request).await.map_err(|elapsed| kube::Error::Service(elapsed.into()))?
+}
+
 #[cfg(test)]
 mod tests {
     use postern_controller_support::Cluster;
     use tokio::sync::oneshot;
-    use tokio::time::advance;
+    use tokio::time::{advance, sleep};
 
     use super::*;
 

@@ -31,7 +31,7 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch]
-  # Their annotations name the release and the channel of the Gateway API.
+  # A CRD says whether its kind is installed, and its annotations name the release and the channel of the Gateway API.
   {{- .Files.Get "files/crds.yaml" | trim | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

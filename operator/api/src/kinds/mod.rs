@@ -297,6 +297,22 @@ impl KindInfo {
         [CERTIFICATES_GROUP, OWN_GROUP, X_GROUP].contains(&self.group)
     }
 
+    /// Returns whether a CustomResourceDefinition brings the kind. The others are built into Kubernetes.
+    pub fn has_crd(&self) -> bool {
+        !["", "discovery.k8s.io", CERTIFICATES_GROUP, INGRESS_GROUP].contains(&self.group)
+    }
+
+    /// Returns the name of the kind's collection, such as `backendtlspolicies`.
+    pub fn plural(&self) -> String {
+        let kind = self.kind.to_lowercase();
+        match kind.strip_suffix('y') {
+            Some(stem) if !stem.ends_with(['a', 'e', 'o']) => format!("{stem}ies"),
+            _ if kind.ends_with("ss") => format!("{kind}es"),
+            _ if kind.ends_with('s') => kind,
+            _ => format!("{kind}s"),
+        }
+    }
+
     /// Returns whether only those read the kind who serve Ingresses. In files, Ingresses are there to be converted.
     pub fn is_of_ingresses(&self) -> bool {
         self.group == INGRESS_GROUP

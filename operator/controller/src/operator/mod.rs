@@ -81,12 +81,13 @@ pub struct Operator {
 }
 
 impl Operator {
-    /// Starts all tasks. They retry failed requests themselves, so the API server need not be available.
+    /// Starts all tasks. Each request has a deadline, and failed ones are retried, so the API server need not be available.
     ///
     /// Panics outside of a Tokio runtime.
     pub fn start(client: Client, options: Options, telemetry: &Telemetry) -> Self {
         let Options { translation: settings, replica, concurrent_rollouts, leadership, data_planes, admin } =
             options;
+        let client = crate::client::limited(client);
         let (cluster_to, cluster) = watch::channel(None);
         let (desired_to, desired) = watch::channel(None);
         let (errors_to, workload_errors) = watch::channel(WorkloadErrors::default());

@@ -3,6 +3,7 @@
 mod admin;
 mod objects;
 mod traces;
+mod watches;
 
 use std::sync::{Arc, Mutex};
 
@@ -22,12 +23,16 @@ use tokio::sync::watch;
 
 pub use self::admin::serve;
 use self::traces::Traces;
+pub use self::watches::WatchAge;
+use self::watches::WatchAges;
 
 /// All metrics and traces of the operator. Clones share them.
 #[derive(Clone, Debug)]
 pub struct Telemetry {
     /// Whether the API server answers.
     pub(crate) api_available: Gauge,
+    /// How long ago the objects of each watch were known to be current.
+    pub(crate) watch_ages: WatchAges,
     /// Whether this replica holds the Lease.
     pub(crate) leads: Gauge,
     /// The duration of translations.
@@ -133,6 +138,7 @@ impl Default for Telemetry {
     fn default() -> Self {
         let telemetry = Self {
             api_available: Gauge::default(),
+            watch_ages: WatchAges::default(),
             leads: Gauge::default(),
             translations: Histogram::new(exponential_buckets(0.000_25, 2.0, 14)),
             propagation: Histogram::new(exponential_buckets(0.001, 2.0, 15)),
@@ -163,6 +169,11 @@ impl Telemetry {
         let mut registry = self.registry.lock().expect("nothing panics while it registers");
         let it = &mut *registry;
         it.register("postern_api_available", "Whether the API server answers", self.api_available.clone());
+        it.register(
+            "postern_watch_age_seconds",
+            "Time since the objects of a kind were last known to be current",
+            self.watch_ages.gauges.clone(),
+        );
         it.register(
             "leader_election_master_status",
             "Whether this replica holds the Lease",
@@ -247,6 +258,7 @@ impl Telemetry {
         if let Some(translation) = self.uncounted.send_replace(None) {
             objects::count(&translation.statuses, self);
         }
+        self.watch_ages.update();
         text::encode(&mut to, &registry).expect("a String takes everything");
         to
     }
@@ -271,6 +283,8 @@ mod tests {
         telemetry.workload_writes.get_or_create(&Write { kind, result }).inc();
         telemetry.contended.get_or_create(&KindLabel { kind }).set(1);
         telemetry.forbidden.get_or_create(&KindLabel { kind }).set(1);
+        let age = telemetry.watch_ages.add(kind);
+        age.reset();
         let text = telemetry.text();
         let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
         let exported = types.map(|(name, kind)| match kind {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use futures::future::try_join_all;
+use futures::future::join_all;
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client, ResourceExt};
@@ -12,7 +12,9 @@ use postern_translate::kinds::{KINDS, KindInfo};
 use postern_translate::minor_version;
 use postern_translate::snapshot::Channel;
 use tokio::sync::mpsc;
+use tokio::time::Instant;
 
+use super::confirm::{self, Resources};
 use crate::telemetry::Telemetry;
 use crate::watch::{MANAGED_KINDS, ManagedKind, WatchTarget};
 
@@ -31,6 +33,9 @@ pub struct Discovered {
 const POLL_INTERVAL: Duration = Duration::from_secs(20);
 /// Pause after a failure.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
+/// How long the start is put off while the API server does not let us confirm what discovery says. One that is starting refuses
+/// for some seconds what it permits later; after this time, the operator's role is taken to lack the right.
+const START_DELAY: Duration = Duration::from_secs(15);
 
 /// Returns the kinds to look for. Those of Ingresses concern nobody who does not serve any.
 fn kinds(has_ingresses: bool) -> impl Iterator<Item = &'static KindInfo> {
@@ -42,11 +47,31 @@ pub fn start(client: Client, has_ingresses: bool, telemetry: Telemetry) -> mpsc:
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
         let mut last = None;
-        let mut missing = BTreeSet::new();
+        let (mut missing, mut kept) = (BTreeSet::new(), Vec::new());
+        let mut answers_since = Instant::now();
         loop {
-            let pause = match discover(&client, has_ingresses).await {
-                Ok(found) => {
+            let pause = match poll(&client, has_ingresses, last.as_ref()).await {
+                Ok(Polled { is_doubtful: true, .. })
+                    if last.is_none() && answers_since.elapsed() < START_DELAY =>
+                {
+                    if telemetry.api_available.set(1) == 0 {
+                        tracing::warn!(
+                            "may not check which kinds are installed, and waits {START_DELAY:?} before it trusts discovery: \
+                             permit `get` of their `customresourcedefinitions` in a ClusterRole"
+                        );
+                    }
+                    RETRY_INTERVAL
+                }
+                Ok(Polled { found, kept: now_kept, .. }) => {
                     telemetry.api_available.set(1);
+                    for kind in now_kept.iter().copied().filter(|kind| !kept.contains(kind)) {
+                        tracing::warn!(
+                            kind,
+                            "discovery does not list the kind, and no CRD confirms that it is gone: its objects are served as \
+                             they were. If it was removed on purpose, restart the operator"
+                        );
+                    }
+                    kept = now_kept;
                     if last.as_ref() != Some(&found) {
                         log_missing_kinds(kinds(has_ingresses), &found, &mut missing);
                         last = Some(found.clone());
@@ -58,6 +83,7 @@ pub fn start(client: Client, has_ingresses: bool, telemetry: Telemetry) -> mpsc:
                 }
                 // Watches go on: an API server that is down has not lost its kinds.
                 Err(error) => {
+                    answers_since = Instant::now();
                     // One warning for each outage.
                     if telemetry.api_available.set(0) == 1 || last.is_none() {
                         tracing::warn!(%error, "cannot discover the kinds of the cluster, will retry");
@@ -109,8 +135,39 @@ fn log_missing_kinds(
     }
 }
 
-/// Finds what the cluster serves, with Ingresses or without. Fails if the API server does not answer.
+/// The result of one round of the operator's discovery.
+struct Polled {
+    found: Discovered,
+    /// Whether something is missing that the API server did not let us ask about.
+    is_doubtful: bool,
+    /// The kinds that are in `found` only because they were there before.
+    kept: Vec<&'static str>,
+}
+
+/// Finds what the cluster serves. Whatever is `known` stays until the API server clearly says otherwise.
+async fn poll(client: &Client, has_ingresses: bool, known: Option<&Discovered>) -> kube::Result<Polled> {
+    let mut resources = resources(client, has_ingresses).await?;
+    let (kinds, watched) = (kinds(has_ingresses).collect(), known.map(|known| &known.resources));
+    let mut unconfirmed = confirm::complete(client, kinds, &mut resources, watched).await?;
+    let (mut found, forbidden) = with_releases(client, resources).await?;
+    let is_doubtful = !unconfirmed.is_empty() || !forbidden.is_empty();
+    if let Some(known) = known {
+        found.crds.extend(forbidden.iter().filter_map(|kind| Some((*kind, known.crds.get(kind)?.clone()))));
+        if forbidden.contains(&GatewaySpec::KIND) {
+            found.channel = known.channel;
+        }
+    }
+    unconfirmed.retain(|&kind| found.resources.contains_key(&WatchTarget { kind, managed: false }));
+    Ok(Polled { found, is_doubtful, kept: unconfirmed })
+}
+
+/// Finds what discovery lists at this moment, with Ingresses or without. Fails if the API server does not answer.
 pub async fn discover(client: &Client, has_ingresses: bool) -> kube::Result<Discovered> {
+    Ok(with_releases(client, resources(client, has_ingresses).await?).await?.0)
+}
+
+/// Returns the resources that discovery lists.
+async fn resources(client: &Client, has_ingresses: bool) -> kube::Result<Resources> {
     let mut found = BTreeMap::new();
     let mut plurals = BTreeMap::new();
     for info in kinds(has_ingresses) {
@@ -126,30 +183,37 @@ pub async fn discover(client: &Client, has_ingresses: bool) -> kube::Result<Disc
             found.insert(WatchTarget { kind, managed: true }, resource);
         }
     }
-    let annotations = annotations(client, &found).await?;
-    // Where it may not be read, nothing is done with experimental fields.
-    let channel = annotations.get(GatewaySpec::KIND).map_or(Channel::Standard, channel_of);
-    let crds = annotations.iter().map(|(kind, annotations)| (*kind, release_of(annotations).into()));
-    let crds = crds.collect();
-    Ok(Discovered { resources: found, channel, crds })
+    Ok(found)
 }
 
-/// Returns the annotations of the Gateway API's CRDs, by kind. Those that may not be read are left out.
-async fn annotations(
+/// Adds what the CRDs of the Gateway API say of its release and channel. Also returns the kinds whose CRDs may not be read.
+async fn with_releases(
     client: &Client,
-    found: &BTreeMap<WatchTarget, ApiResource>,
-) -> kube::Result<BTreeMap<&'static str, BTreeMap<String, String>>> {
-    let crds = &Api::<CustomResourceDefinition>::all(client.clone());
-    let of_gateway_api = found.iter().filter(|(_, it)| [GROUP, X_GROUP].contains(&it.group.as_str()));
+    resources: Resources,
+) -> kube::Result<(Discovered, Vec<&'static str>)> {
+    let api = &Api::<CustomResourceDefinition>::all(client.clone());
+    let of_gateway_api = resources.iter().filter(|(_, it)| [GROUP, X_GROUP].contains(&it.group.as_str()));
     let requests = of_gateway_api.map(|(target, resource)| async move {
-        match crds.get_metadata_opt(&format!("{}.{}", resource.plural, resource.group)).await {
-            Ok(crd) => Ok(crd.map(|crd| (target.kind, crd.annotations().clone()))),
-            Err(kube::Error::Api(status)) if status.code == 403 => Ok(None),
-            Err(error) => Err(error),
-        }
+        (target.kind, api.get_metadata_opt(&format!("{}.{}", resource.plural, resource.group)).await)
     });
-    let found = try_join_all(requests.collect::<Vec<_>>()).await?;
-    Ok(found.into_iter().flatten().collect())
+    let responses = join_all(requests.collect::<Vec<_>>()).await;
+    // Where it may not be read, nothing is done with experimental fields.
+    let mut found = Discovered { resources, channel: Channel::Standard, crds: BTreeMap::new() };
+    let mut forbidden = Vec::new();
+    for (kind, response) in responses {
+        match response {
+            Ok(Some(crd)) => {
+                found.crds.insert(kind, release_of(crd.annotations()).into());
+                if kind == GatewaySpec::KIND {
+                    found.channel = channel_of(crd.annotations());
+                }
+            }
+            Ok(None) => {}
+            Err(kube::Error::Api(status)) if status.code == 403 => forbidden.push(kind),
+            Err(error) => return Err(error),
+        }
+    }
+    Ok((found, forbidden))
 }
 
 /// Returns the channel that a CRD names. Releases before v1.7 do not have all the fields that we write.

@@ -1,8 +1,11 @@
 //! The state of the cluster: every kind that we read is watched, and a burst of changes is published as one.
 
+mod age;
 mod batch;
+mod confirm;
 mod debounce;
 pub mod discover;
+mod publish;
 mod recent;
 mod reflector;
 mod scopes;
@@ -22,7 +25,7 @@ use kube::Client;
 use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
-use postern_translate::kinds::{Invalid, KindInfo};
+use postern_translate::kinds::Invalid;
 use postern_translate::snapshot::{Absence, Scope, Settings};
 use reflector::{Event, Parsed, WatchEvent, reflect};
 pub use state::ClusterState;
@@ -82,12 +85,16 @@ pub async fn run(
         state: ClusterState::default(),
         epoch: 0,
         has_started: false,
+        had_outage: false,
+        last_listed: None,
         telemetry,
     };
     let mut debounce = Debounce::default();
     loop {
         let deadline = debounce.deadline();
+        let start = store.start_time().filter(|_| deadline.is_none());
         tokio::select! {
+            () = sleep_until(start.unwrap_or_else(Instant::now)), if start.is_some() => debounce.changed(Instant::now()),
             Some(found) = discovered.recv() => {
                 store.follow(found);
                 debounce.changed(Instant::now());
@@ -103,10 +110,11 @@ pub async fn run(
                     events.try_recv().into_iter().for_each(|event| _ = store.apply(event));
                 }
                 let arrived = debounce.flush(Instant::now());
-                store.has_started |= store.is_complete();
+                store.has_started |= store.start_time().is_some_and(|start| start <= Instant::now());
                 if store.has_started {
+                    store.release_batches();
                     store.state.add_arrival(arrived);
-                    sender.send_replace(Some(Arc::new(store.state.clone())));
+                    sender.send_replace(Some(Arc::new(store.publishable())));
                 }
             }
         }
@@ -123,6 +131,10 @@ struct Store {
     epoch: u64,
     /// Whether a state has been published.
     has_started: bool,
+    /// Whether a required kind could not be read before that.
+    had_outage: bool,
+    /// When the last kind was listed for the first time.
+    last_listed: Option<Instant>,
     telemetry: Telemetry,
 }
 
@@ -132,6 +144,8 @@ struct Watch {
     /// The objects of a list that is under way; they replace the known ones once it is complete.
     listed: Vec<Parsed>,
     is_synced: bool,
+    /// The kinds that were installed at the same time have the same number, until they are published together.
+    batch: Option<u64>,
     /// Why it cannot be listed. What was listed before is kept.
     unread: Option<Absence>,
     task: JoinHandle<()>,
@@ -149,27 +163,31 @@ impl Store {
             .filter(|(target, watch)| found.get(target) != Some(&watch.resource))
             .map(|(target, _)| *target)
             .collect();
+        let mut moved = BTreeMap::new();
         for target in ended {
             if let Some(watch) = self.watches.remove(&target) {
                 watch.task.abort();
+                moved.insert(target, (watch.is_synced, watch.batch));
             }
             self.take_back(target);
             if !found.contains_key(&target) {
                 self.clear(target);
             }
         }
+        let installed = (false, self.has_started.then_some(self.epoch));
         for (target, resource) in &found {
             if !self.watches.contains_key(target) {
-                self.start(*target, resource.clone());
+                let (is_synced, batch) = moved.remove(target).unwrap_or(installed);
+                self.start(*target, resource.clone(), is_synced, batch);
             }
         }
         self.state.resources = found.into_iter().map(|(target, resource)| (target.kind, resource)).collect();
     }
 
-    fn start(&mut self, target: WatchTarget, resource: ApiResource) {
+    fn start(&mut self, target: WatchTarget, resource: ApiResource, is_synced: bool, batch: Option<u64>) {
         self.epoch += 1;
         let epoch = self.epoch;
-        let reflect = |scope| reflect(self.client.clone(), target, &resource, scope).boxed();
+        let reflect = |scope| reflect(self.client.clone(), target, &resource, scope, &self.telemetry).boxed();
         let stream = match self.secrets.as_ref().filter(|_| target.kind == "Secret") {
             Some(all) => scopes::join(
                 all.iter().map(|scope| (scope.clone(), reflect(Some(scope)))).collect(),
@@ -187,7 +205,7 @@ impl Store {
                 }
             }
         });
-        let watch = Watch { resource, epoch, listed: Vec::new(), is_synced: false, unread: None, task };
+        let watch = Watch { resource, epoch, listed: Vec::new(), is_synced, batch, unread: None, task };
         self.watches.insert(target, watch);
     }
 
@@ -202,7 +220,9 @@ impl Store {
             Event::Init => watch.listed.clear(),
             Event::InitApply(object) => watch.listed.push(object),
             Event::InitDone => {
-                watch.is_synced = true;
+                if !std::mem::replace(&mut watch.is_synced, true) {
+                    self.last_listed = Some(Instant::now());
+                }
                 let listed = std::mem::take(&mut watch.listed);
                 if watch.unread.take().is_some() {
                     tracing::info!(kind = target.kind, "can read the kind now");
@@ -234,6 +254,7 @@ impl Store {
         let is_outage = absence == Absence::Failing
             && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
         let can_do_without = self.can_do_without(target);
+        self.had_outage |= !can_do_without;
         let Some(watch) = self.watches.get_mut(&target) else { return false };
         if is_outage || watch.unread == Some(absence) || watch.is_synced && absence == Absence::Failing {
             return false;
@@ -331,18 +352,7 @@ impl Store {
     /// Returns whether everything else can be served safely where a kind cannot be read. A kind that has been installed since the
     /// first state was published is no more needed than before.
     fn can_do_without(&self, target: WatchTarget) -> bool {
-        if target.managed {
-            return MANAGED_KINDS.iter().any(|managed| managed.kind == target.kind && managed.is_optional);
-        }
-        self.has_started || KindInfo::find(target.kind).is_some_and(KindInfo::is_optional)
-    }
-
-    /// Returns whether the state can be published. Once one has been, no kind stops the others any more.
-    fn is_complete(&self) -> bool {
-        let is_settled = |(target, watch): (&WatchTarget, &Watch)| {
-            watch.is_synced || watch.unread.is_some() && self.can_do_without(*target)
-        };
-        self.has_started || !self.watches.is_empty() && self.watches.iter().all(is_settled)
+        target.is_optional() || self.has_started && !target.managed
     }
 }
 

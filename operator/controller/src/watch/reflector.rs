@@ -13,18 +13,21 @@ use postern_config::ObjectKey;
 use postern_translate::kinds::{AnyObject, KindInfo, key};
 use postern_translate::snapshot::{Absence, Scope};
 use postern_translate::workload::MANAGED_BY;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use super::WatchTarget;
+use super::age::{Liveness, WATCH_SECONDS};
 use super::trim::trim;
+use crate::telemetry::Telemetry;
 
 /// The longest pause before the first retry, and before any. After an outage of any length, nobody should wait much longer
 /// than this for a change to take effect.
 const FIRST_BACKOFF: Duration = Duration::from_millis(800);
 const MAX_BACKOFF: Duration = Duration::from_secs(4);
-/// Number of failures in a row that are taken for final. An API server that is starting refuses for a moment what it permits
-/// later.
+/// Number of failures in a row that are taken for final, and how long they have to last. An API server that is starting refuses
+/// for some seconds what it permits later.
 const MAX_FAILURES: u32 = 3;
+const MIN_FAILING_TIME: Duration = Duration::from_secs(10);
 
 /// Types of Secrets that are large or numerous, and never hold a certificate for a listener.
 const EXCLUDED_SECRETS: &str = "type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token";
@@ -91,7 +94,10 @@ pub fn reflect(
     target: WatchTarget,
     resource: &ApiResource,
     scope: Option<&Scope>,
+    telemetry: &Telemetry,
 ) -> impl Stream<Item = Event> + use<> {
+    let liveness = Liveness::new(telemetry.watch_ages.add(target.kind));
+    let client = liveness.observe(client);
     let api = match scope {
         Some(scope) => Api::namespaced_with(client, &scope.namespace, resource),
         None => Api::all_with(client, resource),
@@ -102,7 +108,18 @@ pub fn reflect(
         None => config(target),
     };
     let events = watcher(api.clone(), config.clone()).boxed();
-    let reflector = Reflector { target, api, config, events, failures: 0, refusals: 0, pause: None };
+    let reflector = Reflector {
+        target,
+        api,
+        config,
+        events,
+        liveness,
+        is_scoped: scope.is_some(),
+        failures: 0,
+        refusals: 0,
+        failing_since: Instant::now(),
+        pause: None,
+    };
     stream::unfold(reflector, |mut reflector| async { Some((reflector.next().await?, reflector)) })
 }
 
@@ -111,9 +128,13 @@ struct Reflector {
     api: Api<DynamicObject>,
     config: watcher::Config,
     events: BoxStream<'static, watcher::Result<watcher::Event<DynamicObject>>>,
-    /// Failures in a row, and how many of the last were refusals.
+    liveness: Liveness,
+    /// Whether it watches only a part of the kind.
+    is_scoped: bool,
+    /// Failures in a row, how many of the last were refusals, and when the first happened.
     failures: u32,
     refusals: u32,
+    failing_since: Instant,
     /// How long the next attempt has to wait.
     pause: Option<Duration>,
 }
@@ -128,6 +149,9 @@ impl Reflector {
             // A list that fails has begun, too.
             if !matches!(event, Err(_) | Ok(watcher::Event::Init)) {
                 (self.failures, self.refusals) = (0, 0);
+            }
+            if !matches!(event, Err(_) | Ok(watcher::Event::Init | watcher::Event::InitApply(_))) {
+                self.liveness.age.reset();
             }
             return Some(match event {
                 Ok(watcher::Event::Init) => Event::Init,
@@ -146,6 +170,12 @@ impl Reflector {
     /// Counts a failure. Returns what it means, if it lasts.
     fn fail(&mut self, error: &watcher::Error) -> Option<Absence> {
         let kind = self.target.kind;
+        self.liveness.failed();
+        // A quiet watch may have worked since the last failure, without an event.
+        if self.failures == 0 || self.liveness.age.since() > Some(self.failing_since) {
+            (self.failures, self.refusals, self.failing_since) = (0, 0, Instant::now());
+        }
+        let lasts = self.failing_since.elapsed() >= MIN_FAILING_TIME;
         self.failures = self.failures.saturating_add(1);
         self.refusals = if is_forbidden(error) { self.refusals.saturating_add(1) } else { 0 };
         self.pause = Some(backoff(self.failures));
@@ -153,13 +183,18 @@ impl Reflector {
         if self.refusals > 0 {
             // The end of a list tells that it is permitted again; a watch that is resumed would tell nothing.
             self.events = watcher(self.api.clone(), self.config.clone()).boxed();
-            return (self.refusals >= MAX_FAILURES).then_some(Absence::Forbidden);
+            let is_final = lasts && self.refusals >= MAX_FAILURES;
+            if is_final && self.is_scoped {
+                // Whoever owns a namespace can delete its RoleBinding, and must not raise an alert for the whole cluster by that.
+                self.liveness.age.forget();
+            }
+            return is_final.then_some(Absence::Forbidden);
         }
         if self.failures == 2 {
             // Watches end now and then and are resumed at once; only a failure that lasts is worth a warning.
             tracing::warn!(kind, %error, "cannot watch, will retry");
         }
-        (self.failures >= MAX_FAILURES).then_some(Absence::Failing)
+        (lasts && self.failures >= MAX_FAILURES).then_some(Absence::Failing)
     }
 }
 
@@ -179,9 +214,9 @@ fn backoff(failures: u32) -> Duration {
     Backoff::new(FIRST_BACKOFF, MAX_BACKOFF).with_jitter(0.5..1.0).delay(failures.saturating_sub(1))
 }
 
-/// Returns the selectors that the API server applies for us.
+/// Returns the selectors and the time limit that the API server applies for us.
 fn config(target: WatchTarget) -> watcher::Config {
-    let config = watcher::Config::default();
+    let config = watcher::Config::default().timeout(WATCH_SECONDS);
     if target.managed {
         return config.labels(&format!("{}={}", MANAGED_BY.0, MANAGED_BY.1));
     }

@@ -1,6 +1,7 @@
 //! Scenarios: the whole operator against an API server in memory.
 
 mod addresses;
+mod api_server;
 mod channel;
 mod classes;
 mod contention;
@@ -41,6 +42,8 @@ struct Running {
     leads: watch::Sender<bool>,
     acknowledged: watch::Sender<Acknowledgements>,
     _ca: watch::Sender<Option<String>>,
+    /// Its election ends when it is dropped.
+    _operator: Operator,
 }
 
 /// Starts an operator that leads.
@@ -55,12 +58,41 @@ fn start_release(cluster: &Cluster, image: &str) -> Running {
 
 /// The same with a client that a test has made, and rules for hosts.
 fn start_with(cluster: &Cluster, client: Client, image: &str, hosts: Hosts) -> Running {
+    start_adjusted(cluster, client, image, hosts, |_| {})
+}
+
+/// The same with an operator that leads only while it holds the Lease `postern-system/postern`.
+fn start_candidate(cluster: &Cluster, client: Client, replica: &str, hosts: Hosts) -> Running {
+    start_adjusted(cluster, client, "example.com/postern:1", hosts, |options| {
+        options.replica = replica.into();
+        options.leadership = Leadership::Lease { namespace: "postern-system".into(), name: "postern".into() };
+    })
+}
+
+/// Starts an operator whose options a test has changed.
+fn start_adjusted(
+    cluster: &Cluster,
+    client: Client,
+    image: &str,
+    hosts: Hosts,
+    adjust: impl FnOnce(&mut Options),
+) -> Running {
     let telemetry = Telemetry::default();
     let (leads, acknowledged) = (watch::Sender::new(true), watch::Sender::default());
     let ca = watch::Sender::new(Some("bundle".to_owned()));
     let data_planes = DataPlanes::External { ca: ca.subscribe(), acknowledged: acknowledged.subscribe() };
-    let operator = Operator::start(client, options(image, hosts, &leads, data_planes), &telemetry);
-    Running { telemetry, desired: operator.desired(), cluster: cluster.clone(), leads, acknowledged, _ca: ca }
+    let mut options = options(image, hosts, &leads, data_planes);
+    adjust(&mut options);
+    let operator = Operator::start(client, options, &telemetry);
+    Running {
+        telemetry,
+        desired: operator.desired(),
+        cluster: cluster.clone(),
+        leads,
+        acknowledged,
+        _ca: ca,
+        _operator: operator,
+    }
 }
 
 /// Returns the options of an operator that writes while `leads` is true.

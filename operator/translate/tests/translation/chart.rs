@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::Path;
 
-use postern_translate::api::{GROUP, OWN_GROUP, X_GROUP, crd};
+use postern_translate::api::{OWN_GROUP, crd};
 use postern_translate::kinds::{KINDS, KindInfo};
 
 /// `UPDATE=1` writes the chart's file anew.
@@ -19,7 +19,7 @@ fn rbac_reader_role_has_every_kind_that_is_watched() {
         let watched = KINDS.iter().filter(|info| info.is_of_ingresses() == is_of_ingresses);
         // Secrets have roles of their own, by `rbac.secrets`.
         let watched = watched.filter(|info| info.kind != "Secret");
-        compare(file, &rules(watched.map(|info| (info.group, verbs(info), plural(info)))));
+        compare(file, &rules(watched.map(|info| (info.group, verbs(info), info.plural()))));
     }
 }
 
@@ -29,16 +29,16 @@ fn rbac_status_role_has_every_kind_with_a_status() {
     for (file, is_of_ingresses) in [("statuses.yaml", false), ("ingress-statuses.yaml", true)] {
         let written =
             KINDS.iter().filter(|info| info.has_status() && info.is_of_ingresses() == is_of_ingresses);
-        let statuses = written.map(|info| (info.group, "patch", format!("{}/status", plural(info))));
+        let statuses = written.map(|info| (info.group, "patch", format!("{}/status", info.plural())));
         compare(file, &rules(statuses));
     }
 }
 
 /// `UPDATE=1` writes the chart's file anew.
 #[test]
-fn rbac_reader_role_has_the_crd_of_every_kind_of_the_gateway_api() {
-    let kinds = KINDS.iter().filter(|info| [GROUP, X_GROUP].contains(&info.group));
-    let names: BTreeSet<String> = kinds.map(|info| format!("{}.{}", plural(info), info.group)).collect();
+fn rbac_reader_role_has_the_crd_of_every_kind_that_has_one() {
+    let kinds = KINDS.iter().filter(|info| info.has_crd());
+    let names: BTreeSet<String> = kinds.map(|info| format!("{}.{}", info.plural(), info.group)).collect();
     let names = Vec::from_iter(names).join(", ");
     compare(
         "crds.yaml",
@@ -74,17 +74,11 @@ fn rules(resources: impl Iterator<Item = (&'static str, &'static str, String)>) 
     text
 }
 
-/// The name of the kind's collection.
-fn plural(info: &KindInfo) -> String {
-    if info.group == OWN_GROUP {
-        let crd = crd();
-        assert_eq!(crd["spec"]["names"]["kind"], info.kind, "a kind of ours without a CRD");
-        return crd["spec"]["names"]["plural"].as_str().expect("a CRD names its collection").into();
-    }
-    let kind = info.kind.to_lowercase();
-    match kind.strip_suffix('y') {
-        Some(stem) if !stem.ends_with(['a', 'e', 'o']) => format!("{stem}ies"),
-        _ if kind.ends_with('s') => format!("{kind}es"),
-        _ => format!("{kind}s"),
+#[test]
+fn plural_of_our_own_kind_is_that_of_its_crd() {
+    let names = &crd()["spec"]["names"];
+    for info in KINDS.iter().filter(|info| info.group == OWN_GROUP) {
+        assert_eq!(names["kind"], info.kind, "a kind of ours without a CRD");
+        assert_eq!(names["plural"], info.plural());
     }
 }

@@ -20,12 +20,12 @@ use tokio::runtime;
 use tokio::time::{Instant, sleep};
 use users::Users;
 
-use super::{CONTROLLER, Running, SHOP, start_with};
+use super::{CONTROLLER, Running, SHOP, start_candidate};
 
 /// How many random runs there are, unless FAULT_RUNS says so.
 const RUNS: u64 = 20;
 /// How much happens in each: edits, faults and stops.
-const STEPS: usize = 12;
+const STEPS: usize = 14;
 /// Time after the last fault in which the cluster has to converge, and time after that in which nothing may be written.
 const CONVERGENCE: Duration = Duration::from_secs(30);
 const SILENCE: Duration = Duration::from_secs(60);
@@ -127,8 +127,9 @@ async fn random_run(seed: u64) -> Result<(), String> {
     world.faults.begin();
     world.pass(Duration::from_millis(users.random.u64(..5_000))).await;
     for _ in 0..STEPS {
-        match users.random.u8(..5) {
+        match users.random.u8(..6) {
             0 => world.faults.disturb(),
+            5 => world.faults.degrade(),
             1 => world.faults.stop_after(users.random.u32(1..6)),
             _ => world.faults.note(&users.edit(&world.cluster)),
         }
@@ -165,7 +166,8 @@ struct World {
 impl World {
     fn new(cluster: Cluster, seed: u64) -> Self {
         let faults = Faults::new(&cluster, seed);
-        let running = start_with(&cluster, faults.client(), "example.com/postern:1", HOSTS);
+        cluster.serve_crds();
+        let running = start_candidate(&cluster, faults.client(), "test", HOSTS);
         Self { cluster, faults, running }
     }
 
@@ -173,7 +175,7 @@ impl World {
     fn restart(&mut self) {
         self.faults.note("an operator is started");
         self.cluster.close_watches();
-        self.running = start_with(&self.cluster, self.faults.client(), "example.com/postern:1", HOSTS);
+        self.running = start_candidate(&self.cluster, self.faults.client(), "test", HOSTS);
     }
 
     /// Lets time pass, in which other controllers and data planes do their part.
@@ -182,7 +184,20 @@ impl World {
         while Instant::now() < end {
             self.cluster.run_controllers();
             acknowledge(&self.running);
+            self.assert_no_kind_is_lost();
             sleep(Duration::from_millis(500).min(end - Instant::now())).await;
+        }
+    }
+
+    /// Fails the test if the operator takes a kind for uninstalled. No run uninstalls one.
+    fn assert_no_kind_is_lost(&self) {
+        let Some(desired) = self.running.desired.borrow().clone() else { return };
+        for kind in ["BackendTLSPolicy", "EndpointSlice", "GRPCRoute", "HTTPRoute", "PosternParameters"] {
+            assert!(
+                desired.cluster.resources.contains_key(kind),
+                "{}\n\n{kind} is lost",
+                self.faults.notes()
+            );
         }
     }
 
@@ -192,6 +207,7 @@ impl World {
         if self.faults.have_stopped_the_operator() {
             self.restart();
         }
+        self.pass(self.faults.time_to_notice_silence()).await;
         let fresh = Cluster::default();
         oracle::given(&self.cluster).into_iter().for_each(|object| fresh.put_object(object));
         let fresh = Self::new(fresh, 0);

@@ -10,10 +10,15 @@ use serde_json::{Value, json};
 /// Fields that may differ: times, versions, and whether a rollout had to prove something.
 const IGNORED: [&str; 4] = ["lastTransitionTime", "managedFields", "postern.dev/watched", "resourceVersion"];
 
+/// Returns whether an object is an Event or a Lease. Neither users nor comparisons deal with those.
+pub fn is_bookkeeping(key: &Key) -> bool {
+    ["events", "leases"].contains(&key[0].as_str())
+}
+
 /// Returns the objects of users, without what an operator has written to them.
 pub fn given(cluster: &Cluster) -> Vec<Value> {
     let mut objects = cluster.objects();
-    objects.retain(|key, object| key[0] != "events" && !is_managed(object));
+    objects.retain(|key, object| !is_bookkeeping(key) && !is_managed(object));
     for object in objects.values_mut() {
         object["status"] = Value::Null;
         object["metadata"]["finalizers"] = Value::Null;
@@ -67,10 +72,10 @@ fn depends_on_the_past(
     workload.service.is_none() || workload.other_services.values().any(Option::is_none)
 }
 
-/// Returns all objects but Events, without what may differ.
+/// Returns all objects but Events and Leases, without what may differ.
 fn comparable(cluster: &Cluster) -> BTreeMap<Key, Value> {
     let mut objects = cluster.objects();
-    objects.retain(|key, _| key[0] != "events");
+    objects.retain(|key, _| !is_bookkeeping(key));
     for (key, object) in &mut objects {
         if is_managed(object) {
             // The number of pods stays when parameters no longer set it. The rest is for other controllers to say.

@@ -9,6 +9,7 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use serde_json::Value;
 
+use super::oracle::is_bookkeeping;
 use crate::CONTROLLER;
 
 /// Draws objects and edits.
@@ -61,7 +62,7 @@ impl Users {
         let has_mistakes = |key: &Key| key[0] == "gateways" || key[0].ends_with("routes");
         let mut objects = cluster.objects();
         objects.retain(|key, object| {
-            key[0] != "events" && is_managed(object) == is_of_operator && (!is_spoiled || has_mistakes(key))
+            !is_bookkeeping(key) && is_managed(object) == is_of_operator && (!is_spoiled || has_mistakes(key))
         });
         let Some(key) = self.random.choice(objects.into_keys().collect::<Vec<_>>()) else {
             return "a user finds nothing to edit".into();

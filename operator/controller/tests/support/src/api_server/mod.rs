@@ -1,6 +1,7 @@
 //! An API server in memory for tests: objects, versions, watches, server-side apply, conflicts, and a log of writes.
 
 mod controllers;
+mod crds;
 mod kinds;
 mod owners;
 mod response;
@@ -11,6 +12,7 @@ mod watches;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -175,6 +177,11 @@ impl Cluster {
         self.state().watches.close(None);
     }
 
+    /// Lets all open watches go silent: they get no more events, and never end. New watches work.
+    pub fn silence_watches(&self) {
+        self.state().watches.silence();
+    }
+
     /// Sends no more events until [`Self::release_events`], as an API server does that lags behind.
     pub fn hold_events(&self) {
         self.state().watches.is_held = true;
@@ -213,8 +220,24 @@ impl Cluster {
             if parts.method != Method::GET && hanging.is_some_and(|part| parts.uri.path().contains(&part)) {
                 future::pending::<()>().await;
             }
-            Ok(self.state().respond(&parts.method, parts.uri.path(), &query, body))
+            let mut state = self.state();
+            let number = state.watches.opened;
+            let answer = state.respond(&parts.method, parts.uri.path(), &query, body);
+            let seconds =
+                query.split('&').find_map(|part| part.strip_prefix("timeoutSeconds=")?.parse().ok());
+            if let Some(seconds) = seconds.filter(|_| state.watches.opened > number) {
+                tokio::spawn(self.clone().expire_watch(number, Duration::from_secs(seconds)));
+            }
+            Ok(answer)
         }
         .boxed()
+    }
+
+    /// Ends a watch after the time that its client has asked for.
+    async fn expire_watch(self, number: u64, time: Duration) {
+        tokio::time::sleep(time).await;
+        let mut state = self.state();
+        let version = state.version;
+        state.watches.expire(number, version);
     }
 }

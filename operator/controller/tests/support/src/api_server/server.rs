@@ -43,6 +43,8 @@ pub struct State {
     pub(super) hanging: Option<&'static str>,
     /// See [`super::Cluster::down`].
     pub(super) is_down: bool,
+    /// See [`super::Cluster::serve_crds`].
+    pub(super) has_crds: bool,
 }
 
 /// What another writer does to an object.
@@ -103,7 +105,7 @@ impl State {
         if method == Method::GET {
             return match self.objects.get(&key) {
                 Some(object) => ok(object),
-                None => not_found(&key),
+                None => self.crd(&key).map_or_else(|| not_found(&key), |crd| ok(&crd)),
             };
         }
         let place = if is_status { "status" } else { "" };

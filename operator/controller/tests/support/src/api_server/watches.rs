@@ -13,6 +13,10 @@ use super::server::is_managed;
 #[derive(Default)]
 pub struct Watches {
     open: Vec<Watch>,
+    /// How many watches have been opened, which is the number of the next one.
+    pub opened: u64,
+    /// Watches whose connections stay open and carry nothing.
+    silent: Vec<Watch>,
     /// Whether events wait.
     pub is_held: bool,
     /// The changes after `known_since`, in order. Without one, there is no history.
@@ -33,6 +37,7 @@ pub struct Change {
 }
 
 struct Watch {
+    number: u64,
     plural: String,
     /// Whether only objects with our label are sent.
     managed_only: bool,
@@ -56,7 +61,9 @@ impl Watches {
         let missed = self.changes.iter().filter(|it| it.version > since && it.key[0] == plural);
         let waiting = missed.filter_map(|change| change.event(managed_only)).collect();
         let (connection, events) = mpsc::unbounded_channel();
-        let mut watch = Watch { plural: plural.into(), managed_only, waiting, connection };
+        let mut watch =
+            Watch { number: self.opened, plural: plural.into(), managed_only, waiting, connection };
+        self.opened += 1;
         watch.flush();
         self.open.push(watch);
         Some(events)
@@ -65,6 +72,21 @@ impl Watches {
     /// Closes the watches of a kind, by its plural, or all of them. What they have not sent is lost to them.
     pub fn close(&mut self, plural: Option<&str>) {
         self.open.retain(|watch| plural.is_some_and(|plural| watch.plural != plural));
+    }
+
+    /// Ends one watch. As in the real API server, a bookmark comes first, so that the watch can be resumed at this version.
+    pub fn expire(&mut self, number: u64, version: u64) {
+        for mut watch in self.open.extract_if(.., |watch| watch.number == number) {
+            if !self.is_held {
+                watch.waiting.push(bookmark(version));
+                watch.flush();
+            }
+        }
+    }
+
+    /// Sends nothing more to the open watches, and keeps their connections.
+    pub fn silence(&mut self) {
+        self.silent.append(&mut self.open);
     }
 
     /// Sends a change to all watches of the kind.
@@ -93,10 +115,7 @@ impl Watches {
 
     /// Tells all watches that they have seen everything up to this version.
     pub fn bookmark(&mut self, version: u64) {
-        let metadata = json!({ "resourceVersion": version.to_string() });
-        let bookmark = json!({ "apiVersion": "v1", "kind": "Bookmark", "metadata": metadata });
-        let line = json!({ "type": "BOOKMARK", "object": bookmark }).to_string() + "\n";
-        self.open.iter_mut().for_each(|watch| watch.waiting.push(line.clone().into()));
+        self.open.iter_mut().for_each(|watch| watch.waiting.push(bookmark(version)));
         if !self.is_held {
             self.release(1);
         }
@@ -127,6 +146,13 @@ impl Watches {
         }
         version
     }
+}
+
+/// Returns the event that tells a watch that it has seen everything up to a version.
+fn bookmark(version: u64) -> Bytes {
+    let metadata = json!({ "resourceVersion": version.to_string() });
+    let bookmark = json!({ "apiVersion": "v1", "kind": "Bookmark", "metadata": metadata });
+    (json!({ "type": "BOOKMARK", "object": bookmark }).to_string() + "\n").into()
 }
 
 impl Watch {

@@ -1,0 +1,125 @@
+//! The client of the API server, with metrics of its requests.
+
+mod connector;
+mod limits;
+mod target;
+
+use std::task::{Context, Poll};
+
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use http::{Request, Response, Uri};
+use kube::{Client, Config};
+pub use limits::limited;
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use tower::{BoxError, Service};
+
+use crate::telemetry::{RequestLabels, Telemetry};
+
+/// Creates a client of the cluster that this pod runs in, or of the one in KUBECONFIG. [`crate::Operator::start`] adds deadlines
+/// and retries to it.
+///
+/// Fails when there is no cluster, or its credentials or proxy are not usable.
+pub async fn client(telemetry: &Telemetry) -> Result<Client, BoxError> {
+    let config = Config::infer().await?;
+    // As in kubectl, NO_PROXY applies to the proxy of the environment, and not to one that the kubeconfig names.
+    let is_of_environment = variable("HTTPS_PROXY").parse::<Uri>().ok() == config.proxy_url;
+    let no_proxy = if is_of_environment { variable("NO_PROXY") } else { String::new() };
+    let inner = connector::transport(&config, &no_proxy)?;
+    let host = config.cluster_url.authority().map(ToString::to_string).unwrap_or_default();
+    Ok(Client::new(Counted { inner, host, telemetry: telemetry.clone() }, config.default_namespace))
+}
+
+/// Returns an environment variable in upper or else in lower case; empty if it is not set.
+fn variable(name: &str) -> String {
+    let mut values =
+        [name.to_owned(), name.to_lowercase()].into_iter().filter_map(|it| std::env::var(it).ok());
+    values.find(|value| !value.is_empty()).unwrap_or_default()
+}
+
+/// Counts requests by their response code.
+struct Counted<S> {
+    inner: S,
+    host: String,
+    telemetry: Telemetry,
+}
+
+impl<S, In, Out> Service<Request<In>> for Counted<S>
+where
+    S: Service<Request<In>, Response = Response<Out>>,
+    S::Future: Send + 'static,
+{
+    type Response = S::Response;
+    type Error = S::Error;
+    type Future = BoxFuture<'static, Result<S::Response, S::Error>>;
+
+    fn poll_ready(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), S::Error>> {
+        self.inner.poll_ready(cx)
+    }
+
+    fn call(&mut self, request: Request<In>) -> Self::Future {
+        // client-go's label for requests without a response.
+        let labels = RequestLabels {
+            code: "<error>".into(),
+            host: self.host.clone(),
+            method: request.method().to_string(),
+        };
+        let mut pending = Pending { labels, requests: self.telemetry.requests.clone() };
+        let answer = self.inner.call(request);
+        async move {
+            let response = answer.await?;
+            pending.answered(response.status().as_str());
+            Ok(response)
+        }
+        .boxed()
+    }
+}
+
+/// A request that is counted when it is dropped, so that one whose deadline has passed is counted as well.
+struct Pending {
+    labels: RequestLabels,
+    requests: Family<RequestLabels, Counter>,
+}
+
+impl Pending {
+    fn answered(&mut self, code: &str) {
+        self.labels.code = code.into();
+    }
+}
+
+impl Drop for Pending {
+    fn drop(&mut self) {
+        self.requests.get_or_create(&self.labels).inc();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use http::{Method, StatusCode};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn api_requests_are_counted_by_response_code() {
+        let telemetry = Telemetry::default();
+        let inner = tower::service_fn(async |request: Request<bool>| match request.into_body() {
+            true => Response::builder().status(StatusCode::CONFLICT).body(()).map_err(|_| "odd"),
+            false => Err("broken"),
+        });
+        let mut counted = Counted { inner, host: "10.96.0.1:443".into(), telemetry: telemetry.clone() };
+        for (method, is_answered) in [(Method::PATCH, true), (Method::PATCH, true), (Method::GET, false)] {
+            let request = Request::builder().method(method).body(is_answered).expect("a request");
+            assert_eq!(counted.call(request).await.is_ok(), is_answered);
+        }
+        drop(counted.call(Request::put("/").body(true).expect("a request")));
+        let text = telemetry.text();
+        for line in [
+            r#"rest_client_requests_total{code="409",host="10.96.0.1:443",method="PATCH"} 2"#,
+            r#"rest_client_requests_total{code="<error>",host="10.96.0.1:443",method="GET"} 1"#,
+            r#"rest_client_requests_total{code="<error>",host="10.96.0.1:443",method="PUT"} 1"#,
+        ] {
+            assert!(text.lines().any(|it| it == line), "{text}");
+        }
+    }
+}

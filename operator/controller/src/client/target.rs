@@ -1,0 +1,75 @@
+//! What a request asks the API server for, as far as its deadline and its retries depend on that.
+
+use http::{Method, Uri};
+
+/// The sort of a request, and the resource that it is about.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Target {
+    /// What is done.
+    pub verb: Verb,
+    /// The group, version and plural, such as `apps/v1/deployments`. Discovery has no plural.
+    pub resource: String,
+    /// Whether the path names one object.
+    pub is_object: bool,
+}
+
+/// The sorts of requests.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Verb {
+    /// One object, or discovery.
+    Get,
+    /// One page of a list.
+    List,
+    /// A stream of events.
+    Watch,
+    /// Everything but GET.
+    Write,
+}
+
+impl Target {
+    /// Reads the target from a request's line.
+    pub fn of(method: &Method, uri: &Uri) -> Self {
+        let segments: Vec<&str> = uri.path().trim_matches('/').split('/').collect();
+        let (version, rest) = match segments.as_slice() {
+            ["api", version, rest @ ..] => ((*version).to_owned(), rest),
+            ["apis", group, version, rest @ ..] => (format!("{group}/{version}"), rest),
+            _ => (String::new(), [].as_slice()),
+        };
+        let rest = match rest {
+            ["namespaces", _, rest @ ..] if !rest.is_empty() => rest,
+            rest => rest,
+        };
+        let is_watch = uri.query().is_some_and(|query| query.split('&').any(|part| part == "watch=true"));
+        let verb = match rest {
+            _ if method != Method::GET => Verb::Write,
+            _ if is_watch => Verb::Watch,
+            [_] => Verb::List,
+            _ => Verb::Get,
+        };
+        Self {
+            verb,
+            resource: format!("{version}/{}", rest.first().unwrap_or(&"")),
+            is_object: rest.len() > 1,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn targets_are_read_from_paths() {
+        for (method, uri, verb, resource, is_object) in [
+            (Method::GET, "/version", Verb::Get, "/", false),
+            (Method::GET, "/apis/apps/v1", Verb::Get, "apps/v1/", false),
+            (Method::GET, "/api/v1/namespaces?limit=500", Verb::List, "v1/namespaces", false),
+            (Method::GET, "/api/v1/namespaces/shop", Verb::Get, "v1/namespaces", true),
+            (Method::GET, "/api/v1/namespaces/shop/secrets?&watch=true", Verb::Watch, "v1/secrets", false),
+            (Method::PATCH, "/apis/a.test/v1/namespaces/shop/b/c/status", Verb::Write, "a.test/v1/b", true),
+        ] {
+            let target = Target::of(&method, &uri.parse().expect("a URL"));
+            assert_eq!(target, Target { verb, resource: resource.into(), is_object }, "{uri}");
+        }
+    }
+}

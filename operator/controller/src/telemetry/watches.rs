@@ -1,0 +1,72 @@
+//! The age of each watch: the time since its objects were last known to be current.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use tokio::time::Instant;
+
+use super::KindLabel;
+
+/// When the objects of a watch were last known to be current; `None` until they have been listed.
+type Current = Mutex<Option<Instant>>;
+type Members = Vec<(&'static str, Weak<Current>)>;
+
+/// The ages of all watches. Clones share them.
+#[derive(Clone, Debug, Default)]
+pub struct WatchAges {
+    /// The age in seconds of the oldest watch of each kind, as of the last [`Self::update`].
+    pub(super) gauges: Family<KindLabel, Gauge>,
+    watches: Arc<Mutex<Members>>,
+}
+
+/// The age of one watch. It is exported from the first [`Self::reset`] until its last clone is dropped.
+#[derive(Clone, Debug)]
+pub struct WatchAge(Arc<Current>);
+
+impl WatchAges {
+    /// Adds a watch of a kind.
+    pub fn add(&self, kind: &'static str) -> WatchAge {
+        let age = WatchAge(Arc::default());
+        let mut watches = lock(&self.watches);
+        watches.retain(|(_, watch)| watch.strong_count() > 0);
+        watches.push((kind, Arc::downgrade(&age.0)));
+        age
+    }
+
+    /// Sets the gauges to the present ages.
+    pub(super) fn update(&self) {
+        let mut oldest = BTreeMap::new();
+        for (kind, watch) in lock(&self.watches).iter() {
+            let Some(current) = watch.upgrade().and_then(|watch| WatchAge(watch).since()) else { continue };
+            let seconds = oldest.entry(*kind).or_insert(0);
+            *seconds = current.elapsed().as_secs().max(*seconds);
+        }
+        self.gauges.clear();
+        for (kind, seconds) in oldest {
+            self.gauges.get_or_create(&KindLabel { kind }).set(seconds.cast_signed());
+        }
+    }
+}
+
+impl WatchAge {
+    /// Notes that the objects are current.
+    pub fn reset(&self) {
+        *lock(&self.0) = Some(Instant::now());
+    }
+
+    /// Stops exporting the age until the next [`Self::reset`].
+    pub fn forget(&self) {
+        *lock(&self.0) = None;
+    }
+
+    /// Returns when the objects were last known to be current.
+    pub fn since(&self) -> Option<Instant> {
+        *lock(&self.0)
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,104 @@
+//! Checks what discovery leaves out. An API server that is starting answers 404 for kinds that it has, so discovery alone proves only
+//! that a kind exists, never that it is gone.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
+use kube::api::{DynamicObject, ListParams};
+use kube::core::GroupVersionKind;
+use kube::core::discovery::ApiResource;
+use kube::{Api, Client};
+use postern_translate::kinds::KindInfo;
+
+use super::{MANAGED_KINDS, ManagedKind, WatchTarget};
+
+/// The resource of everything that is to be watched.
+pub type Resources = BTreeMap<WatchTarget, ApiResource>;
+
+/// What is known of a kind that discovery has left out.
+enum Presence {
+    Served(ApiResource),
+    Gone,
+    /// The API server does not let us ask, or nobody can say.
+    Unknown,
+}
+
+/// Adds the kinds that exist although discovery has left them out. `known` has those that are watched already, if the operator has
+/// started. Returns the kinds whose absence cannot be confirmed; those that were known stay.
+///
+/// Fails if the API server gives no clear response.
+pub async fn complete(
+    client: &Client,
+    kinds: Vec<&'static KindInfo>,
+    found: &mut Resources,
+    known: Option<&Resources>,
+) -> kube::Result<Vec<&'static str>> {
+    // Every supported version of Kubernetes has these.
+    for ManagedKind { group, version, kind, .. } in MANAGED_KINDS {
+        let built_in = || ApiResource::from_gvk(&GroupVersionKind::gvk(group, version, kind));
+        found.entry(WatchTarget { kind, managed: true }).or_insert_with(built_in);
+    }
+    let mut unconfirmed = Vec::new();
+    for info in kinds {
+        let target = WatchTarget { kind: info.kind, managed: false };
+        if found.contains_key(&target) {
+            continue;
+        }
+        let before = known.and_then(|known| known.get(&target));
+        let presence = match known {
+            _ if info.has_crd() => by_crd(client, info, before.is_some()).await?,
+            _ if !info.is_optional() => Presence::Served(resource(info, info.versions[0])),
+            None => by_list(client, info).await?,
+            Some(_) => Presence::Unknown,
+        };
+        match presence {
+            Presence::Served(resource) => _ = found.insert(target, resource),
+            Presence::Gone => {}
+            Presence::Unknown => {
+                unconfirmed.push(info.kind);
+                found.extend(before.map(|resource| (target, resource.clone())));
+            }
+        }
+    }
+    Ok(unconfirmed)
+}
+
+/// Asks for the CRD of a kind, which the API server reads from its storage.
+async fn by_crd(client: &Client, info: &KindInfo, was_served: bool) -> kube::Result<Presence> {
+    let name = format!("{}.{}", info.plural(), info.group);
+    let crd = match Api::<CustomResourceDefinition>::all(client.clone()).get(&name).await {
+        Ok(crd) => crd,
+        Err(kube::Error::Api(status)) if status.code == 403 => return Ok(Presence::Unknown),
+        Err(kube::Error::Api(status))
+            if status.code == 404 && status.details.as_ref().is_some_and(|details| details.name == name) =>
+        {
+            return Ok(Presence::Gone);
+        }
+        Err(error) => return Err(error),
+    };
+    // A new CRD can have no objects until it is established, and one whose names are taken never is.
+    let mut conditions = crd.status.iter().flat_map(|status| status.conditions.iter().flatten());
+    let is_established = was_served || conditions.any(|it| it.type_ == "Established" && it.status == "True");
+    let is_served = |version: &str| crd.spec.versions.iter().any(|it| it.served && it.name == version);
+    let version = info.versions.iter().find(|version| is_established && is_served(version));
+    Ok(version.map_or(Presence::Gone, |version| Presence::Served(resource(info, version))))
+}
+
+/// Tries to list a built-in kind that not every cluster serves, as it has no CRD to ask for.
+async fn by_list(client: &Client, info: &KindInfo) -> kube::Result<Presence> {
+    for version in info.versions {
+        let resource = resource(info, version);
+        let api = Api::<DynamicObject>::all_with(client.clone(), &resource);
+        match api.list_metadata(&ListParams::default().limit(1)).await {
+            Ok(_) => return Ok(Presence::Served(resource)),
+            Err(kube::Error::Api(status)) if status.code == 404 => {}
+            Err(kube::Error::Api(_)) => return Ok(Presence::Unknown),
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(Presence::Gone)
+}
+
+fn resource(info: &KindInfo, version: &str) -> ApiResource {
+    ApiResource::from_gvk_with_plural(&GroupVersionKind::gvk(info.group, version, info.kind), &info.plural())
+}

@@ -1,0 +1,62 @@
+//! Decides when the objects of kinds are published, so that no state has routes without the policies that belong to them.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use postern_translate::kinds::KindInfo;
+use tokio::time::Instant;
+
+use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
+
+/// Time after the last list in which every watch that has failed makes another attempt. When an outage ends, they come back one
+/// by one, and the first state must not go without those that happen to be last.
+const RETRY_WINDOW: Duration = Duration::from_secs(8);
+
+impl Store {
+    /// Returns when the first state can be published; `None` while a kind is awaited, and after the start.
+    pub(super) fn start_time(&self) -> Option<Instant> {
+        if self.has_started || !self.watches.iter().all(|(target, watch)| watch.is_settled(*target)) {
+            return None;
+        }
+        let has_failures = self.had_outage || self.watches.values().any(|watch| !watch.is_synced);
+        Some(self.last_listed? + if has_failures { RETRY_WINDOW } else { Duration::ZERO })
+    }
+
+    /// Stops holding back the kinds that were installed together, once all of them have been listed.
+    pub(super) fn release_batches(&mut self) {
+        let awaited = self.watches.iter().filter(|(target, watch)| !watch.is_settled(**target));
+        let incomplete: BTreeSet<u64> = awaited.filter_map(|(_, watch)| watch.batch).collect();
+        for watch in self.watches.values_mut() {
+            if watch.batch.take_if(|batch| !incomplete.contains(batch)).is_some() {
+                self.state.revision += 1;
+            }
+        }
+    }
+
+    /// Returns the state without the kinds that are held back.
+    pub(super) fn publishable(&self) -> ClusterState {
+        let mut state = self.state.clone();
+        for (target, _) in self.watches.iter().filter(|(_, watch)| watch.batch.is_some()) {
+            state.objects.clear(target.kind);
+            state.resources.remove(&target.kind);
+        }
+        state
+    }
+}
+
+impl Watch {
+    /// Returns whether nothing has to wait for this watch.
+    fn is_settled(&self, target: WatchTarget) -> bool {
+        self.is_synced || self.unread.is_some() && target.is_optional()
+    }
+}
+
+impl WatchTarget {
+    /// Returns whether everything else can be served safely without its objects.
+    pub(super) fn is_optional(self) -> bool {
+        match self.managed {
+            true => MANAGED_KINDS.iter().any(|managed| managed.kind == self.kind && managed.is_optional),
+            false => KindInfo::find(self.kind).is_some_and(KindInfo::is_optional),
+        }
+    }
+}
