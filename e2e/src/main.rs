@@ -1,6 +1,7 @@
 //! `postern-e2e`: tests of Postern in a cluster. Run it through `e2e/run`, or with `e2e/cluster exec`.
 
 mod bench;
+mod bundles;
 mod certificate;
 mod channel;
 mod cluster;
@@ -43,6 +44,8 @@ struct Cli {
 enum Suite {
     /// The load tests of gateway-api-bench: all of them with small sizes, or one with the published size
     Bench(bench::Options),
+    /// Routes of all five kinds, in the versions that the installed bundle of the Gateway API serves
+    Bundles(bundles::Options),
     /// Authentication and isolation of the configuration channel
     Channel,
     /// No writes at rest, coexistence with other controllers, and convergence beside hostile manifests
@@ -89,6 +92,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
     let cluster = Cluster::connect().await?;
     match suite {
         Suite::Bench(options) => bench::run(&cluster, report, &options).await,
+        Suite::Bundles(options) => bundles::run(&cluster, report, &options).await,
         Suite::Channel => channel::run(&cluster, report).await,
         Suite::Convergence(options) => convergence::run(&cluster, report, &options).await,
         Suite::Explain(options) => explain::run(&cluster, report, &options).await,

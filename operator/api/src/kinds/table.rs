@@ -22,9 +22,9 @@ macro_rules! kinds {
             Route {
                 grpc_routes: GrpcRoute = GROUP "GRPCRoute" ["v1"] Namespaced grpc_route,
                 http_routes: HttpRoute = GROUP "HTTPRoute" ["v1", "v1beta1"] Namespaced http_route,
-                tcp_routes: TcpRoute = GROUP "TCPRoute" ["v1"] Namespaced tcp_route,
-                tls_routes: TlsRoute = GROUP "TLSRoute" ["v1"] Namespaced tls_route,
-                udp_routes: UdpRoute = GROUP "UDPRoute" ["v1"] Namespaced tcp_route,
+                tcp_routes: TcpRoute = GROUP "TCPRoute" ["v1", "v1alpha2"] Namespaced tcp_route,
+                tls_routes: TlsRoute = GROUP "TLSRoute" ["v1", "v1alpha3", "v1alpha2"] Namespaced tls_route,
+                udp_routes: UdpRoute = GROUP "UDPRoute" ["v1", "v1alpha2"] Namespaced tcp_route,
             }
             Descendant {
                 backend_tls_policies: BackendTlsPolicy = GROUP "BackendTLSPolicy" ["v1", "v1alpha3"] Namespaced backend_tls_policy,

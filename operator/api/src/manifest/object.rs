@@ -159,7 +159,9 @@ pub(super) fn label(node: &Node) -> Option<String> {
 fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
     let mut found = check(schema::top_of(info), node, "");
     found.extend(validate_metadata(node, info));
-    if let (Some(schema), Some(spec)) = (schema::spec_of(info.kind), node.field_mut("spec")) {
+    let version = node.text("apiVersion").and_then(|text| text.rsplit('/').next()).unwrap_or_default();
+    if let (Some(schema), Some(spec)) = (schema::spec_of_version(info.kind, version), node.field_mut("spec"))
+    {
         found.extend(check(schema, spec, "spec"));
     }
     found

@@ -19,7 +19,7 @@ macro_rules! routes_without_hostnames {
             /// Whether it attaches to default Gateways (experimental).
             #[serde(skip_serializing_if = "Option::is_none")]
             pub use_default_gateways: Option<String>,
-            /// The only rule.
+            /// The only rule. `v1alpha2` admits several.
             pub rules: Vec<Layer4RouteRule>,
             /// Fields of a newer API.
             #[serde(flatten)]
@@ -62,9 +62,10 @@ pub struct TlsRouteSpec {
     /// Whether it attaches to default Gateways (experimental).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub use_default_gateways: Option<String>,
-    /// The server names to match.
+    /// The server names to match. In `v1alpha2` it may be empty, which is all of its listeners.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hostnames: Vec<String>,
-    /// The only rule.
+    /// The only rule. `v1alpha2` admits several.
     pub rules: Vec<Layer4RouteRule>,
     /// Fields of a newer API.
     #[serde(flatten)]

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use postern_api::types::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, Kind};
 use postern_config::ObjectKey;
 
-use super::releases;
 use crate::inputs::Inputs;
 use crate::notes::Note;
 use crate::parameters;
 use crate::parameters::Found;
 use crate::refusal::{Reason, Refusal};
+use crate::releases;
 use crate::snapshot::{Absence, Channel, Claim};
 
 /// The features that we support, as the conformance suite names them, in ascending order. A name is here when its test
@@ -87,11 +87,11 @@ const EXPERIMENTAL_FEATURES: &[&str] = &[
     "HTTPRouteExternalAuthHTTP",
 ];
 
-/// Returns the features that users of a cluster can have. One that has the name of a kind needs that kind.
+/// Returns the features that users of a cluster can have. One that begins with the name of a kind needs that kind.
 fn supported_features(channel: Channel, absent_kinds: &BTreeMap<&str, Absence>) -> Vec<&'static str> {
     let is_possible = |name: &&str| {
         let has_fields = channel == Channel::Experimental || !EXPERIMENTAL_FEATURES.contains(name);
-        has_fields && !absent_kinds.contains_key(name)
+        has_fields && !absent_kinds.keys().any(|kind| name.starts_with(kind))
     };
     SUPPORTED_FEATURES.iter().copied().filter(is_possible).collect()
 }
@@ -222,5 +222,7 @@ mod tests {
         assert!(!has(Channel::Standard, &[], "ClusterTrustBundle"));
         assert!(!has(Channel::Experimental, &["ClusterTrustBundle"], "ClusterTrustBundle"));
         assert!(has(Channel::Standard, &["ClusterTrustBundle", "UDPRoute"], "TCPRoute"));
+        assert!(!has(Channel::Standard, &["TLSRoute"], "TLSRouteModeTerminate"));
+        assert!(!has(Channel::Standard, &["BackendTLSPolicy"], "BackendTLSPolicySANValidation"));
     }
 }

@@ -5,7 +5,6 @@ pub(crate) mod clients;
 mod conflicts;
 pub(crate) mod listener_sets;
 pub(crate) mod listeners;
-pub(crate) mod releases;
 mod tls_options;
 mod unsupported;
 

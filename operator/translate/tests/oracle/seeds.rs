@@ -13,7 +13,7 @@ pub fn is_read(kind: &str) -> bool {
     KindInfo::find(kind).is_some_and(|info| [GROUP, X_GROUP].contains(&info.group))
 }
 
-/// Returns whether we read a version of a kind. Earlier ones of TCPRoute and TLSRoute allow what v1 does not.
+/// Returns whether we read a version of a kind.
 pub fn is_version_read(kind: &str, version: &str) -> bool {
     is_read(kind) && KindInfo::find(kind).is_some_and(|info| info.versions.contains(&version))
 }

@@ -54,7 +54,18 @@ macro_rules! specs {
 }
 kinds!(specs);
 
-/// Returns the schema of `spec` for a kind of Gateway API or of ours; all versions that are read share it.
+/// Returns the schema of `spec` for one version of a kind. Only `v1alpha2` of three routes differs from the newest version.
+pub(super) fn spec_of_version(kind: &str, version: &str) -> Option<&'static Schema> {
+    static WITHOUT_HOSTNAMES: LazyLock<Schema> = LazyLock::new(tcp_route::alpha2_spec);
+    static WITH_HOSTNAMES: LazyLock<Schema> = LazyLock::new(tls_route::alpha2_spec);
+    match (kind, version) {
+        ("TCPRoute" | "UDPRoute", "v1alpha2") => Some(&WITHOUT_HOSTNAMES),
+        ("TLSRoute", "v1alpha2") => Some(&WITH_HOSTNAMES),
+        _ => spec_of(kind),
+    }
+}
+
+/// Returns the schema of `spec` for the newest version of a kind of Gateway API or of ours.
 pub(super) fn spec_of(kind: &str) -> Option<&'static Schema> {
     SPECS.iter().find(|(name, _)| *name == kind).map(|(_, schema)| schema)
 }

@@ -15,6 +15,16 @@ pub(super) fn spec() -> Schema {
     ])
 }
 
+/// Returns the schema of `v1alpha2`, in which a route without hostnames takes all server names of its listeners.
+pub(super) fn alpha2_spec() -> Schema {
+    object([
+        optional("hostnames", list(hostname()).max(1024)),
+        optional("parentRefs", parents()),
+        required("rules", tcp_route::alpha2_rules()),
+        optional("useDefaultGateways", string_enum(&["All", "None"])),
+    ])
+}
+
 fn hostnames() -> Schema {
     list(hostname())
         .min(1)

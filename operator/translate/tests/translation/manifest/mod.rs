@@ -4,6 +4,7 @@ mod fields;
 mod forms;
 mod rules;
 mod total;
+mod versions;
 
 use postern_translate::manifest::{Loaded, Source, load};
 

@@ -50,6 +50,11 @@ pub fn of_version(api_version: &str) -> Vec<(&'static str, &'static str)> {
     }
 }
 
+/// Returns a kind of the Gateway API by its plural.
+pub fn of_gateway_api(plural: &str) -> &'static str {
+    GATEWAY_API.iter().find(|it| it.1 == plural).expect("a kind of the Gateway API").0
+}
+
 /// Returns the plural of a kind.
 pub fn plural(kind: &str) -> &'static str {
     let others = OTHERS.iter().map(|it| (it.1, it.2));

@@ -119,6 +119,18 @@ impl Cluster {
         };
     }
 
+    /// Serves a kind of the Gateway API, by its plural, in this API version alone, as the CRDs of another bundle do.
+    pub fn serve_only(&self, plural: &'static str, api_version: &'static str) {
+        let mut state = self.state();
+        state.only_versions.insert(plural, api_version);
+        state.watches.close(Some(plural));
+    }
+
+    /// Drops a field from every status that is written, as the API server does when the CRD does not have it.
+    pub fn prune(&self, field: &'static str) {
+        self.state().pruned.push(field);
+    }
+
     /// Refuses to list and watch a kind, by its plural, or permits it again.
     pub fn forbid(&self, plural: &'static str, is_forbidden: bool) {
         self.hide(plural, is_forbidden.then_some(StatusCode::FORBIDDEN));

@@ -29,6 +29,10 @@ pub struct State {
     pub(super) written: Vec<String>,
     /// Plurals of kinds that are not installed.
     pub(super) missing: BTreeSet<String>,
+    /// See [`super::Cluster::serve_only`].
+    pub(super) only_versions: BTreeMap<&'static str, &'static str>,
+    /// See [`super::Cluster::prune`].
+    pub(super) pruned: Vec<&'static str>,
     /// Errors for those who read a kind, by its plural.
     pub(super) hidden: BTreeMap<&'static str, StatusCode>,
     /// The place and the edit of [`super::Cluster::interfere`].
@@ -67,6 +71,9 @@ impl State {
         let Some((plural, rest)) = rest.split_first() else { return self.discover(&api_version) };
         if self.missing.contains(*plural) {
             return failure(StatusCode::NOT_FOUND, "no such kind");
+        }
+        if self.only_versions.get(*plural).is_some_and(|only| *only != api_version) {
+            return failure(StatusCode::NOT_FOUND, "no such version");
         }
         if let Some(error) = self.hidden.get(*plural).filter(|_| rest.is_empty() && method == Method::GET) {
             return failure(*error, "it cannot be read");
@@ -141,6 +148,9 @@ impl State {
         let mut after = before.clone();
         if is_status {
             merge(&mut after["status"], &body["status"]);
+            if let Some(status) = after["status"].as_object_mut() {
+                status.retain(|field, _| !self.pruned.contains(&field.as_str()));
+            }
             wrote_status(&mut after, "postern");
         } else if method == Method::PUT {
             after = body;
@@ -248,6 +258,9 @@ impl State {
 
     fn discover(&self, api_version: &str) -> Answer {
         let mut kinds = kinds::of_version(api_version);
+        kinds.retain(|(_, plural)| !self.only_versions.contains_key(plural));
+        let moved = self.only_versions.iter().filter(|(_, only)| **only == api_version);
+        kinds.extend(moved.map(|(plural, _)| (kinds::of_gateway_api(plural), *plural)));
         kinds.retain(|(_, plural)| !self.missing.contains(*plural));
         if kinds.is_empty() {
             return failure(StatusCode::NOT_FOUND, "no such version");

@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use postern_api::types::{Kind, XBackendSpec};
+
 use crate::refusal::{Reason, Refusal};
+use crate::snapshot::Settings;
 
 /// The minor versions of these releases; all are of version 1.
 const KNOWN: RangeInclusive<u32> = 3..=7;
@@ -30,6 +33,13 @@ pub(crate) fn refusal(crds: &BTreeMap<&'static str, String>) -> Option<Refusal> 
         ),
     };
     Some(Reason::UnsupportedVersion.because(message))
+}
+
+/// Returns the release of the cluster's CRD of XBackend if it is older than v1.7, which renamed fields of both the spec and the
+/// status without a new version of the kind.
+pub(crate) fn older_x_backend(settings: &Settings) -> Option<&str> {
+    let release = settings.crds.as_ref()?.get(XBackendSpec::KIND)?;
+    minor_version(release).is_some_and(|minor| minor < 7).then_some(release.as_str())
 }
 
 #[cfg(test)]
