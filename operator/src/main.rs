@@ -5,6 +5,7 @@ mod describe;
 mod input;
 mod output;
 mod plugin;
+mod settings;
 mod standalone;
 mod status;
 
@@ -30,7 +31,7 @@ const EXIT_CODES: &str = "Exit codes: 0 success, 1 problems found, 2 usage error
 
 #[derive(Subcommand)]
 enum Command {
-    Operator(cmd::operator::Settings),
+    Operator(settings::Settings),
     Serve(cmd::serve::Args),
     Lint(cmd::lint::Args),
     Test(cmd::test::Args),

@@ -42,7 +42,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
             let objects = &snapshot.objects;
             let statuses =
                 stamp::stamped(translation.statuses.clone(), &stamp::present(objects), stamp::now());
-            stamp::list(objects, &statuses, wanted)
+            stamp::list(objects, &snapshot.settings.controller_name, &statuses, wanted)
         },
         || text(&snapshot.objects, translation, differences, wanted),
     )?;

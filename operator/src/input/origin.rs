@@ -14,6 +14,7 @@ use crate::output::failure::Failure;
 #[command(group(ArgGroup::new("origin").args(["filename", "cluster"]).required(true)))]
 #[command(mut_arg("kubeconfig", |it| it.conflicts_with("filename")))]
 #[command(mut_arg("context", |it| it.conflicts_with("filename")))]
+#[command(mut_arg("controller_name", |it| it.conflicts_with("filename")))]
 pub struct Origin {
     #[command(flatten)]
     files: Files,

@@ -9,7 +9,7 @@ use postern_config::{ListenerName, ObjectKey, Protocol, SharedMap};
 use postern_dataplane::Applied;
 use postern_translate::api::GatewayStatusAddress;
 use postern_translate::kinds::ObjectSet;
-use postern_translate::snapshot::{Observed, ObservedGateway, Snapshot};
+use postern_translate::snapshot::{CONTROLLER_NAME, Observed, ObservedGateway, Snapshot};
 use postern_translate::{Plan, Statuses, Translation, listener_set_of};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
@@ -173,7 +173,7 @@ impl Reloader {
         let configs =
             translation.plans.iter().map(|(gateway, plan)| (gateway.to_string(), json!(plan.config)));
         let is_ready = served.applied.values().all(|applied| applied.failed.is_empty());
-        let status = stamp::list(objects, &self.statuses, |_| true);
+        let status = stamp::list(objects, CONTROLLER_NAME, &self.statuses, |_| true);
         let shown = Pages::new(&status, &Value::Object(configs.collect()), is_ready);
         *pages.write().expect("no reader panics") = shown;
     }

@@ -7,11 +7,11 @@ use postern_config::ObjectKey;
 use postern_controller::{last_programmed_generation, listener_sets};
 use postern_translate::api::{Condition, Gateway};
 use postern_translate::kinds::ObjectSet;
-use postern_translate::snapshot::{Observed, ObservedGateway};
+use postern_translate::snapshot::{Observed, ObservedGateway, Snapshot};
 use postern_translate::{Part, Statuses};
 
 use super::conditions::{Finding, subject, summary};
-use super::stamp::{self, is_ours};
+use super::stamp;
 
 /// Conditions of what data planes, networks and the operator's release do, which does not follow from objects.
 const OBSERVED: [&str; 3] = ["AddressesAssigned", "Programmed", "SupportedVersion"];
@@ -34,10 +34,14 @@ pub fn observed(objects: &ObjectSet) -> Observed {
 }
 
 /// Completes the statuses that follow from objects by what only the cluster can tell, and returns where it says something else.
-pub fn compare(wanted: &mut Statuses, objects: &ObjectSet) -> Vec<Finding> {
-    let mut reported = stamp::present(objects);
-    reported.routes.for_each_mut(|_, it| Arc::make_mut(it).parents.retain(is_ours));
-    reported.descendants.values_mut().for_each(|it| Arc::make_mut(it).ancestors.retain(is_ours));
+pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
+    let ours = &snapshot.settings.controller_name;
+    let mut reported = stamp::present(&snapshot.objects);
+    reported.routes.for_each_mut(|_, it| Arc::make_mut(it).parents.retain(|it| it.controller_name == *ours));
+    reported
+        .descendants
+        .values_mut()
+        .for_each(|it| Arc::make_mut(it).ancestors.retain(|it| it.controller_name == *ours));
     stamp::pair(wanted, &reported, &mut complete);
     let reported: BTreeMap<String, &[Condition]> =
         reported.conditions().map(|it| (subject(&it), it.conditions)).collect();

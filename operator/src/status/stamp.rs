@@ -10,7 +10,6 @@ use postern_controller::conditions::set_transition_times;
 use postern_translate::Statuses;
 use postern_translate::api::{Condition, ListenerStatus, PolicyStatus, RouteStatus, StatusEntry};
 use postern_translate::kinds::{ObjectSet, Objects};
-use postern_translate::snapshot::CONTROLLER_NAME;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -91,20 +90,22 @@ fn pair_with_listeners(
 
 fn pair_entries<E: StatusEntry>(new: &mut [E], old: &[E], change: Change<'_>) {
     for entry in new {
-        let old = old.iter().find(|old| is_ours(*old) && old.reference() == entry.reference());
+        let old = old.iter().find(|old| {
+            old.controller_name() == entry.controller_name() && old.reference() == entry.reference()
+        });
         let old = old.map_or(&[][..], |old| old.conditions());
         change(entry.conditions_mut(), old);
     }
 }
 
-/// Returns whether an entry is of our controller.
-pub fn is_ours(entry: &impl StatusEntry) -> bool {
-    entry.controller_name() == CONTROLLER_NAME
-}
-
 /// Makes a `List` of all objects with their statuses, Services and the like aside. `wanted` selects by namespace, which is empty
 /// for a GatewayClass.
-pub fn list(objects: &ObjectSet, statuses: &Statuses, wanted: impl Fn(&str) -> bool) -> Value {
+pub fn list(
+    objects: &ObjectSet,
+    controller: &str,
+    statuses: &Statuses,
+    wanted: impl Fn(&str) -> bool,
+) -> Value {
     let mut items = Vec::new();
     for (key, object) in chosen(&objects.gateway_classes, &wanted) {
         items.push(item(object, statuses.gateway_classes.get(&key.name)));
@@ -117,13 +118,14 @@ pub fn list(objects: &ObjectSet, statuses: &Statuses, wanted: impl Fn(&str) -> b
     }
     for route in objects.routes().filter(|route| wanted(&route.key.namespace)) {
         let ours = statuses.routes.get(&route.name());
-        let status = joined(ours.map(|ours| &ours.parents), route.status.map(|present| &present.parents));
+        let status =
+            joined(controller, ours.map(|ours| &ours.parents), route.status.map(|present| &present.parents));
         items.push(item(&route.object, status.map(|parents| RouteStatus { parents }).as_ref()));
     }
     for descendant in objects.descendants().filter(|descendant| wanted(&descendant.key.namespace)) {
         let ours = statuses.descendants.get(&(descendant.kind, descendant.key.clone()));
         let present = descendant.status.map(|present| &present.ancestors);
-        let status = joined(ours.map(|ours| &ours.ancestors), present);
+        let status = joined(controller, ours.map(|ours| &ours.ancestors), present);
         items.push(item(&descendant.object, status.map(|ancestors| PolicyStatus { ancestors }).as_ref()));
     }
     json!({ "apiVersion": "v1", "kind": "List", "metadata": {}, "items": items })
@@ -143,8 +145,12 @@ fn item<T: Serialize, S: Serialize>(object: &T, status: Option<&S>) -> Value {
 }
 
 /// Appends our entries to those of other controllers, which stay as they are.
-fn joined<E: StatusEntry>(ours: Option<&Vec<E>>, present: Option<&Vec<E>>) -> Option<Vec<E>> {
-    let others = present.into_iter().flatten().filter(|entry| !is_ours(*entry));
+fn joined<E: StatusEntry>(
+    controller: &str,
+    ours: Option<&Vec<E>>,
+    present: Option<&Vec<E>>,
+) -> Option<Vec<E>> {
+    let others = present.into_iter().flatten().filter(|entry| entry.controller_name() != controller);
     let entries = Vec::from_iter(others.chain(ours.into_iter().flatten()).cloned());
     (present.is_some() || !entries.is_empty()).then_some(entries)
 }

@@ -65,6 +65,9 @@ fn config(address: SocketAddr) -> Value {
 impl State {
     fn answer(&self, uri: &Uri, body: &[u8]) -> Response {
         let path = uri.path();
+        if path == "/version" {
+            return self.version();
+        }
         let mut segments = path.trim_matches('/').split('/');
         let group = if segments.next() == Some("apis") { segments.next() } else { None };
         let version = segments.next().unwrap_or_default();
@@ -82,13 +85,25 @@ impl State {
         }
     }
 
+    /// Tells the version that a document of the kind `Version` has.
+    fn version(&self) -> Response {
+        let Some(version) = self.objects.iter().find(|it| it["kind"] == "Version") else {
+            return failure(StatusCode::NOT_FOUND, "NotFound");
+        };
+        Json(json!({ "gitVersion": version["gitVersion"] })).into_response()
+    }
+
     fn discover(&self, api_version: &str) -> Response {
         let has_gateways =
             self.objects.iter().any(|it| it["metadata"]["name"] == "gateways.gateway.networking.k8s.io");
         let of_table = KINDS.iter().flat_map(|info| {
             let is_installed = has_gateways || !info.group.starts_with("gateway.");
             let group = if info.group.is_empty() { String::new() } else { format!("{}/", info.group) };
-            let versions = info.versions.iter().filter(move |_| is_installed);
+            // A kind with objects is served in their version alone, as with the CRDs of an older bundle.
+            let object = self.objects.iter().find(|it| it["kind"] == info.kind);
+            let only = object.and_then(|it| it["apiVersion"].as_str()?.rsplit('/').next());
+            let versions =
+                info.versions.iter().filter(move |it| is_installed && only.is_none_or(|only| only == **it));
             versions.map(move |version| (format!("{group}{version}"), info.kind))
         });
         let others = OTHER_KINDS.iter().map(|(version, kind)| ((*version).to_owned(), *kind));
@@ -96,7 +111,7 @@ impl State {
         let resources = Vec::from_iter(kinds.map(|(_, kind)| {
             json!({ "kind": kind, "name": plural_of(kind), "singularName": "", "namespaced": true, "verbs": ["list"] })
         }));
-        if resources.is_empty() {
+        if resources.is_empty() && !self.objects.iter().any(|it| it["apiVersion"] == api_version) {
             return failure(StatusCode::NOT_FOUND, "NotFound");
         }
         let list = json!({ "kind": "APIResourceList", "groupVersion": api_version, "resources": resources });

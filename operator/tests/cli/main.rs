@@ -7,5 +7,6 @@ mod explain;
 mod live;
 mod metrics;
 mod parameters;
+mod proxy;
 mod serve;
 mod tls;

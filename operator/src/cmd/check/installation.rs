@@ -8,6 +8,7 @@ use kube::{Client, ResourceExt};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind};
 use postern_translate::kinds::key;
+use postern_translate::minor_version;
 use postern_translate::snapshot::{Absence, Channel, Snapshot};
 use postern_translate::workload::GATEWAY_LABEL;
 
@@ -48,18 +49,21 @@ fn gateway_api(input: &Input) -> Check {
         return Check::skipped(NAME, "you may not get its CustomResourceDefinitions");
     };
     let releases: BTreeSet<&str> = crds.values().map(String::as_str).collect();
+    // Before v1.7, both channels are treated as the standard one.
+    let is_older = releases.iter().any(|release| minor_version(release).is_some_and(|minor| minor < 7));
     let channel = match settings.channel {
-        Channel::Experimental => "experimental",
-        Channel::Standard => "standard",
+        Channel::Experimental => ", experimental channel",
+        Channel::Standard if is_older => "",
+        Channel::Standard => ", standard channel",
     };
-    let seen = format!("{}, {channel} channel", Vec::from_iter(releases.iter().copied()).join(" and "));
+    let seen = format!("{}{channel}", Vec::from_iter(releases.iter().copied()).join(" and "));
     let message = "has CRDs of several releases: apply all of one";
     let problem = (releases.len() > 1).then(|| Problem::new("the cluster", message));
     Check::new(NAME, seen, problem.into_iter().collect())
 }
 
 /// Lists the Deployments of a component of Postern. Fails with the reason why they cannot be seen.
-async fn deployments(client: &Client, component: &str) -> Result<Vec<Deployment>, String> {
+pub async fn deployments(client: &Client, component: &str) -> Result<Vec<Deployment>, String> {
     let labels = format!("app.kubernetes.io/part-of=postern,app.kubernetes.io/component={component}");
     let found = Api::<Deployment>::all(client.clone()).list(&ListParams::default().labels(&labels)).await;
     found.map(|found| found.items).map_err(|error| unread("list Deployments", &error))

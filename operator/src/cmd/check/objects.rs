@@ -1,8 +1,8 @@
 //! Checks what follows from the objects, whether they are in files or in a cluster.
 
-use postern_config::ObjectKey;
+use postern_config::{BackendKind, ObjectKey};
 use postern_translate::api::{Condition, GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec};
-use postern_translate::workload::GATEWAY_LABEL;
+use postern_translate::workload::{GATEWAY_LABEL, pod_selector_name};
 use postern_translate::{Conditions, Part};
 
 use super::report::{Check, Problem};
@@ -121,7 +121,10 @@ fn backends(input: &Input) -> Check {
             && backend.endpoints.is_empty()
     });
     let problems = empty.map(|(key, _)| {
-        let service = service_of(key);
+        let service = match key.kind {
+            BackendKind::XBackend => pod_selector_name(&input.snapshot.settings.controller_name, &key.object),
+            _ => service_of(key),
+        };
         let message = format!(
             "no endpoint is ready, so requests get 503: see `kubectl get endpointslices --namespace {} --selector kubernetes.io/service-name={}`",
             service.namespace, service.name

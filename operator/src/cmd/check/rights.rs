@@ -37,7 +37,7 @@ pub async fn check(client: &Client, operators: &[Deployment], input: &Input) -> 
     if operators.is_empty() {
         return Check::skipped(NAME, "there is no operator");
     }
-    let found = match discover(client, false).await {
+    let found = match discover(client, input.snapshot.settings.hosts.ingresses).await {
         Ok(found) => found,
         Err(error) => return Check::skipped(NAME, unread("discover kinds", &error)),
     };

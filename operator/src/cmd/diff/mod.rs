@@ -20,6 +20,7 @@ use crate::output::{self, Format};
 #[derive(clap::Args)]
 #[command(mut_arg("kubeconfig", |it| it.requires("cluster")))]
 #[command(mut_arg("context", |it| it.requires("cluster")))]
+#[command(mut_arg("controller_name", |it| it.requires("cluster")))]
 pub struct Args {
     /// The manifests as they were: file, folder, REVISION:PATH of Git, or `-` for standard input. With --cluster, those to apply
     old: PathBuf,

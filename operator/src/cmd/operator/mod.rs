@@ -1,7 +1,5 @@
 //! `postern operator`: runs the controller with the settings of the command line.
 
-mod settings;
-
 use std::fmt::Display;
 use std::net::SocketAddr;
 
@@ -15,9 +13,8 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tracing_subscriber::filter::LevelFilter;
 
-use self::settings::LogFormat;
-pub use self::settings::Settings;
 use crate::output::failure::{Failure, Message, Verdict};
+use crate::settings::{LogFormat, Settings};
 
 /// Runs until SIGTERM or SIGINT.
 pub fn run(settings: Settings) -> Result<Verdict, Failure> {

@@ -12,7 +12,6 @@ mod throttle;
 use std::cell::RefCell;
 use std::time::Duration;
 
-use kube::Client;
 use postern_config::routing::RouteTable;
 use postern_config::{AccessLogSettings, ObjectKey};
 use tokio::sync::mpsc::{Receiver, channel};
@@ -21,7 +20,7 @@ use tokio::time::{Instant, sleep};
 use self::follow::Lines;
 use self::record::{Filter, Record};
 use self::throttle::Throttle;
-use crate::input::live::access::Access;
+use crate::input::live::access::{Access, Connection};
 use crate::input::{Input, live};
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
@@ -67,7 +66,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         let lines = Lines::new(client, &args.gateway, args.scan, sender);
         tokio::select! {
             failure = lines.follow() => Err(failure),
-            () = refresh(client, &args.gateway, &table) => Ok(Verdict::Success),
+            () = refresh(&connection, &args.gateway, &table) => Ok(Verdict::Success),
             shown = show(args, receiver, &lines, &table) => shown.map(|()| Verdict::Success),
         }
     })
@@ -97,10 +96,10 @@ fn routes(input: &Input, gateway: &ObjectKey) -> Result<RouteTable<()>, Failure>
 }
 
 /// Reads the routes again and again. While they cannot be read, the last ones stay.
-async fn refresh(client: &Client, gateway: &ObjectKey, table: &RefCell<RouteTable<()>>) {
+async fn refresh(connection: &Connection, gateway: &ObjectKey, table: &RefCell<RouteTable<()>>) {
     loop {
         sleep(MAX_AGE).await;
-        let input = live::read_again(client, &gateway.namespace).await;
+        let input = live::read_again(connection, &gateway.namespace).await;
         if let Ok(now) = input.and_then(|input| routes(&input, gateway)) {
             table.replace(now);
         }

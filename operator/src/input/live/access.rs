@@ -4,11 +4,12 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use kube::config::{KubeConfigOptions, Kubeconfig};
+use kube::config::Kubeconfig;
 use kube::{Client, Config};
 use postern_translate::manifest::DEFAULT_NAMESPACE;
 use tokio::runtime::{Builder, Runtime};
 
+use super::kubeconfig;
 use crate::output::failure::{Failure, Message};
 
 /// Time limit for connecting to the API server.
@@ -25,6 +26,9 @@ pub struct Access {
     /// Context of the kubeconfig, in place of the current one
     #[arg(long, value_name = "NAME")]
     context: Option<String>,
+    /// Explain the Gateways of this controllerName, in place of the one that the cluster's operator has
+    #[arg(long, value_name = "NAME")]
+    controller_name: Option<String>,
 }
 
 /// A client of a cluster, with the runtime that its requests need.
@@ -35,6 +39,8 @@ pub struct Connection {
     pub client: Client,
     /// The namespace of the context.
     pub namespace: String,
+    /// The controller name of the command line.
+    pub controller_name: Option<String>,
 }
 
 impl Access {
@@ -50,16 +56,19 @@ impl Access {
                 "name a kubeconfig with --kubeconfig or KUBECONFIG, and one of its contexts with --context";
             Failure::Unreadable(Message::new(format!("no cluster: {}", with_causes(&*error))).hint(hint))
         })?;
-        Ok(Connection { runtime, client, namespace })
+        Ok(Connection { runtime, client, namespace, controller_name: self.controller_name.clone() })
     }
 
     async fn client(&self, read_timeout: Option<Duration>) -> Result<(Client, String), Box<dyn Error>> {
-        let options = KubeConfigOptions { context: self.context.clone(), ..KubeConfigOptions::default() };
-        let mut config = match &self.kubeconfig {
-            Some(path) => Config::from_custom_kubeconfig(Kubeconfig::read_from(path)?, &options).await?,
-            None if self.context.is_some() => Config::from_kubeconfig(&options).await?,
+        let context = self.context.as_deref();
+        let read = self.kubeconfig.as_ref().map_or_else(Kubeconfig::read, Kubeconfig::read_from);
+        let loaded = async { kubeconfig::config(read?, context).await };
+        let mut config = match loaded.await {
             // A pod has a cluster without a kubeconfig.
-            None => Config::infer().await?,
+            Err(error) if self.kubeconfig.is_none() && context.is_none() => {
+                Config::incluster().map_err(|_| error)?
+            }
+            loaded => loaded?,
         };
         config.connect_timeout = Some(CONNECT_TIMEOUT);
         (config.read_timeout, config.reset_reader_on_write) = (read_timeout, true);

@@ -16,7 +16,7 @@ use crate::output::failure::Failure;
 ///
 /// Fails if the API server does not answer.
 pub fn read(
-    Connection { runtime, client, namespace: default }: &Connection,
+    Connection { runtime, client, namespace: default, .. }: &Connection,
     namespace: Option<&str>,
     kinds: &[(ApiResource, &str)],
 ) -> Result<(Vec<Source>, bool), Failure> {

@@ -3,8 +3,11 @@
 
 pub mod access;
 mod apply;
+mod kubeconfig;
 mod list;
 pub mod manifests;
+mod operators;
+mod proxy;
 mod references;
 mod stand_ins;
 
@@ -19,10 +22,12 @@ use postern_config::ObjectKey;
 use postern_controller::{WatchTarget, discover};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ReferenceGrantSpec};
 use postern_translate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
-use postern_translate::snapshot::{Absence, Channel, Claim, Infrastructure, Settings, Snapshot};
+use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
+use postern_translate::workload::pod_selector_name;
 
 use self::access::{Connection, unanswered};
 use self::list::{Limit, list};
+use self::operators::Operators;
 use self::references::{Crossing, Reference};
 use super::{Input, note_messages, slices};
 use crate::output;
@@ -40,9 +45,10 @@ const READ_BY_NAME: [&str; 2] = ["ConfigMap", "Secret"];
 struct Reading {
     objects: ObjectSet,
     absent_kinds: BTreeMap<&'static str, Absence>,
-    channel: Channel,
-    /// The releases of the CRDs that may be read.
-    crds: BTreeMap<&'static str, String>,
+    /// The settings of the operator, with the channel and the releases of the CRDs that may be read.
+    settings: Settings,
+    /// What the user should know about the choice of that operator.
+    operator_warnings: Vec<String>,
     /// The kinds of which not everything may be read.
     limits: BTreeMap<&'static str, Limit>,
     /// Secrets that the cluster calls invalid.
@@ -65,7 +71,7 @@ struct Reading {
 /// Fails if the API server does not answer.
 pub fn load(connection: &Connection, namespace: Option<&str>) -> Result<Input, Failure> {
     let namespace = namespace.unwrap_or(&connection.namespace);
-    let reading = connection.runtime.block_on(read(&connection.client, namespace))?;
+    let reading = connection.runtime.block_on(read(connection, namespace))?;
     reading.messages().iter().for_each(|line| output::stderr(line));
     let input = reading.translate();
     note_messages(&input.translation.notes).for_each(|line| output::stderr(&line));
@@ -74,12 +80,12 @@ pub fn load(connection: &Connection, namespace: Option<&str>) -> Result<Input, F
 
 /// Does the same with the objects as they are, and as they are after `kubectl apply` of some manifests.
 pub fn load_applied(
-    Connection { runtime, client, .. }: &Connection,
+    connection @ Connection { runtime, client, .. }: &Connection,
     namespace: &str,
     manifests: &ObjectSet,
 ) -> Result<[Input; 2], Failure> {
     let [before, after] = runtime.block_on(async {
-        let mut before = list_all(client, namespace).await?;
+        let mut before = list_all(connection, namespace).await?;
         let mut after = before.clone();
         after.apply(manifests);
         before.follow_references(client).await?;
@@ -93,19 +99,24 @@ pub fn load_applied(
 }
 
 /// Reads and translates the objects for somebody who has been told already what may not be read.
-pub async fn read_again(client: &Client, namespace: &str) -> Result<Input, Failure> {
-    Ok(read(client, namespace).await?.translate())
+pub async fn read_again(connection: &Connection, namespace: &str) -> Result<Input, Failure> {
+    Ok(read(connection, namespace).await?.translate())
 }
 
-async fn read(client: &Client, namespace: &str) -> Result<Reading, Failure> {
-    let mut reading = list_all(client, namespace).await?;
-    reading.follow_references(client).await?;
+async fn read(connection: &Connection, namespace: &str) -> Result<Reading, Failure> {
+    let mut reading = list_all(connection, namespace).await?;
+    reading.follow_references(&connection.client).await?;
     Ok(reading)
 }
 
-async fn list_all(client: &Client, namespace: &str) -> Result<Reading, Failure> {
-    let found = discover(client, false).await.map_err(|error| unanswered("kinds", &error))?;
-    let mut reading = Reading { channel: found.channel, crds: found.crds, ..Reading::default() };
+async fn list_all(
+    Connection { client, controller_name, .. }: &Connection,
+    namespace: &str,
+) -> Result<Reading, Failure> {
+    let operators = Operators::find(client).await?;
+    let found =
+        discover(client, operators.serve_ingresses()).await.map_err(|error| unanswered("kinds", &error))?;
+    let mut reading = Reading::default();
     let mut lists = Vec::new();
     for info in KINDS {
         match found.resources.get(&WatchTarget { kind: info.kind, managed: false }) {
@@ -127,6 +138,10 @@ async fn list_all(client: &Client, namespace: &str) -> Result<Reading, Failure> 
         reading.limits.extend(limit.map(|limit| (info.kind, limit)));
         objects.into_iter().for_each(|object| reading.insert(info, object));
     }
+    let (settings, warnings) = operators.settings(controller_name.as_deref(), &reading.objects);
+    let crds = Some(found.crds).filter(|crds| !crds.is_empty());
+    (reading.settings, reading.operator_warnings) =
+        (Settings { channel: found.channel, crds, ..settings }, warnings);
     reading.invalid_certificates = stand_ins::invalid_certificates(&reading.objects);
     reading.config_maps = found.resources.get(&WatchTarget { kind: "ConfigMap", managed: false }).cloned();
     Ok(reading)
@@ -239,6 +254,7 @@ impl Reading {
             lines.push(output::as_error("the cluster does not have the Gateway API: install its CRDs"));
         }
         lines.extend(self.left_out.iter().map(output::as_error));
+        lines.extend(self.operator_warnings.iter().map(output::as_warning));
         lines.extend(self.limits.iter().map(|(kind, limit)| {
             let consequence = match *kind {
                 "ClusterTrustBundle" | "PosternParameters" | "ReferenceGrant" | "Service" => {
@@ -266,10 +282,7 @@ impl Reading {
         let has_classes = self.may_read(GatewayClassSpec::KIND, "");
         let settings = Settings {
             claim: if has_classes { Claim::OurClasses } else { Claim::OurAndMissingClasses },
-            channel: self.channel,
-            crds: Some(self.crds).filter(|crds| !crds.is_empty()),
-            infrastructure: Some(Infrastructure::default()),
-            ..Settings::default()
+            ..self.settings
         };
         let snapshot = Snapshot {
             observed: reported::observed(&self.objects),
@@ -279,7 +292,7 @@ impl Reading {
             ..Snapshot::default()
         };
         let mut translation = postern_translate::translate(&snapshot);
-        let differences = reported::compare(&mut translation.statuses, &snapshot.objects);
+        let differences = reported::compare(&mut translation.statuses, &snapshot);
         Input {
             snapshot,
             origins: BTreeMap::new(),
@@ -297,6 +310,13 @@ impl Reading {
         let made_up = self.unreadable.iter().filter(|reference| reference.kind == "Service");
         let unread = slices::services_without_slices(&self.objects).into_iter();
         let unread = unread.filter(|service| !self.may_read("EndpointSlice", &service.namespace));
-        made_up.map(|reference| reference.key.clone()).chain(unread).collect()
+        let mut unknown = BTreeSet::from_iter(made_up.map(|reference| reference.key.clone()).chain(unread));
+        // Commands look up the Service of an XBackend by the name that it has under the default controller name.
+        for key in self.objects.x_backends.keys() {
+            if unknown.contains(&pod_selector_name(&self.settings.controller_name, key)) {
+                unknown.insert(pod_selector_name(CONTROLLER_NAME, key));
+            }
+        }
+        unknown
     }
 }

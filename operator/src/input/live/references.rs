@@ -48,7 +48,7 @@ pub fn find(value: &Value, namespace: &str, found: &mut BTreeSet<Reference>) {
                     let references = field.as_array().map_or(std::slice::from_ref(field), Vec::as_slice);
                     found.extend(references.iter().filter_map(|it| reference(it, kind, namespace)));
                 }
-                if let ("headersSecretName", Some(secret)) = (name.as_str(), field.as_str()) {
+                if let ("headersSecretName" | "secretName", Some(secret)) = (name.as_str(), field.as_str()) {
                     found.insert(Reference {
                         kind: "Secret",
                         key: ObjectKey::new(namespace, secret),
