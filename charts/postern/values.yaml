@@ -97,10 +97,11 @@ operator:
     limits: { memory: 512Mi }
   podAnnotations: {}
   podLabels: {}
+  # -- The port for probes and metrics. That of data planes is `dataPlane.adminPort` of their PosternParameters
+  adminPort: 15021
+  # -- Names no user, so that a platform such as OpenShift can assign one. Otherwise the image's user 65532 applies
   podSecurityContext:
     runAsNonRoot: true
-    runAsUser: 65532
-    runAsGroup: 65532
     seccompProfile: { type: RuntimeDefault }
   securityContext:
     allowPrivilegeEscalation: false
@@ -141,6 +142,11 @@ admissionPolicy:
   # -- Let the API server refuse everything that the operator has no business to write, whatever its roles permit: objects that belong
   # to no Gateway or XBackend, and pods with more rights than a data plane has
   enabled: true
+  # -- Data planes may run only the image of this chart. If a webhook rewrites images in Deployments, list how the results begin,
+  # such as mirror.example.com/postern@
+  imagePrefixes: []
+  # -- The ports of nodes that DaemonSets may take, besides those in `gatewayClass.parameters.daemonSet.ports`
+  hostPorts: [80, 443]
 
 podDisruptionBudget:
   # -- Create one if there is more than one replica

@@ -68,6 +68,34 @@ spec:
                 x-kubernetes-validations:
                 - message: minReplicas cannot be greater than maxReplicas
                   rule: "!has(self.minReplicas) || !has(self.maxReplicas) || self.minReplicas <= self.maxReplicas"
+              daemonSet:
+                description: >-
+                  Runs each Gateway as a DaemonSet with host ports instead of a Deployment, if it
+                  is present. `replicas`, `autoscaling` and `disruption` then have no effect. Only
+                  the parameters of a GatewayClass may set it.
+                properties:
+                  namespaces:
+                    description: The namespaces whose Gateways may use the class; all by default.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    maxItems: 256
+                    type: array
+                  ports:
+                    description: >-
+                      The ports that listeners may have; 80 and 443 by default. A listener on another
+                      port is not accepted, since it could take over the traffic of a service of the
+                      nodes, such as SSH.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 256
+                    minItems: 1
+                    type: array
+                type: object
               dataPlane:
                 description: The data plane in the pods. A change replaces them one by one.
                 properties:
@@ -77,6 +105,14 @@ spec:
                     - JSON
                     - None
                     type: string
+                  adminPort:
+                    description: >-
+                      The port for probes and metrics, which no listener can have; 15021 by default.
+                      Istio's sidecar needs the ports from 15000 to 15090 for itself.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
                   bufferedBodies:
                     description: >-
                       How much memory request bodies may take that are kept for authorization,
@@ -330,6 +366,25 @@ spec:
                   type: string
                 maxItems: 32
                 type: array
+              patches:
+                description: >-
+                  Patches for the generated objects, for what no other field sets. Only the
+                  parameters of a GatewayClass may set them.
+                properties:
+                  deployment:
+                    description: >-
+                      The patch for the Deployment, or for the DaemonSet that runs in its place. It
+                      cannot add containers or volumes, or change the image, the command, the
+                      ServiceAccount, names, selectors or owners.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  service:
+                    description: >-
+                      The patch for the Gateway's own Service. It cannot change the name, the type,
+                      the selector or the owner.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                type: object
               pod:
                 description: The pods and their scheduling. A change replaces them one by one.
                 properties:

@@ -12,7 +12,7 @@ spec:
     resourceRules:
       - apiGroups: ["", apps, autoscaling, networking.k8s.io, policy]
         apiVersions: ["*"]
-        resources: [configmaps, deployments, horizontalpodautoscalers, networkpolicies, poddisruptionbudgets, serviceaccounts, services]
+        resources: [configmaps, daemonsets, deployments, horizontalpodautoscalers, networkpolicies, poddisruptionbudgets, serviceaccounts, services]
         operations: [CREATE, UPDATE, DELETE]
   matchConditions: {{- include "postern.byTheOperator" . | nindent 4 }}
   validations:
@@ -25,7 +25,8 @@ spec:
         owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
       message: Postern creates only what belongs to a Gateway or an XBackend
 ---
-# Pods of data planes have no other rights than their own ServiceAccount, and nothing of their node.
+# The operator's pods run the data plane and nothing else: with the image of this release, without a token for the API server, and
+# without Secrets. What an object has already may stay, such as its image until its rollout, or what somebody else has added.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -36,25 +37,112 @@ spec:
     resourceRules:
       - apiGroups: [apps]
         apiVersions: ["*"]
-        resources: [deployments]
+        resources: [daemonsets, deployments]
         operations: [CREATE, UPDATE]
   matchConditions: {{- include "postern.byTheOperator" . | nindent 4 }}
+  variables:
+    - name: pod
+      expression: object.spec.template.spec
+    # The data plane's container, as a list of one.
+    - name: own
+      expression: variables.pod.containers.filter(it, it.name == 'postern')
+    # That container and its pod before an update. Both lists are empty for a new object, and for one that ran no data plane.
+    - name: earlier
+      expression: "oldObject == null ? [] : oldObject.spec.template.spec.containers.filter(it, it.name == 'postern')"
+    - name: before
+      expression: variables.earlier.map(it, oldObject.spec.template.spec)
   validations:
+    - expression: has(variables.pod.serviceAccountName) && variables.pod.serviceAccountName == object.metadata.name
+      message: data planes run as the ServiceAccount that has the name of their Deployment or DaemonSet
+    - expression: has(variables.pod.automountServiceAccountToken) && !variables.pod.automountServiceAccountToken
+      message: data planes get no token for the API server
     - expression: >-
-        has(object.spec.template.spec.serviceAccountName)
-        && object.spec.template.spec.serviceAccountName == object.metadata.name
-      message: data planes run as the ServiceAccount that has the name of their Deployment
-    - expression: >-
-        !(has(object.spec.template.spec.hostNetwork) && object.spec.template.spec.hostNetwork)
-        && !(has(object.spec.template.spec.hostPID) && object.spec.template.spec.hostPID)
-        && !(has(object.spec.template.spec.hostIPC) && object.spec.template.spec.hostIPC)
-        && !(has(object.spec.template.spec.volumes) && object.spec.template.spec.volumes.exists(it, has(it.hostPath)))
+        !(has(variables.pod.hostNetwork) && variables.pod.hostNetwork)
+        && !(has(variables.pod.hostPID) && variables.pod.hostPID)
+        && !(has(variables.pod.hostIPC) && variables.pod.hostIPC)
+        && !(has(variables.pod.volumes) && variables.pod.volumes.exists(it, has(it.hostPath)))
       message: data planes use nothing of their node
+    {{- $hostPorts := list }}
+    {{- range concat (dig "hostPorts" (list 80 443) .Values.admissionPolicy) (dig "daemonSet" "ports" list (.Values.gatewayClass.parameters | default dict)) }}
+    {{- $hostPorts = append $hostPorts (int .) }}
+    {{- end }}
     - expression: >-
-        !has(object.spec.template.spec.initContainers)
-        && object.spec.template.spec.containers.all(it, has(it.securityContext)
+        variables.own.all(it, !has(it.ports) || it.ports.all(port, !has(port.hostPort)
+        || request.resource.resource == 'daemonsets' && port.hostPort in {{ uniq $hostPorts | toJson }}
+        || variables.earlier.exists(old, has(old.ports) && port in old.ports)))
+      message: only DaemonSets have host ports, and only those in admissionPolicy.hostPorts of the chart
+    - expression: >-
+        !has(variables.pod.initContainers) && size(variables.own) == 1
+        && variables.pod.containers.all(it, it.name == 'postern' || variables.before.exists(old, it in old.containers))
+      message: data planes have one container, which is named postern
+    - expression: >-
+        variables.own.all(it, it.image == {{ include "postern.image" . | toJson }}
+        {{- range .Values.admissionPolicy.imagePrefixes }}
+        || it.image.startsWith({{ toJson . }})
+        {{- end }}
+        || variables.earlier.exists(old, old.image == it.image))
+      message: >-
+        data planes run the image {{ include "postern.image" . }}, or keep the one that they have.
+        If a webhook rewrites images, set admissionPolicy.imagePrefixes of the chart
+    - expression: >-
+        variables.own.all(it, has(it.command) && it.command == ['/postern-dataplane']
+        && (!has(it.args) || variables.earlier.exists(old, has(old.args) && old.args == it.args)))
+      message: data planes run the command /postern-dataplane without arguments
+    - expression: >-
+        variables.own.all(it, true
+        {{- range list "livenessProbe" "readinessProbe" "startupProbe" "lifecycle.postStart" "lifecycle.preStop" }}
+        && !({{ if hasPrefix "lifecycle" . }}has(it.lifecycle) && {{ end }}has(it.{{ . }}) && (has(it.{{ . }}.exec)
+        || has(it.{{ . }}.httpGet) && has(it.{{ . }}.httpGet.host)
+        || has(it.{{ . }}.tcpSocket) && has(it.{{ . }}.tcpSocket.host)))
+        {{- end }})
+      message: probes and hooks of data planes run no command and name no host
+    - expression: >-
+        !has(variables.pod.volumes) || variables.pod.volumes.all(it,
+        it.name == 'ca' && has(it.configMap) && it.configMap.name == object.metadata.name
+        && has(it.configMap.items) && it.configMap.items.all(item, item.key == 'ca.crt')
+        || it.name == 'token' && has(it.projected) && it.projected.sources.all(source, has(source.serviceAccountToken)
+        && has(source.serviceAccountToken.audience) && source.serviceAccountToken.audience == 'postern')
+        || it.name == 'state' && has(it.emptyDir)
+        || variables.before.exists(old, has(old.volumes) && it in old.volumes))
+      message: the volumes of data planes are their CA bundle, a token for the audience postern, and an empty folder
+    # A ConfigMap that is mounted over the program would replace it.
+    - expression: >-
+        variables.own.all(it, !has(it.volumeDevices) && (!has(it.volumeMounts) || it.volumeMounts.all(mount,
+        mount.name + ':' + mount.mountPath in ['ca:/etc/postern', 'token:/var/run/secrets/postern', 'state:/var/lib/postern']
+        || variables.earlier.exists(old, has(old.volumeMounts) && mount in old.volumeMounts))))
+      message: data planes mount their volumes at the usual paths
+    # A data plane sends the file that POSTERN_TOKEN names to its operator.
+    - expression: >-
+        variables.own.all(it,
+        (!has(it.envFrom) || variables.earlier.exists(old, has(old.envFrom) && old.envFrom == it.envFrom))
+        && (!has(it.env) || it.env.all(entry,
+        (entry.name != 'POSTERN_TOKEN' || has(entry.value) && entry.value == '/var/run/secrets/postern/token')
+        && (!has(entry.valueFrom) || has(entry.valueFrom.fieldRef) || has(entry.valueFrom.resourceFieldRef)
+        || variables.earlier.exists(old, has(old.env) && entry in old.env)))))
+      message: the environment of data planes has nothing from Secrets or ConfigMaps, and names no other token
+    - expression: >-
+        variables.pod.containers.all(it, has(it.securityContext)
         && has(it.securityContext.allowPrivilegeEscalation) && !it.securityContext.allowPrivilegeEscalation)
+        && variables.own.all(it, !(has(it.securityContext.privileged) && it.securityContext.privileged)
+        && has(it.securityContext.capabilities) && !has(it.securityContext.capabilities.add)
+        && has(it.securityContext.capabilities.drop) && 'ALL' in it.securityContext.capabilities.drop
+        && !has(it.securityContext.procMount))
       message: data planes cannot gain privileges
+    - expression: >-
+        has(variables.pod.securityContext) && has(variables.pod.securityContext.runAsNonRoot)
+        && has(variables.pod.securityContext.seccompProfile)
+        {{- range $index, $context := list "variables.pod.securityContext" "it.securityContext" }}
+        && {{ if $index }}variables.own.all(it, !has(it.securityContext) || {{ else }}({{ end -}}
+        (!has({{ $context }}.runAsNonRoot) || {{ $context }}.runAsNonRoot)
+        && !(has({{ $context }}.seccompProfile) && {{ $context }}.seccompProfile.type == 'Unconfined')
+        && !(has({{ $context }}.appArmorProfile) && {{ $context }}.appArmorProfile.type == 'Unconfined')
+        && !(has({{ $context }}.seLinuxOptions) && (has({{ $context }}.seLinuxOptions.type)
+        || has({{ $context }}.seLinuxOptions.user) || has({{ $context }}.seLinuxOptions.role))))
+        {{- end }}
+        && !(has(object.spec.template.metadata.annotations) && object.spec.template.metadata.annotations.exists(key,
+        key.startsWith('container.apparmor.security.beta.kubernetes.io/')
+        && object.spec.template.metadata.annotations[key] == 'unconfined'))
+      message: data planes run neither as root nor unconfined
 ---
 # The operator writes the status and the finalizer of GatewayClasses, and never what they say.
 apiVersion: admissionregistration.k8s.io/v1

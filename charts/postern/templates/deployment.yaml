@@ -1,3 +1,4 @@
+{{- $adminPort := int (.Values.operator.adminPort | default 15021) -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -14,6 +15,11 @@ spec:
     metadata:
       labels:
         {{- include "postern.labels" . | nindent 8 }}
+        {{- $inject := "sidecar.istio.io/inject" }}
+        {{- if not (or (hasKey (.Values.operator.podLabels | default dict) $inject) (hasKey (.Values.operator.podAnnotations | default dict) $inject) (hasKey (.Values.commonLabels | default dict) $inject)) }}
+        # Istio's sidecar listens on port 15021, too.
+        {{ $inject }}: "false"
+        {{- end }}
         {{- with .Values.operator.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with .Values.operator.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
@@ -87,7 +93,7 @@ spec:
             {{- end }}
             - --channel-address=[::]:15010
             - --channel-service={{ include "postern.fullname" . }}.{{ .Release.Namespace }}.svc:15010
-            - --admin=[::]:15021
+            - --admin=[::]:{{ $adminPort }}
             - --leader-election={{ .Values.leaderElection.enabled }}
             - --log-format={{ .Values.operator.logFormat }}
             {{- with .Values.operator.tracing.endpoint }}
@@ -109,7 +115,7 @@ spec:
             {{- end }}
           ports:
             - { name: channel, containerPort: 15010 }
-            - { name: admin, containerPort: 15021 }
+            - { name: admin, containerPort: {{ $adminPort }} }
           # A slow start must not cause a restart.
           startupProbe:
             httpGet: { path: /healthz, port: admin }

@@ -8,6 +8,10 @@
 {{- fail "gatewayClass.parameters and gatewayClass.parametersRef are both set: a class refers to one object; set one of them" }}
 {{- end }}
 
+{{- if eq (int .Values.operator.adminPort) 15010 }}
+{{- fail "operator.adminPort is 15010, which is the port of the channel to data planes; choose another port" }}
+{{- end }}
+
 {{- range $list, $mode := dict "secretNamespaces" "namespaces" "secretNames" "named" }}
 {{- if and (get $.Values.rbac $list) (ne $.Values.rbac.secrets $mode) }}
 {{- fail (printf "rbac.%s limits nothing while rbac.secrets is %s; set rbac.secrets to %s" $list $.Values.rbac.secrets $mode) }}

@@ -22,10 +22,11 @@ operator:
   logLevel: debug
   tracing: { endpoint: http://collector.telemetry:4317, samplingRate: 10 }
   revisionHistoryLimit: 2
+  adminPort: 9021
   strategy: { type: Recreate, rollingUpdate: null }
   resources: { requests: { cpu: 1 } }
   podAnnotations: { example.com/scrape: "yes" }
-  podLabels: { tier: control }
+  podLabels: { tier: control, sidecar.istio.io/inject: "true" }
   nodeSelector: { kubernetes.io/os: linux }
   tolerations: [{ key: control, operator: Exists }]
   affinity: { nodeAffinity: {} }
@@ -38,6 +39,7 @@ operator:
   extraVolumeMounts: [{ name: extra, mountPath: /extra }]
 serviceAccount: { name: gatekeeper, annotations: { example.com/role: gate } }
 rbac: { gatewayNamespaces: [cafe, bakery], secrets: named, secretNames: [cafe/web, cafe/admin, bakery/web] }
+admissionPolicy: { imagePrefixes: [mirror.example.com/postern@], hostPorts: [53] }
 podDisruptionBudget: { minAvailable: 50% }
 networkPolicy:
   enabled: true

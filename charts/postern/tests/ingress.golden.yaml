@@ -72,7 +72,7 @@ metadata:
     helm.sh/chart: postern-0.1.0
 rules:
   - apiGroups: [apps]
-    resources: [deployments]
+    resources: [daemonsets, deployments]
     verbs: [create, patch, delete]
   # ConfigMaps hold the CA bundle that data planes trust.
   - apiGroups: [""]
@@ -139,8 +139,12 @@ rules:
     verbs: [list, watch]
   # The current state of the data planes. Their Services and ConfigMaps are among the kinds above.
   - apiGroups: [apps]
-    resources: [deployments]
+    resources: [daemonsets, deployments]
     verbs: [get, list, watch]
+  # The pods of its DaemonSets, whose nodes are the addresses of their Gateways.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
   - apiGroups: [""]
     resources: [serviceaccounts]
     verbs: [get, list, watch]
@@ -397,15 +401,15 @@ spec:
         app.kubernetes.io/version: "0.1.0"
         app.kubernetes.io/managed-by: Helm
         helm.sh/chart: postern-0.1.0
+        # Istio's sidecar listens on port 15021, too.
+        sidecar.istio.io/inject: "false"
     spec:
       serviceAccountName: postern
       automountServiceAccountToken: true
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       securityContext:
-        runAsGroup: 65532
         runAsNonRoot: true
-        runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
@@ -542,7 +546,7 @@ spec:
     resourceRules:
       - apiGroups: ["", apps, autoscaling, networking.k8s.io, policy]
         apiVersions: ["*"]
-        resources: [configmaps, deployments, horizontalpodautoscalers, networkpolicies, poddisruptionbudgets, serviceaccounts, services]
+        resources: [configmaps, daemonsets, deployments, horizontalpodautoscalers, networkpolicies, poddisruptionbudgets, serviceaccounts, services]
         operations: [CREATE, UPDATE, DELETE]
   matchConditions:
     - name: by-the-operator
@@ -558,7 +562,8 @@ spec:
       message: Postern creates only what belongs to a Gateway or an XBackend
 ---
 # Source: postern/templates/admissionpolicy.yaml
-# Pods of data planes have no other rights than their own ServiceAccount, and nothing of their node.
+# The operator's pods run the data plane and nothing else: with the image of this release, without a token for the API server, and
+# without Secrets. What an object has already may stay, such as its image until its rollout, or what somebody else has added.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -576,27 +581,119 @@ spec:
     resourceRules:
       - apiGroups: [apps]
         apiVersions: ["*"]
-        resources: [deployments]
+        resources: [daemonsets, deployments]
         operations: [CREATE, UPDATE]
   matchConditions:
     - name: by-the-operator
       expression: request.userInfo.username == 'system:serviceaccount:postern-system:postern'
+  variables:
+    - name: pod
+      expression: object.spec.template.spec
+    # The data plane's container, as a list of one.
+    - name: own
+      expression: variables.pod.containers.filter(it, it.name == 'postern')
+    # That container and its pod before an update. Both lists are empty for a new object, and for one that ran no data plane.
+    - name: earlier
+      expression: "oldObject == null ? [] : oldObject.spec.template.spec.containers.filter(it, it.name == 'postern')"
+    - name: before
+      expression: variables.earlier.map(it, oldObject.spec.template.spec)
   validations:
+    - expression: has(variables.pod.serviceAccountName) && variables.pod.serviceAccountName == object.metadata.name
+      message: data planes run as the ServiceAccount that has the name of their Deployment or DaemonSet
+    - expression: has(variables.pod.automountServiceAccountToken) && !variables.pod.automountServiceAccountToken
+      message: data planes get no token for the API server
     - expression: >-
-        has(object.spec.template.spec.serviceAccountName)
-        && object.spec.template.spec.serviceAccountName == object.metadata.name
-      message: data planes run as the ServiceAccount that has the name of their Deployment
-    - expression: >-
-        !(has(object.spec.template.spec.hostNetwork) && object.spec.template.spec.hostNetwork)
-        && !(has(object.spec.template.spec.hostPID) && object.spec.template.spec.hostPID)
-        && !(has(object.spec.template.spec.hostIPC) && object.spec.template.spec.hostIPC)
-        && !(has(object.spec.template.spec.volumes) && object.spec.template.spec.volumes.exists(it, has(it.hostPath)))
+        !(has(variables.pod.hostNetwork) && variables.pod.hostNetwork)
+        && !(has(variables.pod.hostPID) && variables.pod.hostPID)
+        && !(has(variables.pod.hostIPC) && variables.pod.hostIPC)
+        && !(has(variables.pod.volumes) && variables.pod.volumes.exists(it, has(it.hostPath)))
       message: data planes use nothing of their node
     - expression: >-
-        !has(object.spec.template.spec.initContainers)
-        && object.spec.template.spec.containers.all(it, has(it.securityContext)
+        variables.own.all(it, !has(it.ports) || it.ports.all(port, !has(port.hostPort)
+        || request.resource.resource == 'daemonsets' && port.hostPort in [80,443]
+        || variables.earlier.exists(old, has(old.ports) && port in old.ports)))
+      message: only DaemonSets have host ports, and only those in admissionPolicy.hostPorts of the chart
+    - expression: >-
+        !has(variables.pod.initContainers) && size(variables.own) == 1
+        && variables.pod.containers.all(it, it.name == 'postern' || variables.before.exists(old, it in old.containers))
+      message: data planes have one container, which is named postern
+    - expression: >-
+        variables.own.all(it, it.image == "localhost/postern:0.1.0"
+        || variables.earlier.exists(old, old.image == it.image))
+      message: >-
+        data planes run the image localhost/postern:0.1.0, or keep the one that they have.
+        If a webhook rewrites images, set admissionPolicy.imagePrefixes of the chart
+    - expression: >-
+        variables.own.all(it, has(it.command) && it.command == ['/postern-dataplane']
+        && (!has(it.args) || variables.earlier.exists(old, has(old.args) && old.args == it.args)))
+      message: data planes run the command /postern-dataplane without arguments
+    - expression: >-
+        variables.own.all(it, true
+        && !(has(it.livenessProbe) && (has(it.livenessProbe.exec)
+        || has(it.livenessProbe.httpGet) && has(it.livenessProbe.httpGet.host)
+        || has(it.livenessProbe.tcpSocket) && has(it.livenessProbe.tcpSocket.host)))
+        && !(has(it.readinessProbe) && (has(it.readinessProbe.exec)
+        || has(it.readinessProbe.httpGet) && has(it.readinessProbe.httpGet.host)
+        || has(it.readinessProbe.tcpSocket) && has(it.readinessProbe.tcpSocket.host)))
+        && !(has(it.startupProbe) && (has(it.startupProbe.exec)
+        || has(it.startupProbe.httpGet) && has(it.startupProbe.httpGet.host)
+        || has(it.startupProbe.tcpSocket) && has(it.startupProbe.tcpSocket.host)))
+        && !(has(it.lifecycle) && has(it.lifecycle.postStart) && (has(it.lifecycle.postStart.exec)
+        || has(it.lifecycle.postStart.httpGet) && has(it.lifecycle.postStart.httpGet.host)
+        || has(it.lifecycle.postStart.tcpSocket) && has(it.lifecycle.postStart.tcpSocket.host)))
+        && !(has(it.lifecycle) && has(it.lifecycle.preStop) && (has(it.lifecycle.preStop.exec)
+        || has(it.lifecycle.preStop.httpGet) && has(it.lifecycle.preStop.httpGet.host)
+        || has(it.lifecycle.preStop.tcpSocket) && has(it.lifecycle.preStop.tcpSocket.host))))
+      message: probes and hooks of data planes run no command and name no host
+    - expression: >-
+        !has(variables.pod.volumes) || variables.pod.volumes.all(it,
+        it.name == 'ca' && has(it.configMap) && it.configMap.name == object.metadata.name
+        && has(it.configMap.items) && it.configMap.items.all(item, item.key == 'ca.crt')
+        || it.name == 'token' && has(it.projected) && it.projected.sources.all(source, has(source.serviceAccountToken)
+        && has(source.serviceAccountToken.audience) && source.serviceAccountToken.audience == 'postern')
+        || it.name == 'state' && has(it.emptyDir)
+        || variables.before.exists(old, has(old.volumes) && it in old.volumes))
+      message: the volumes of data planes are their CA bundle, a token for the audience postern, and an empty folder
+    # A ConfigMap that is mounted over the program would replace it.
+    - expression: >-
+        variables.own.all(it, !has(it.volumeDevices) && (!has(it.volumeMounts) || it.volumeMounts.all(mount,
+        mount.name + ':' + mount.mountPath in ['ca:/etc/postern', 'token:/var/run/secrets/postern', 'state:/var/lib/postern']
+        || variables.earlier.exists(old, has(old.volumeMounts) && mount in old.volumeMounts))))
+      message: data planes mount their volumes at the usual paths
+    # A data plane sends the file that POSTERN_TOKEN names to its operator.
+    - expression: >-
+        variables.own.all(it,
+        (!has(it.envFrom) || variables.earlier.exists(old, has(old.envFrom) && old.envFrom == it.envFrom))
+        && (!has(it.env) || it.env.all(entry,
+        (entry.name != 'POSTERN_TOKEN' || has(entry.value) && entry.value == '/var/run/secrets/postern/token')
+        && (!has(entry.valueFrom) || has(entry.valueFrom.fieldRef) || has(entry.valueFrom.resourceFieldRef)
+        || variables.earlier.exists(old, has(old.env) && entry in old.env)))))
+      message: the environment of data planes has nothing from Secrets or ConfigMaps, and names no other token
+    - expression: >-
+        variables.pod.containers.all(it, has(it.securityContext)
         && has(it.securityContext.allowPrivilegeEscalation) && !it.securityContext.allowPrivilegeEscalation)
+        && variables.own.all(it, !(has(it.securityContext.privileged) && it.securityContext.privileged)
+        && has(it.securityContext.capabilities) && !has(it.securityContext.capabilities.add)
+        && has(it.securityContext.capabilities.drop) && 'ALL' in it.securityContext.capabilities.drop
+        && !has(it.securityContext.procMount))
       message: data planes cannot gain privileges
+    - expression: >-
+        has(variables.pod.securityContext) && has(variables.pod.securityContext.runAsNonRoot)
+        && has(variables.pod.securityContext.seccompProfile)
+        && ((!has(variables.pod.securityContext.runAsNonRoot) || variables.pod.securityContext.runAsNonRoot)
+        && !(has(variables.pod.securityContext.seccompProfile) && variables.pod.securityContext.seccompProfile.type == 'Unconfined')
+        && !(has(variables.pod.securityContext.appArmorProfile) && variables.pod.securityContext.appArmorProfile.type == 'Unconfined')
+        && !(has(variables.pod.securityContext.seLinuxOptions) && (has(variables.pod.securityContext.seLinuxOptions.type)
+        || has(variables.pod.securityContext.seLinuxOptions.user) || has(variables.pod.securityContext.seLinuxOptions.role))))
+        && variables.own.all(it, !has(it.securityContext) || (!has(it.securityContext.runAsNonRoot) || it.securityContext.runAsNonRoot)
+        && !(has(it.securityContext.seccompProfile) && it.securityContext.seccompProfile.type == 'Unconfined')
+        && !(has(it.securityContext.appArmorProfile) && it.securityContext.appArmorProfile.type == 'Unconfined')
+        && !(has(it.securityContext.seLinuxOptions) && (has(it.securityContext.seLinuxOptions.type)
+        || has(it.securityContext.seLinuxOptions.user) || has(it.securityContext.seLinuxOptions.role))))
+        && !(has(object.spec.template.metadata.annotations) && object.spec.template.metadata.annotations.exists(key,
+        key.startsWith('container.apparmor.security.beta.kubernetes.io/')
+        && object.spec.template.metadata.annotations[key] == 'unconfined'))
+      message: data planes run neither as root nor unconfined
 ---
 # Source: postern/templates/admissionpolicy.yaml
 # The operator writes the status and the finalizer of GatewayClasses, and never what they say.

@@ -62,15 +62,15 @@ spec:
         app.kubernetes.io/version: "0.1.0"
         app.kubernetes.io/managed-by: Helm
         helm.sh/chart: postern-0.1.0
+        # Istio's sidecar listens on port 15021, too.
+        sidecar.istio.io/inject: "false"
     spec:
       serviceAccountName: mine
       automountServiceAccountToken: true
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       securityContext:
-        runAsGroup: 65532
         runAsNonRoot: true
-        runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:

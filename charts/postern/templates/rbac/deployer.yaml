@@ -7,7 +7,7 @@ metadata:
   labels: {{- include "postern.labels" . | nindent 4 }}
 rules:
   - apiGroups: [apps]
-    resources: [deployments]
+    resources: [daemonsets, deployments]
     verbs: [create, patch, delete]
   # ConfigMaps hold the CA bundle that data planes trust.
   - apiGroups: [""]

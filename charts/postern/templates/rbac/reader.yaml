@@ -17,8 +17,12 @@ rules:
   {{- end }}
   # The current state of the data planes. Their Services and ConfigMaps are among the kinds above.
   - apiGroups: [apps]
-    resources: [deployments]
+    resources: [daemonsets, deployments]
     verbs: [get, list, watch]
+  # The pods of its DaemonSets, whose nodes are the addresses of their Gateways.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
   - apiGroups: [""]
     resources: [serviceaccounts]
     verbs: [get, list, watch]

@@ -55,6 +55,7 @@ pub use parameters::{
     TopologySpread, TracePropagation, TracingMode, TracingParameters, WhenUnsatisfiable, billionths, crd,
     has_field as has_parameter, is_network, is_safe_for_pods,
 };
+pub use parameters::{DaemonSetParameters, PatchParameters};
 pub use policy::backend_tls::{
     BackendTlsPolicySpec, BackendTlsValidation, SubjectAltName, SubjectAltNameType,
 };

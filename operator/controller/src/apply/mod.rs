@@ -34,6 +34,7 @@ use crate::object::ObjectRef;
 use crate::queue::RETRY_BACKOFF;
 use crate::telemetry::{KindLabel, Telemetry, Write};
 use crate::translate::DesiredState;
+use crate::translate::daemon_sets::POD_KINDS;
 use crate::translate::observe::WorkloadErrors;
 use crate::watch::{ClusterState, MANAGED_KINDS, ManagedKind};
 
@@ -190,7 +191,7 @@ impl Applier {
                 work.settled.insert(key, workload);
                 continue;
             }
-            objects.retain(|it| it.kind != "Deployment" || !rollouts.waiting.contains(&it.key));
+            objects.retain(|it| !POD_KINDS.contains(&it.kind) || !rollouts.waiting.contains(&it.key));
             work.applies.queue.push(owner, apply(objects));
         }
         for (key, service) in &desired.translation.pod_selectors {
@@ -216,6 +217,8 @@ impl Applier {
                     "{kind} `{object}` exists and does not belong to this {}: delete or rename it",
                     owner.0
                 )),
+                // With an error of its own, it takes no turn from the rollouts of others.
+                Err(ApplyError::NoAccount) => found.get(&("ServiceAccount", object.clone())).cloned(),
                 Err(ApplyError::Rejected(why)) => {
                     Some(format!("the API server rejects {kind} `{object}`: {why}"))
                 }
@@ -254,14 +257,22 @@ impl Applier {
         objects: Vec<DesiredObject>,
         leads: &watch::Receiver<bool>,
     ) -> Results {
-        let mut results = Vec::new();
+        let (mut results, mut has_account) = (Vec::new(), false);
         for object in objects {
             let may_write = *leads.borrow();
             if !may_write {
                 break;
             }
+            // Pods would have the rights of whichever ServiceAccount has the name.
+            if POD_KINDS.contains(&object.kind) && !has_account {
+                results.push(((object.kind, object.key), Err(ApplyError::NoAccount)));
+                continue;
+            }
             let applied = timeout(TIMEOUT, self.object(cluster, &object)).await;
             let result = applied.unwrap_or(Err(ApplyError::Transient));
+            if object.kind == "ServiceAccount" {
+                has_account = matches!(result, Ok(Outcome::Applied(_))) || object.exists(cluster);
+            }
             results.push(((object.kind, object.key), result));
         }
         results
@@ -278,7 +289,7 @@ impl Applier {
 
     fn count_contended(&self) {
         let contended = Vec::from_iter(self.records.iter().filter(|(_, record)| record.is_contended()));
-        for ManagedKind { kind, .. } in MANAGED_KINDS {
+        for ManagedKind { kind, .. } in MANAGED_KINDS.into_iter().filter(|it| it.kind != "Pod") {
             let records = contended.iter().filter(|((of, _), _)| *of == kind);
             let count = i64::try_from(records.count()).unwrap_or(i64::MAX);
             self.telemetry.contended.get_or_create(&KindLabel { kind }).set(count);

@@ -35,6 +35,11 @@ impl DesiredObject {
         present.owner_references.iter().flatten().any(|owner| *uid == owner.uid.as_str())
     }
 
+    /// Returns whether the watch shows the object with the same owner.
+    pub(super) fn exists(&self, cluster: &ClusterState) -> bool {
+        cluster.managed.get(&(self.kind, self.key.clone())).is_some_and(|it| self.has_owner_of(&it.metadata))
+    }
+
     /// Returns whether an apply would repair nothing of a drift.
     fn tolerates(&self, drifted: &[Drift], last: Option<&ApplyRecord>) -> bool {
         drifted.is_empty() || last.is_some_and(|record| record.explains(&self.hash, drifted))
@@ -55,6 +60,8 @@ pub enum Outcome {
 pub enum ApplyError {
     /// The object exists and belongs to somebody else.
     Foreign,
+    /// The object would run pods as a ServiceAccount that is not known to be ours.
+    NoAccount,
     /// The API server rejects the object.
     Rejected(String),
     /// A retry may succeed.
@@ -116,6 +123,9 @@ impl Applier {
         if let Some(uid) = uid {
             value["metadata"]["uid"] = uid.into();
         }
+        if let Some(present) = present.filter(|_| desired.kind == "DaemonSet") {
+            rollout::mark(present, &drifted, &mut value);
+        }
         if let Some(present) = present.filter(|_| desired.kind == "Deployment") {
             let kept = self.keep_replicas(&api, present, &value).await;
             kept.map_err(|error| transient(desired, &error))?;
@@ -162,7 +172,10 @@ pub fn objects(workload: &Workload, ca: Option<&str>) -> Vec<DesiredObject> {
     objects.extend(policy.map(|it| desired_object("NetworkPolicy", "networking.k8s.io/v1", json!(it))));
     // A pod whose ConfigMap is missing when it starts waits long for it.
     if ca.is_some() {
-        objects.push(desired_object("Deployment", "apps/v1", json!(workload.deployment)));
+        objects.push(match &workload.daemon_set {
+            Some(daemon_set) => desired_object("DaemonSet", "apps/v1", json!(daemon_set)),
+            None => desired_object("Deployment", "apps/v1", json!(workload.deployment)),
+        });
     }
     let autoscaler = workload.autoscaler.as_ref();
     objects

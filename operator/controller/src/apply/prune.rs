@@ -12,7 +12,7 @@ use futures::FutureExt;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
-use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
+use postern_translate::workload::{self, CONTROLLER_ANNOTATION, Workload};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
@@ -21,6 +21,7 @@ use super::{Applier, TIMEOUT, delete_params};
 use crate::object::{ObjectRef, gateway_api_owner};
 use crate::queue::RETRY_BACKOFF;
 use crate::translate::DesiredState;
+use crate::translate::daemon_sets::{POD_KINDS, has_ready_pod};
 
 /// The deletions that are under way, and those that have failed.
 #[derive(Default)]
@@ -162,7 +163,9 @@ impl Applier {
             return Verdict::OwnerMissing(owner);
         };
         let is_needed = match desired.translation.plans.get(&gateway) {
-            Some(plan) => plan.workload.as_ref().is_none_or(|workload| workload.has(kind, &key.name)),
+            Some(plan) => plan.workload.as_ref().is_none_or(|workload| {
+                workload.has(kind, &key.name) || awaits_successor(desired, workload, kind, key)
+            }),
             None => !self.is_anothers(desired, &object.spec.gateway_class_name),
         };
         if is_needed { Verdict::Keep } else { Verdict::Prune }
@@ -209,6 +212,15 @@ impl Applier {
         }
         true
     }
+}
+
+/// Returns whether an object is a Deployment that a DaemonSet replaces, or the reverse, while the new one has no ready pod.
+fn awaits_successor(desired: &DesiredState, workload: &Workload, kind: &str, key: &ObjectKey) -> bool {
+    let (new_kind, new) = workload.pods();
+    let successor = || desired.cluster.managed.get(&(new_kind, key.clone()));
+    POD_KINDS.contains(&kind)
+        && new.name.as_ref() == Some(&key.name)
+        && !successor().is_some_and(|it| has_ready_pod(it))
 }
 
 /// Judges the Service that finds the pods of an XBackend.

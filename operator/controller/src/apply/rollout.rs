@@ -50,8 +50,8 @@ impl Queue {
         let rejected: BTreeSet<&ObjectRef> = errors.values().flat_map(BTreeMap::keys).collect();
         let (mut under_way, mut failed, mut due, mut paused) = (0, None, Vec::new(), Vec::new());
         for workload in desired.translation.plans.values().filter_map(|plan| plan.workload.as_ref()) {
-            let wanted = &workload.deployment.metadata;
-            let name = ("Deployment", key(wanted));
+            let (kind, wanted) = workload.pods();
+            let name = (kind, key(wanted));
             // One that is created replaces no pods, and one that cannot be applied must not keep others waiting.
             let present = desired.cluster.managed.get(&name).filter(|_| !rejected.contains(&name));
             let Some(present) = present else { continue };
@@ -87,6 +87,15 @@ impl Progress {
         let status = &deployment.data["status"];
         if status["observedGeneration"].as_i64() < deployment.metadata.generation {
             return Self::UnderWay;
+        }
+        // Only a DaemonSet has this field.
+        if let Some(nodes) = status["desiredNumberScheduled"].as_i64() {
+            let has_all = |field: &str| status[field].as_i64().unwrap_or_default() >= nodes;
+            return if has_all("updatedNumberScheduled") && has_all("numberAvailable") {
+                Self::Complete
+            } else {
+                Self::UnderWay
+            };
         }
         let wanted = deployment.data["spec"]["replicas"].as_i64().unwrap_or(1);
         let has_all = |field: &str| status[field].as_i64().unwrap_or_default() == wanted;

@@ -1,6 +1,7 @@
 //! Translates after every change, one translation at a time, off the event loop.
 
 pub mod cpu_share;
+pub mod daemon_sets;
 pub mod guarded;
 pub mod observe;
 

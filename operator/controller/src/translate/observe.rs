@@ -12,6 +12,7 @@ use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{ObservedGateway, RequestedAddresses};
 use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
 
+use super::daemon_sets::{self, OnNodes, POD_KINDS, has_ready_pod};
 use crate::object::ObjectRef;
 use crate::watch::ClusterState;
 
@@ -88,6 +89,7 @@ impl Reports {
         let services = old.services.changes(&new.services).flat_map(|change| change.values());
         let managed =
             before.cluster.managed.changes(&self.cluster.managed).flat_map(|change| change.values());
+        let managed = managed.map(|it| daemon_sets::of_pod(&self.cluster, it).unwrap_or(it));
         keys.extend(services.map(|it| &it.metadata).chain(managed.map(|it| &it.metadata)).flat_map(owners));
         keys.extend(before.acknowledged.changed_keys(&self.acknowledged).cloned());
         keys.extend(before.workload_errors.changed_keys(&self.workload_errors).map(|(_, key)| key.clone()));
@@ -102,13 +104,15 @@ impl Reports {
         acknowledged: Acknowledged,
     ) -> ObservedGateway {
         let name = workload_name(&self.cluster, key, gateway);
-        let deployment = deployment(&self.cluster, &name, gateway);
-        let is_ready = deployment.is_some_and(|deployment| ready_replicas(deployment) > 0);
-        let (addresses, further) = workload::addresses(&self.cluster.objects, &name, gateway);
+        let pod_owners = || pod_owners(&self.cluster, &name, gateway);
+        let is_ready = pod_owners().any(has_ready_pod);
+        let (mut addresses, mut further) = workload::addresses(&self.cluster.objects, &name, gateway);
+        let on_nodes = OnNodes::find(&self.cluster, &name, gateway);
+        on_nodes.iter().for_each(|it| it.replace_addresses(&mut addresses, &mut further));
         let errors = self.workload_errors.get(&(GatewaySpec::KIND, key.clone()));
         let (obstacles, obstacle) = address_obstacles(errors, &workload::other_services(&name, gateway));
         ObservedGateway {
-            has_workload: deployment.is_some_and(|deployment| is_made_by(controller, deployment)),
+            has_workload: pod_owners().any(|it| is_made_by(controller, it)),
             addresses,
             requested: Some(RequestedAddresses { further, obstacles }),
             acknowledged_generation: acknowledged.generation.filter(|_| is_ready),
@@ -116,7 +120,7 @@ impl Reports {
             failed_listeners: acknowledged.failed_listeners,
             refused_listeners: acknowledged.refused_listeners,
             refused_routes: acknowledged.refused_routes,
-            obstacle,
+            obstacle: obstacle.or_else(|| on_nodes?.problem()),
         }
     }
 }
@@ -175,23 +179,25 @@ pub fn workload_name(cluster: &ClusterState, key: &ObjectKey, gateway: &Gateway)
     let class = gateway.spec.gateway_class_name.as_str();
     let name = ObjectKey::new(key.namespace.as_str(), workload::name(&key.name, class));
     let has_class = cluster.objects.gateway_classes.contains_key(&ObjectKey::new("", class));
-    if has_class || deployment(cluster, &name, gateway).is_some() {
+    if has_class || pod_owners(cluster, &name, gateway).next().is_some() {
         return name;
     }
-    let deployments = cluster.managed.range(("Deployment", ObjectKey::new(key.namespace.as_str(), ""))..);
-    let mut deployments =
-        deployments.take_while(|((kind, it), _)| *kind == "Deployment" && it.namespace == key.namespace);
-    let last = deployments.find(|(_, deployment)| workload::is_of(&deployment.metadata, gateway));
+    let mut all = POD_KINDS.into_iter().flat_map(|of| {
+        let all = cluster.managed.range((of, ObjectKey::new(key.namespace.as_str(), ""))..);
+        all.take_while(move |((kind, it), _)| *kind == of && it.namespace == key.namespace)
+    });
+    let last = all.find(|(_, object)| workload::is_of(&object.metadata, gateway));
     last.map_or(name, |((_, last), _)| last.clone())
 }
 
-fn deployment<'a>(
+/// Returns the Deployment or the DaemonSet of a Gateway; both while one replaces the other.
+fn pod_owners<'a>(
     cluster: &'a ClusterState,
-    name: &ObjectKey,
-    gateway: &Gateway,
-) -> Option<&'a DynamicObject> {
-    let deployment = cluster.managed.get(&("Deployment", name.clone()))?;
-    workload::is_of(&deployment.metadata, gateway).then_some(deployment)
+    name: &'a ObjectKey,
+    gateway: &'a Gateway,
+) -> impl Iterator<Item = &'a DynamicObject> {
+    let all = POD_KINDS.into_iter().filter_map(|kind| cluster.managed.get(&(kind, name.clone())));
+    all.map(|it| &**it).filter(|it| workload::is_of(&it.metadata, gateway))
 }
 
 fn is_made_by(controller: &str, object: &DynamicObject) -> bool {
@@ -199,8 +205,4 @@ fn is_made_by(controller: &str, object: &DynamicObject) -> bool {
     annotations
         .and_then(|annotations| annotations.get(CONTROLLER_ANNOTATION))
         .is_some_and(|it| it == controller)
-}
-
-fn ready_replicas(deployment: &DynamicObject) -> u64 {
-    deployment.data["status"]["readyReplicas"].as_u64().unwrap_or_default()
 }

@@ -47,8 +47,9 @@ pub struct ManagedKind {
     pub is_optional: bool,
 }
 
-/// The kinds that workloads consist of; only objects with our label are watched.
-pub const MANAGED_KINDS: [ManagedKind; 7] = [
+/// The kinds that workloads consist of; only objects with our label are watched. Of Pods, only those of DaemonSets are watched, and
+/// none is written.
+pub const MANAGED_KINDS: [ManagedKind; 9] = [
     ManagedKind { group: "apps", version: "v1", kind: "Deployment", is_optional: false },
     ManagedKind { group: "", version: "v1", kind: "ConfigMap", is_optional: false },
     ManagedKind { group: "", version: "v1", kind: "Service", is_optional: false },
@@ -56,6 +57,8 @@ pub const MANAGED_KINDS: [ManagedKind; 7] = [
     ManagedKind { group: "autoscaling", version: "v2", kind: "HorizontalPodAutoscaler", is_optional: true },
     ManagedKind { group: "policy", version: "v1", kind: "PodDisruptionBudget", is_optional: true },
     ManagedKind { group: "networking.k8s.io", version: "v1", kind: "NetworkPolicy", is_optional: true },
+    ManagedKind { group: "apps", version: "v1", kind: "DaemonSet", is_optional: true },
+    ManagedKind { group: "", version: "v1", kind: "Pod", is_optional: true },
 ];
 
 /// A kind, watched either as an input of translation or as a part of workloads.

@@ -218,7 +218,9 @@ fn backoff(failures: u32) -> Duration {
 fn config(target: WatchTarget) -> watcher::Config {
     let config = watcher::Config::default().timeout(WATCH_SECONDS);
     if target.managed {
-        return config.labels(&format!("{}={}", MANAGED_BY.0, MANAGED_BY.1));
+        // Kubernetes gives this label to the pods of DaemonSets, and not to those of Deployments.
+        let of_daemon_sets = if target.kind == "Pod" { ",controller-revision-hash" } else { "" };
+        return config.labels(&format!("{}={}{of_daemon_sets}", MANAGED_BY.0, MANAGED_BY.1));
     }
     match target.kind {
         "Secret" => config.fields(EXCLUDED_SECRETS).page_size(MAX_PAGE),

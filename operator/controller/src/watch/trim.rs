@@ -27,6 +27,11 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
         metadata.managed_fields = written.map(status_writers);
     }
     match (target.managed, target.kind) {
+        (true, "Pod") => {
+            keep(data, &["status"]);
+            data.get_mut("status").into_iter().for_each(|it| keep(it, &["conditions", "hostIP", "hostIPs"]));
+            (metadata.annotations, metadata.labels) = (None, None);
+        }
         // Anybody may set our label. Without such an owner the object is not ours, and nothing else of it matters.
         (true, _) if gateway_api_owner(metadata).is_none() => {
             *data = Value::Object(Map::new());

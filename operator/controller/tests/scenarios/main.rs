@@ -12,6 +12,7 @@ mod ingresses;
 mod memory;
 mod outages;
 mod parameters;
+mod pods;
 mod policies;
 mod refused;
 mod rollouts;

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use k8s_openapi::api::apps::v1::Deployment;
+use k8s_openapi::api::apps::v1::{DaemonSet, Deployment};
+use k8s_openapi::api::core::v1::PodTemplateSpec;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use kube::Client;
 use kube::api::{Api, ListParams};
-use kube::{Client, ResourceExt};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind};
 use postern_translate::kinds::key;
@@ -25,8 +27,9 @@ pub async fn checks(client: &Client, input: &Input) -> Vec<Check> {
             (Ok(operators), Ok(data_planes)) => (operators, data_planes),
             (Err(why), _) | (_, Err(why)) => return vec![api, Check::skipped("operator", why)],
         };
+    let daemon_sets = daemon_sets(client).await;
     let rights = rights::check(client, &operators, input).await;
-    vec![api, operator(&operators), rights, pods(&data_planes, &operators)]
+    vec![api, operator(&operators), rights, pods(&data_planes, &daemon_sets, &operators)]
 }
 
 /// Says why something could not be looked at.
@@ -70,10 +73,11 @@ pub async fn deployments(client: &Client, component: &str) -> Result<Vec<Deploym
 }
 
 fn operator(operators: &[Deployment]) -> Check {
-    let seen = operators.iter().map(|it| format!("{} with image {}", key(&it.metadata), image(it)));
+    let seen =
+        operators.iter().map(|it| format!("{} with image {}", key(&it.metadata), Pods::from(it).image));
     let mut problems = Vec::from_iter(operators.iter().filter_map(|operator| {
         let ObjectKey { namespace, name } = key(&operator.metadata);
-        unready(operator, &format!("see `kubectl logs --namespace {namespace} deployment/{name}`"))
+        Pods::from(operator).unready(&format!("see `kubectl logs --namespace {namespace} deployment/{name}`"))
     }));
     if operators.is_empty() {
         let message = "has no operator of Postern, so nobody follows its Gateways: install the chart";
@@ -82,38 +86,85 @@ fn operator(operators: &[Deployment]) -> Check {
     Check::new("operator", Vec::from_iter(seen).join(", "), problems)
 }
 
+/// Lists the DaemonSets of data planes. Most clusters have none, so the other checks do not depend on the right to list them.
+async fn daemon_sets(client: &Client) -> Vec<DaemonSet> {
+    let labels = ListParams::default()
+        .labels("app.kubernetes.io/part-of=postern,app.kubernetes.io/component=data-plane");
+    Api::<DaemonSet>::all(client.clone()).list(&labels).await.map(|found| found.items).unwrap_or_default()
+}
+
 /// Checks that the data planes are ready, and of the operator's version.
-fn pods(data_planes: &[Deployment], operators: &[Deployment]) -> Check {
+fn pods(deployments: &[Deployment], daemon_sets: &[DaemonSet], operators: &[Deployment]) -> Check {
+    let data_planes =
+        Vec::from_iter(deployments.iter().map(Pods::from).chain(daemon_sets.iter().map(Pods::from)));
     let mut problems = Vec::new();
-    for data_plane in data_planes {
-        let deployment = key(&data_plane.metadata);
-        let namespace = &deployment.namespace;
-        let gateway = data_plane.labels().get(GATEWAY_LABEL).map_or("", String::as_str);
+    for data_plane in &data_planes {
+        let Pods { metadata, image, .. } = data_plane;
+        let namespace = key(metadata).namespace;
+        let gateway =
+            metadata.labels.as_ref().and_then(|it| it.get(GATEWAY_LABEL)).map_or("", String::as_str);
         let describe = format!(
             "see `kubectl describe pods --namespace {namespace} --selector {GATEWAY_LABEL}={gateway}`"
         );
-        problems.extend(unready(data_plane, &describe));
-        if !operators.is_empty() && !operators.iter().any(|operator| image(operator) == image(data_plane)) {
-            let message = format!(
-                "has the image {}, which is not the operator's: releases reach a few Gateways at a time, and none after one that fails",
-                image(data_plane)
-            );
-            problems.push(Problem::new(format!("Deployment {deployment}"), message));
+        problems.extend(data_plane.unready(&describe));
+        if !operators.is_empty() && !operators.iter().any(|operator| Pods::from(operator).image == *image) {
+            problems.push(data_plane.problem(format!(
+                "has the image {image}, which is not the operator's: releases reach a few Gateways at a time, and none after one that fails"
+            )));
         }
     }
     Check::new("data planes", format!("{} in the cluster", data_planes.len()), problems)
 }
 
-/// Returns a problem if not all replicas are ready.
-fn unready(deployment: &Deployment, advice: &str) -> Option<Problem> {
-    let wanted = deployment.spec.as_ref().and_then(|spec| spec.replicas).unwrap_or(1);
-    let ready = deployment.status.as_ref().and_then(|status| status.ready_replicas).unwrap_or_default();
-    let message = format!("{ready} of {wanted} replicas are ready: {advice}");
-    (ready < wanted).then(|| Problem::new(format!("Deployment {}", key(&deployment.metadata)), message))
+/// What Deployments and DaemonSets have in common.
+struct Pods<'a> {
+    kind: &'static str,
+    metadata: &'a ObjectMeta,
+    image: &'a str,
+    ready: i32,
+    wanted: i32,
 }
 
-fn image(deployment: &Deployment) -> &str {
-    let pod = deployment.spec.as_ref().and_then(|spec| spec.template.spec.as_ref());
-    let image = pod.and_then(|pod| pod.containers.first()?.image.as_deref());
-    image.unwrap_or_default()
+impl Pods<'_> {
+    /// Returns a problem if not all replicas are ready.
+    fn unready(&self, advice: &str) -> Option<Problem> {
+        let Self { ready, wanted, .. } = self;
+        (ready < wanted).then(|| self.problem(format!("{ready} of {wanted} replicas are ready: {advice}")))
+    }
+
+    fn problem(&self, message: String) -> Problem {
+        Problem::new(format!("{} {}", self.kind, key(self.metadata)), message)
+    }
+}
+
+impl<'a> From<&'a Deployment> for Pods<'a> {
+    fn from(Deployment { metadata, spec, status }: &'a Deployment) -> Self {
+        let wanted = spec.as_ref().and_then(|it| it.replicas).unwrap_or(1);
+        let ready = status.as_ref().and_then(|it| it.ready_replicas).unwrap_or_default();
+        Self {
+            kind: "Deployment",
+            metadata,
+            image: spec.as_ref().map_or("", |it| image(&it.template)),
+            ready,
+            wanted,
+        }
+    }
+}
+
+impl<'a> From<&'a DaemonSet> for Pods<'a> {
+    fn from(DaemonSet { metadata, spec, status }: &'a DaemonSet) -> Self {
+        let (ready, wanted) =
+            status.as_ref().map_or((0, 0), |it| (it.number_ready, it.desired_number_scheduled));
+        Self {
+            kind: "DaemonSet",
+            metadata,
+            image: spec.as_ref().map_or("", |it| image(&it.template)),
+            ready,
+            wanted,
+        }
+    }
+}
+
+fn image(template: &PodTemplateSpec) -> &str {
+    template.spec.as_ref().and_then(|pod| pod.containers.first()?.image.as_deref()).unwrap_or_default()
 }

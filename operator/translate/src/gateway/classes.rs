@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use postern_api::types::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, Kind};
+use postern_api::types::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, Kind, ParametersReference};
 use postern_config::ObjectKey;
 
 use crate::inputs::Inputs;
 use crate::notes::Note;
-use crate::parameters;
 use crate::parameters::Found;
 use crate::refusal::{Reason, Refusal};
 use crate::releases;
 use crate::snapshot::{Absence, Channel, Claim};
+use crate::{parameters, workload};
 
 /// The features that we support, as the conformance suite names them, in ascending order. A name is here when its test
 /// passes: that of the suite, or our own where the suite has none.
@@ -117,7 +117,7 @@ pub(crate) fn resolve<'a>(inputs: &Inputs<'a>) -> Classes<'a> {
     for (key, class) in inputs.all::<GatewayClass>() {
         if class.spec.controller_name == inputs.settings.controller_name {
             let reference = class.spec.parameters_ref.as_ref();
-            let refusal = reference.and_then(|reference| parameters::of_class(inputs, reference).err());
+            let refusal = reference.and_then(|reference| checked_parameters(inputs, reference).err());
             classes.notes.extend(reference.filter(|_| refusal.is_none()).into_iter().flat_map(|it| {
                 parameters::without_effect(inputs, it.namespace.as_deref().unwrap_or_default(), &it.name)
             }));
@@ -160,11 +160,27 @@ pub(crate) fn parameters<'a>(
     }
     let class = our_class(inputs, gateway);
     let reference = class.and_then(|class| class.parameters_ref.as_ref());
-    let parameters = reference.map(|reference| parameters::of_class(inputs, reference)).transpose();
+    let parameters = reference.map(|reference| checked_parameters(inputs, reference)).transpose();
     parameters.map_err(|refusal| {
         Reason::InvalidParameters
             .because(format!("GatewayClass `{name}` is not accepted: {}", refusal.message))
     })
+}
+
+/// Returns the parameters that a class refers to. Fails if they are invalid, their patches included.
+fn checked_parameters<'a>(
+    inputs: &Inputs<'a>,
+    reference: &ParametersReference,
+) -> Result<Found<'a>, Refusal> {
+    let found = parameters::of_class(inputs, reference)?;
+    if found.spec.get("patches").is_some() {
+        workload::patches::check(inputs.settings, &found.typed()).map_err(|why| {
+            let key = ObjectKey::new(found.namespace.as_str(), reference.name.as_str());
+            Reason::InvalidParameters
+                .because(format!("{} `{key}` has an invalid patch: {why}", parameters::KIND))
+        })?;
+    }
+    Ok(found)
 }
 
 /// Returns whether a Gateway runs without a class. Whoever deletes or renames a GatewayClass does not ask for an outage of all

@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use postern_api::types::{Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Namespace};
+use postern_api::types::{
+    Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Namespace, PosternParametersSpec,
+};
 use postern_config::ObjectKey;
 
 use super::listeners::OurListener;
-use super::{classes, conflicts, listeners, tls_options};
+use super::{classes, conflicts, listeners, ports, tls_options};
 use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::{Changes, Inputs, Memo};
@@ -137,15 +139,17 @@ fn admit(
 }
 
 /// Puts the listeners of a Gateway and those of its ListenerSets beside each other. Data planes get none of them unless the Gateway
-/// `is_served`.
+/// `is_served`. `parameters` are those that its pods run with, if that is known.
 pub(crate) fn merge(
     own: &[Arc<OurListener>],
     sets: &[(&ObjectKey, &ListenerSetResult)],
+    parameters: Option<&PosternParametersSpec>,
     is_served: bool,
     refusal: Option<&Refusal>,
 ) -> (Vec<Arc<OurListener>>, Vec<OurListenerSet>) {
     let objects = std::iter::once(own).chain(sets.iter().map(|(_, set)| set.listeners.as_slice()));
-    let mut settled = conflicts::settle(&objects.collect::<Vec<_>>());
+    let objects = Vec::from_iter(objects.map(|listeners| ports::judge(listeners, parameters)));
+    let mut settled = conflicts::settle(&Vec::from_iter(objects.iter().map(Vec::as_slice)));
     if !is_served {
         settled.iter_mut().flatten().for_each(|listener| *listener = Arc::new(listener.withdrawn()));
     }

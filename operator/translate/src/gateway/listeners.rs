@@ -73,7 +73,6 @@ pub(crate) fn resolve(
         let (hostname, bad_hostname) = split(hostname(spec), None);
         let has_valid_hostname = bad_hostname.is_none();
         let unserved = unsupported::protocol(&spec.protocol)
-            .or_else(|| unsupported::port(inputs.settings, spec.port))
             .or(bad_hostname)
             .or_else(|| inputs.admit(parent.kind, &parent.key, place).err());
         let (kinds, unknown_kinds) = kinds(spec);

@@ -5,12 +5,13 @@ pub(crate) mod clients;
 mod conflicts;
 pub(crate) mod listener_sets;
 pub(crate) mod listeners;
+mod ports;
 mod tls_options;
 mod unsupported;
 
 use std::sync::Arc;
 
-use postern_api::types::{Gateway, GatewaySpec, ParametersReference, ProtocolType};
+use postern_api::types::{Gateway, GatewaySpec, Kind, ParametersReference, ProtocolType};
 use postern_config::{CertificateKey, Config, ObjectKey};
 
 use self::listener_sets::{ListenerSets, OurListenerSet};
@@ -142,6 +143,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     };
     // A Gateway that already runs is left as it is while its parameters are invalid: nobody loses requests by them.
     let keeps_on = invalid.is_some() && inputs.settings.infrastructure.is_some();
+    // Nobody knows then which ports its pods leave to listeners, and its Service gets no new ones.
+    let of_pods = (inputs.settings.infrastructure.is_some() && invalid.is_none()).then_some(&parameters.spec);
     let unsupported = unsupported::gateway(spec);
     let is_served = unsupported.is_none() && (invalid.is_none() || keeps_on);
     let refusal = invalid.or(unsupported);
@@ -162,7 +165,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let sets = context.results::<ListenerSets>();
     let sets = inputs.listener_sets(key).iter().filter_map(|set| Some((*set, sets.get(inputs, set)?)));
     let (listeners, listener_sets) =
-        listener_sets::merge(own, &sets.collect::<Vec<_>>(), is_served, refusal.as_ref());
+        listener_sets::merge(own, &sets.collect::<Vec<_>>(), of_pods, is_served, refusal.as_ref());
     let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
     let (no_collector, telemetry_policy) = telemetry::add_to(&mut config, context, key, &parameters);
     let unresolved =
@@ -170,8 +173,19 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let infrastructure = inputs.settings.infrastructure.as_ref().filter(|_| refusal.is_none());
     let workload = infrastructure.map(|given| {
         let class = class.ok().flatten().map(|found| found.spec);
-        Arc::new(workload::of(inputs.settings, given, object, class, &parameters.spec, &config))
+        let workload = workload::of(inputs.settings, given, object, class, &parameters.spec, &config);
+        workload::patches::apply(workload, parameters.spec.patches.as_ref()).map(Arc::new)
     });
+    let (workload, refusal) = match workload.transpose() {
+        Ok(workload) => (workload, refusal),
+        Err(why) => {
+            let message = format!("the parameters of the GatewayClass do not fit this Gateway: {why}");
+            (None, Some(Reason::InvalidParameters.because(message)))
+        }
+    };
+    let conflict =
+        workload.as_ref().and_then(|it| workload::sidecar_conflict(&it.deployment, &parameters.spec));
+    notes.extend(conflict.map(|message| Note { kind: GatewaySpec::KIND, object: key.clone(), message }));
     let (variables, ignored) = parameters::without_cluster::variables(inputs, key, &parameters.spec);
     notes.extend(ignored.into_iter().filter(|_| refusal.is_none()));
     Some(OurGateway {
@@ -218,7 +232,16 @@ fn parameters(
     let own = reference(gateway)
         .map(|reference| parameters::of_gateway(inputs, &key.namespace, reference))
         .transpose()?;
-    parameters::merged(class, own)
+    let merged = parameters::merged(class, own)?;
+    let namespaces = merged.spec.daemon_set.as_ref().and_then(|it| it.namespaces.as_ref());
+    if namespaces.is_some_and(|all| !all.contains(&key.namespace)) {
+        return Err(Reason::InvalidParameters.because(format!(
+            "the GatewayClass gives ports of nodes only to the namespaces in its `daemonSet.namespaces`: add `{}` there, \
+             or use another class",
+            key.namespace
+        )));
+    }
+    Ok(merged)
 }
 
 fn reference(gateway: &GatewaySpec) -> Option<&ParametersReference> {

@@ -8,8 +8,6 @@ use postern_config::ObjectKey;
 
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, one_of};
-use crate::snapshot::Settings;
-use crate::workload::ADMIN_PORT;
 use crate::workload::addresses::{HOSTNAME, IP_ADDRESS};
 
 /// Refuses a protocol that carries no kind of route that we read.
@@ -18,14 +16,6 @@ pub(crate) fn protocol(protocol: &ProtocolType) -> Option<Refusal> {
         let served = one_of(served_protocols());
         let message = format!("the protocol `{protocol}` is not supported: use {served}");
         Reason::UnsupportedProtocol.because(message)
-    })
-}
-
-/// Refuses the port on which data planes in a cluster report readiness and metrics: no Service of a Gateway must lead there.
-pub(crate) fn port(settings: &Settings, port: u16) -> Option<Refusal> {
-    (settings.infrastructure.is_some() && port == ADMIN_PORT).then(|| {
-        let message = format!("data planes report their metrics on port {port}: use another port");
-        Reason::PortUnavailable.because(message)
     })
 }
 

@@ -11,6 +11,7 @@ use super::KIND;
 /// Checks the values of one object. Fails with the field and what to write there.
 pub(super) fn check(parameters: &DataPlaneParameters) -> Result<(), String> {
     in_range("streamsPerConnection", parameters.streams_per_connection, STREAMS_PER_CONNECTION)?;
+    in_range("adminPort", parameters.admin_port, 1..=u16::MAX.into())?;
     in_range("maxHeadBytes", parameters.max_head_bytes, HEAD_BYTES)?;
     if let Some(address) = &parameters.client_address {
         in_range("clientAddress.hops", address.hops, 1..=u8::MAX.into())?;

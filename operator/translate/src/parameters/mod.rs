@@ -36,8 +36,15 @@ const ATOMIC: [&str; 3] = ["clientAddress", "provider", "samplingRate"];
 /// Parameters that are well-formed.
 #[derive(Clone, Debug)]
 pub(crate) struct Found<'a> {
-    namespace: String,
+    pub(crate) namespace: String,
     pub(crate) spec: &'a Value,
+}
+
+impl Found<'_> {
+    /// Returns the spec by itself, without those that it would be merged with.
+    pub(crate) fn typed(&self) -> PosternParametersSpec {
+        PosternParametersSpec::deserialize(self.spec).unwrap_or_default()
+    }
 }
 
 /// The parameters of a Gateway: its own, merged over those of its class.
@@ -79,14 +86,22 @@ pub(crate) fn of_class<'a>(
     find(inputs, namespace, &reference.name)
 }
 
-/// Returns the parameters that a Gateway of a namespace refers to.
+/// Returns the parameters that a Gateway of a namespace refers to. Fails if they set a field that is for classes only.
 pub(crate) fn of_gateway<'a>(
     inputs: &Inputs<'a>,
     namespace: &str,
     reference: &ParametersReference,
 ) -> Result<Found<'a>, Refusal> {
     ours(reference)?;
-    find(inputs, namespace, &reference.name)
+    let found = find(inputs, namespace, &reference.name)?;
+    match locked::class_only(found.spec) {
+        Some(field) => Err(refuse(format!(
+            "{KIND} `{namespace}/{}` sets `spec.{field}`, which only the parameters of a GatewayClass may set: remove it, \
+             or use a class that has it",
+            reference.name
+        ))),
+        None => Ok(found),
+    }
 }
 
 /// Merges the parameters of a class and of a Gateway: what the Gateway's do not say is the class's. Of a number of pods and what
@@ -238,7 +253,7 @@ fn affinity(given: &Map<String, Value>) -> Result<(), String> {
 }
 
 /// Returns the first place of `given` that `known` does not have.
-fn lost(given: &Value, known: &Value, path: String) -> Option<String> {
+pub(crate) fn lost(given: &Value, known: &Value, path: String) -> Option<String> {
     match (given, known) {
         (Value::Object(given), Value::Object(known)) => {
             given.iter().filter(|(_, value)| !value.is_null()).find_map(|(field, value)| {

@@ -2,7 +2,9 @@
 
 mod address_services;
 pub(crate) mod addresses;
+mod daemon_set;
 mod network_policy;
+pub(crate) mod patches;
 mod pod;
 mod pod_selector;
 mod scaling;
@@ -11,13 +13,13 @@ mod service;
 use std::collections::BTreeMap;
 
 pub use address_services::{addresses, other_services};
-use k8s_openapi::api::apps::v1::Deployment;
+use k8s_openapi::api::apps::v1::{DaemonSet, Deployment};
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use k8s_openapi::api::core::v1::{ConfigMap, Service, ServiceAccount};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
-pub(crate) use pod::ADMIN_PORT;
+pub(crate) use pod::{admin_port, sidecar_conflict};
 pub(crate) use pod_selector::pod_selector;
 pub use pod_selector::{add_pod_selectors, pod_selector_name};
 use postern_api::types::{
@@ -53,8 +55,10 @@ pub struct Workload {
     pub service_account: ServiceAccount,
     /// The certificates to trust the operator by, without the data, which only the operator knows.
     pub ca: ConfigMap,
-    /// The data planes.
+    /// The data planes, unless there is a `daemon_set`. Then it is only what that was derived from, and is not applied.
     pub deployment: Deployment,
+    /// The data planes of a class that asks for one on each node.
+    pub daemon_set: Option<DaemonSet>,
     /// What sets the number of their pods, if parameters ask for it.
     pub autoscaler: Option<HorizontalPodAutoscaler>,
     /// What keeps their pods from being evicted all at once, if parameters ask for it.
@@ -68,10 +72,18 @@ pub struct Workload {
 }
 
 impl Workload {
+    /// Returns the kind and the metadata of the object that runs its pods.
+    pub fn pods(&self) -> (&'static str, &ObjectMeta) {
+        self.daemon_set
+            .as_ref()
+            .map_or(("Deployment", &self.deployment.metadata), |it| ("DaemonSet", &it.metadata))
+    }
+
     /// Returns whether an object of this kind and name belongs to it.
     pub fn has(&self, kind: &str, name: &str) -> bool {
         let is_own = self.deployment.metadata.name.as_deref() == Some(name);
         match kind {
+            "DaemonSet" | "Deployment" => is_own && kind == self.pods().0,
             "HorizontalPodAutoscaler" => is_own && self.autoscaler.is_some(),
             "PodDisruptionBudget" => is_own && self.disruption_budget.is_some(),
             "NetworkPolicy" => is_own && self.network_policy.is_some(),
@@ -98,8 +110,12 @@ pub(crate) fn of(
     };
     let name = metadata.name.as_deref().unwrap_or_default();
     let of_service = parameters.service.clone().unwrap_or_default();
-    let kind = of_service.kind.map_or(infrastructure.service_type, service::service_type);
-    let Services { kind, balanced, others } = Services::new(name, kind, &gateway.spec.addresses);
+    let on_nodes = parameters.daemon_set.is_some();
+    // Host ports take the place of a load balancer.
+    let default = if on_nodes { ServiceType::ClusterIp } else { infrastructure.service_type };
+    let kind = of_service.kind.map_or(default, service::service_type);
+    let requests = daemon_set::requests_to_services(&gateway.spec.addresses, on_nodes, kind);
+    let Services { kind, balanced, others } = Services::new(name, kind, &requests);
     let other = |(other, address): (String, Option<String>)| {
         let metadata = ObjectMeta { name: Some(other.clone()), ..own("address") };
         let (kind, parameters) = (ServiceType::ClusterIp, ServiceParameters::default());
@@ -108,10 +124,11 @@ pub(crate) fn of(
     let metrics_from = infrastructure.metrics_from.as_ref();
     let PosternParametersSpec { autoscaling, disruption, .. } = parameters;
     let (autoscaling, disruption) = (autoscaling.as_ref(), disruption.as_ref());
+    let admin_port = admin_port(parameters);
     let mut deployment = pod::deployment(infrastructure, parameters, own("data-plane"));
     let annotations = deployment.metadata.annotations.get_or_insert_default();
     annotations.insert(REVISION_ANNOTATION.into(), revision(infrastructure, class));
-    Workload {
+    let workload = Workload {
         service_account: ServiceAccount {
             metadata: own("identity"),
             automount_service_account_token: Some(false),
@@ -119,12 +136,14 @@ pub(crate) fn of(
         },
         ca: ConfigMap { metadata: own("trust"), ..ConfigMap::default() },
         deployment,
+        daemon_set: None,
         autoscaler: autoscaling.map(|it| scaling::autoscaler(it, own("scaling"))),
         disruption_budget: disruption.map(|it| scaling::disruption_budget(it, own("disruption"))),
-        network_policy: metrics_from.map(|it| network_policy::network_policy(it, own("network"))),
+        network_policy: metrics_from.map(|it| network_policy::network_policy(it, admin_port, own("network"))),
         service: service::service(name, kind, balanced.as_deref(), &of_service, config, own("address")),
         other_services: others.into_iter().map(other).collect(),
-    }
+    };
+    if on_nodes { daemon_set::on_nodes(workload, &gateway.spec.addresses, config) } else { workload }
 }
 
 /// The name of all objects that run a Gateway: `<gateway>-<class>`, as far as it is a name that a Service can have.
@@ -154,6 +173,11 @@ fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
         && fields.is_empty()
     {
         of_pods.remove("dataPlane");
+    }
+    if let Some(patch) =
+        of_pods.remove("patches").and_then(|mut it| it.get_mut("deployment").map(Value::take))
+    {
+        of_pods.insert("patches", patch);
     }
     let all = json!([image, image_pull_policy, image_pull_secrets, channel, of_pods]);
     format!("{:016x}", hash(&all.to_string()))
@@ -250,13 +274,14 @@ const RESERVED: [&str; 5] = [
 pub(crate) fn reserved_key(infrastructure: &GatewayInfrastructure) -> Option<(&'static str, &str)> {
     let labels = infrastructure.labels.keys().map(|key| ("labels", key.as_str()));
     let annotations = infrastructure.annotations.keys().map(|key| ("annotations", key.as_str()));
-    let is_reserved = |key: &str| {
-        RESERVED.iter().any(|reserved| match reserved.ends_with('/') {
-            true => key.starts_with(reserved),
-            false => key == *reserved,
-        })
-    };
     labels.chain(annotations).find(|(_, key)| is_reserved(key))
+}
+
+fn is_reserved(key: &str) -> bool {
+    RESERVED.iter().any(|reserved| match reserved.ends_with('/') {
+        true => key.starts_with(reserved),
+        false => key == *reserved,
+    })
 }
 
 fn typed<T: DeserializeOwned>(value: Value) -> T {
@@ -288,6 +313,9 @@ mod tests {
         assert_eq!(revision("a:1", scaled), before);
         let traced = json!({ "pod": { "labels": { "tier": "edge" } }, "telemetry": { "tracing": {} } });
         assert_eq!(revision("a:1", traced), before);
+        let patched = |patches: Value| revision("a:1", json!({ "patches": patches }));
+        assert_eq!(patched(json!({ "service": { "spec": {} } })), revision("a:1", json!({})));
+        assert_ne!(patched(json!({ "deployment": { "spec": {} } })), revision("a:1", json!({})));
         let of_data_plane = |fields: Value| revision("a:1", json!({ "dataPlane": fields }));
         assert_eq!(of_data_plane(json!({ "logLevel": "Debug" })), revision("a:1", json!({})));
         assert_eq!(

@@ -13,14 +13,38 @@ use super::{AUDIENCE, CA_KEY, laid_under, selector, typed};
 use crate::parameters::variables::{self, Variables};
 use crate::snapshot::Infrastructure;
 
-/// The port for readiness and metrics of a data plane.
-pub const ADMIN_PORT: u16 = 15_021;
+/// The port for readiness and metrics of a data plane, unless parameters say otherwise.
+const ADMIN_PORT: u16 = 15_021;
+/// The label, or formerly the annotation, that turns Istio's sidecar on or off for a pod.
+const ISTIO_INJECTION: &str = "sidecar.istio.io/inject";
 /// How long a pod serves on after it is told to end, so that nobody sends new connections to it, in seconds.
 const LEAVE: i32 = 3;
 /// How long connections may take to end after that, unless parameters say otherwise, in seconds.
 const DRAIN: i32 = 10;
 /// How much longer a pod may take, in seconds. A namespace that is deleted waits for all of it.
 const SPARE: i32 = 2;
+
+/// Returns the port for readiness and metrics of the data planes.
+pub(crate) fn admin_port(parameters: &PosternParametersSpec) -> u16 {
+    let chosen = parameters.data_plane.as_ref().and_then(|it| it.admin_port);
+    chosen.and_then(|port| port.try_into().ok()).unwrap_or(ADMIN_PORT)
+}
+
+/// Returns a warning if the pods ask for Istio's sidecar, and have their admin port among the ports of that sidecar.
+pub(crate) fn sidecar_conflict(
+    deployment: &Deployment,
+    parameters: &PosternParametersSpec,
+) -> Option<String> {
+    let pod = deployment.spec.as_ref()?.template.metadata.as_ref()?;
+    let wanted = pod.labels.iter().chain(&pod.annotations).find_map(|all| all.get(ISTIO_INJECTION))?;
+    let port = admin_port(parameters);
+    (wanted == "true" && (15_000..=15_090).contains(&port)).then(|| {
+        format!(
+            "its pods ask for Istio's sidecar, which needs port {port} for itself: set `dataPlane.adminPort` to a port \
+             outside of 15000 to 15090"
+        )
+    })
+}
 
 pub(super) fn deployment(
     infrastructure: &Infrastructure,
@@ -32,12 +56,17 @@ pub(super) fn deployment(
     let of_pod = parameters.pod.as_ref().unwrap_or(&own);
     let mut annotations = laid_under(&of_pod.annotations, metadata.annotations.as_ref());
     annotations.retain(|key, _| is_safe_for_pods(key));
+    let mut labels = laid_under(&of_pod.labels, metadata.labels.as_ref());
+    // Istio's sidecar listens on the default admin port, too. The label would win over the annotation.
+    if !annotations.contains_key(ISTIO_INJECTION) {
+        labels.entry(ISTIO_INJECTION.into()).or_insert_with(|| "false".into());
+    }
     let mut spec = json!({
         "selector": { "matchLabels": selector(&name) },
         "strategy": { "type": "RollingUpdate", "rollingUpdate": { "maxSurge": 1, "maxUnavailable": 0 } },
         "template": {
             "metadata": {
-                "labels": laid_under(&of_pod.labels, metadata.labels.as_ref()),
+                "labels": labels,
                 "annotations": annotations,
             },
             "spec": pod(infrastructure, parameters, of_pod, &name),
@@ -62,11 +91,10 @@ fn pod(
         "automountServiceAccountToken": false,
         "enableServiceLinks": false,
         "terminationGracePeriodSeconds": drain.saturating_add(LEAVE + SPARE),
+        // No user or group: OpenShift admits only those that it assigns, and elsewhere the image's apply. Without `fsGroup`,
+        // kubelet makes the token and the CA readable, and the state folder writable, for any user of the pod.
         "securityContext": {
             "runAsNonRoot": true,
-            "runAsUser": 65_532,
-            "runAsGroup": 65_532,
-            "fsGroup": 65_532,
             "seccompProfile": { "type": "RuntimeDefault" },
             // Listeners open their own ports, 80 and 443 among them.
             "sysctls": [{ "name": "net.ipv4.ip_unprivileged_port_start", "value": "0" }],
@@ -135,7 +163,7 @@ fn container(
         "command": ["/postern-dataplane"],
         "env": environment(infrastructure, parameters),
         // Ports of listeners are not named here: that would restart pods when they change.
-        "ports": [{ "name": "admin", "containerPort": ADMIN_PORT, "protocol": "TCP" }],
+        "ports": [{ "name": "admin", "containerPort": admin_port(parameters), "protocol": "TCP" }],
         // No startupProbe: kubelet asks as soon as the container runs, and the data plane answers as soon as it has its
         // configuration. One that waits long for the operator must wait, and not be started anew.
         "readinessProbe": {
@@ -172,7 +200,9 @@ fn environment(infrastructure: &Infrastructure, parameters: &PosternParametersSp
     // Another order would replace all pods.
     let (workers, others): (Variables, Variables) = chosen.partition(|(name, _)| *name == variables::WORKERS);
     let all = own.into_iter().chain(workers).chain([("POSTERN_LEAVE", LEAVE.to_string())]).chain(others);
-    all.filter(|(_, value)| !value.is_empty())
+    let admin = Some(admin_port(parameters)).filter(|port| *port != ADMIN_PORT);
+    all.chain(admin.map(|port| ("POSTERN_ADMIN", format!("[::]:{port}"))))
+        .filter(|(_, value)| !value.is_empty())
         .map(|(name, value)| json!({ "name": name, "value": value }))
         .collect()
 }

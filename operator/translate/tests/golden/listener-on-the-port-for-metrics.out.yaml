@@ -24,7 +24,7 @@ gateways:
       metrics:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/PortUnavailable: Data planes report their metrics on port 15021: use another port"
+          Accepted: "False/PortUnavailable: Data planes report their metrics on port 15021: use another port, or change `dataPlane.adminPort` in the parameters"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -98,6 +98,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: web
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -148,10 +149,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:

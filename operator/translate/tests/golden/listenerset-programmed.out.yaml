@@ -185,6 +185,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: new
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -235,10 +236,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:
@@ -401,6 +399,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: web
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -451,10 +450,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:

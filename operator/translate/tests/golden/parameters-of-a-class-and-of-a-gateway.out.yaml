@@ -125,6 +125,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: plain
+              sidecar.istio.io/inject: "false"
               team: shop
               tier: edge
           spec:
@@ -191,10 +192,7 @@ workloads:
               kubernetes.io/os: linux
             priorityClassName: edge
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:
@@ -373,6 +371,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: special
+              sidecar.istio.io/inject: "false"
               team: platform
               tier: inner
           spec:
@@ -445,10 +444,7 @@ workloads:
               kubernetes.io/os: linux
             priorityClassName: edge
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:

@@ -136,6 +136,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: fixed
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -186,10 +187,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:
@@ -460,6 +458,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: scaled
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -510,10 +509,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:

@@ -88,6 +88,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: without
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -138,10 +139,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:

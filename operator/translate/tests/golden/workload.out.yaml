@@ -160,6 +160,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: web
+              sidecar.istio.io/inject: "false"
               team: shop
           spec:
             automountServiceAccountToken: false
@@ -211,10 +212,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:
@@ -382,6 +380,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: without.ports
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -432,10 +431,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:

@@ -220,6 +220,7 @@ workloads:
               app.kubernetes.io/part-of: postern
               gateway.networking.k8s.io/gateway-class-name: postern
               gateway.networking.k8s.io/gateway-name: web
+              sidecar.istio.io/inject: "false"
           spec:
             automountServiceAccountToken: false
             containers:
@@ -270,10 +271,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             securityContext:
-              fsGroup: 65532
-              runAsGroup: 65532
               runAsNonRoot: true
-              runAsUser: 65532
               seccompProfile:
                 type: RuntimeDefault
               sysctls:

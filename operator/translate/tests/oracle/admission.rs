@@ -1,16 +1,27 @@
 //! The chart's admission policies let the operator write what it makes, and nothing else.
 
-use postern_translate_support::kube_cel::{AdmissionRequest, VapEvaluator, VapExpression};
+use postern_translate_support::kube_cel::{
+    AdmissionRequest, GroupVersionResource, VapEvaluator, VapExpression,
+};
 use serde_json::{Value, json};
 
+use crate::policy::without_variables;
+
 /// Translations whose workloads have every kind of object.
-const TRANSLATIONS: [&str; 3] =
-    ["gateway-address-services", "parameters-of-scaling", "xbackend-pods-in-a-cluster"];
+const TRANSLATIONS: [&str; 6] = [
+    "gateway-address-services",
+    "parameters-of-scaling",
+    "parameters-of-the-admin-port",
+    "parameters-with-a-daemonset",
+    "parameters-with-patches",
+    "xbackend-pods-in-a-cluster",
+];
 /// The parts of a workload as they are written there, with group and plural of their kinds.
-const PARTS: [(&str, &str, &str); 7] = [
+const PARTS: [(&str, &str, &str); 8] = [
     ("serviceAccount", "", "serviceaccounts"),
     ("ca", "", "configmaps"),
     ("deployment", "apps", "deployments"),
+    ("daemonSet", "apps", "daemonsets"),
     ("service", "", "services"),
     ("autoscaler", "autoscaling", "horizontalpodautoscalers"),
     ("disruptionBudget", "policy", "poddisruptionbudgets"),
@@ -20,8 +31,9 @@ const PARTS: [(&str, &str, &str); 7] = [
 /// The policies as the chart renders them.
 fn policies() -> Vec<Value> {
     let rendered = std::fs::read_to_string("../../charts/postern/tests/default.golden.yaml");
-    let objects: Vec<Value> =
-        serde_saphyr::from_multiple(&rendered.expect("the chart has been rendered")).expect("YAML");
+    let image = concat!("localhost/postern:", env!("CARGO_PKG_VERSION"));
+    let rendered = rendered.expect("the chart has been rendered").replace(image, "example.com/postern:1");
+    let objects: Vec<Value> = serde_saphyr::from_multiple(&rendered).expect("YAML");
     let policies = objects.into_iter().filter(|object| object["kind"] == "ValidatingAdmissionPolicy");
     policies.collect()
 }
@@ -61,6 +73,7 @@ fn denials(
     let request = AdmissionRequest {
         operation: operation.into(),
         username: user.into(),
+        resource: GroupVersionResource { resource: plural.into(), ..GroupVersionResource::default() },
         ..AdmissionRequest::default()
     };
     let mut evaluator = VapEvaluator::builder().request(request);
@@ -71,9 +84,9 @@ fn denials(
         evaluator = evaluator.object(after.clone());
     }
     let evaluator = evaluator.build();
-    let evaluate = |expressions: &Value| {
-        let expressions = expressions.as_array().into_iter().flatten().map(|it| VapExpression {
-            expression: it["expression"].as_str().expect("an expression").into(),
+    let evaluate = |spec: &Value, field: &str| {
+        let expressions = spec[field].as_array().into_iter().flatten().map(|it| VapExpression {
+            expression: without_variables(spec, it),
             message: it["message"].as_str().map(str::to_owned),
             message_expression: None,
         });
@@ -87,9 +100,9 @@ fn denials(
             && has(&rule["resources"], plural)
             && has(&rule["operations"], operation)
     });
-    let concerned = policies.filter(|policy| evaluate(&policy["spec"]["matchConditions"]).is_empty());
+    let concerned = policies.filter(|policy| evaluate(&policy["spec"], "matchConditions").is_empty());
     let denials: Vec<Vec<String>> =
-        concerned.map(|policy| evaluate(&policy["spec"]["validations"])).collect();
+        concerned.map(|policy| evaluate(&policy["spec"], "validations")).collect();
     (!denials.is_empty()).then(|| denials.concat())
 }
 
@@ -141,4 +154,69 @@ fn admission_policies_keep_the_operator_from_everything_else() {
     let classes = ("gateway.networking.k8s.io", "gatewayclasses");
     denies(classes, Some(&class("a")), Some(&class("b")), "does not change the spec");
     assert_eq!(denials(OPERATOR, classes, Some(&class("a")), Some(&class("a"))), Some(Vec::new()));
+}
+
+/// Returns the first object of a kind that runs pods, after a change of its pod.
+fn changed(plural: &str, change: impl Fn(&mut Value)) -> Value {
+    let mut object = objects().into_iter().find(|(_, it, _)| *it == plural).expect("one").2;
+    change(&mut object["spec"]["template"]["spec"]);
+    object
+}
+
+fn push(list: &mut Value, entry: Value) {
+    list.as_array_mut().expect("a list").push(entry);
+}
+
+#[test]
+fn admission_policies_let_the_operator_run_nothing_but_data_planes() {
+    let secret = json!({ "name": "A", "valueFrom": { "secretKeyRef": { "name": "a", "key": "b" } } });
+    let volume = json!({ "name": "a", "secret": { "secretName": "a" } });
+    let sidecar =
+        json!({ "name": "a", "image": "a", "securityContext": { "allowPrivilegeEscalation": false } });
+    // Each with whether an object that has it already may keep it.
+    let changes: [(&dyn Fn(&mut Value), &str, bool); 14] = [
+        (&|it| it["containers"][0]["image"] = "example.com/postern:0".into(), "run the image", true),
+        (&|it| it["containers"][0]["command"] = json!(["/postern"]), "run the command", false),
+        (&|it| it["containers"][0]["args"] = json!(["--help"]), "without arguments", true),
+        (&|it| it["containers"][0]["livenessProbe"] = json!({ "exec": {} }), "run no command", false),
+        (&|it| it["containers"][0]["envFrom"] = json!([{ "secretRef": {} }]), "nothing from Secrets", true),
+        (&|it| push(&mut it["containers"][0]["env"], secret.clone()), "nothing from Secrets", true),
+        (&|it| push(&mut it["containers"][0]["ports"], json!({ "hostPort": 22 })), "host ports", true),
+        (&|it| it["containers"][0]["volumeMounts"][0]["mountPath"] = "/a".into(), "usual paths", true),
+        (&|it| push(&mut it["containers"], sidecar.clone()), "one container", true),
+        (&|it| push(&mut it["volumes"], volume.clone()), "volumes of data planes", true),
+        (&|it| it["volumes"][0]["configMap"]["name"] = "other".into(), "volumes of data planes", true),
+        (
+            &|it| {
+                it["volumes"][1]["projected"]["sources"][0]["serviceAccountToken"]["audience"] = "api".into()
+            },
+            "audience postern",
+            true,
+        ),
+        (&|it| it["automountServiceAccountToken"] = true.into(), "no token", false),
+        (&|it| it["securityContext"]["runAsNonRoot"] = false.into(), "neither as root", false),
+    ];
+    for plural in ["deployments", "daemonsets"] {
+        let own = changed(plural, |_| {});
+        let denials =
+            |before, after| denials(OPERATOR, ("apps", plural), before, Some(after)).expect("a policy");
+        let others = changes.map(|(change, why, may_stay)| (changed(plural, change), why, may_stay));
+        for (other, why, may_stay) in &others {
+            for before in [None, Some(&own)] {
+                let denials = denials(before, other);
+                assert!(
+                    matches!(&denials[..], [denial] if denial.contains(why)),
+                    "{plural}, {why}: {denials:?}"
+                );
+            }
+            assert_eq!(denials(Some(other), other).is_empty(), *may_stay, "{plural}: {why}");
+            assert_eq!(denials(Some(other), &own), [""; 0], "{plural}: {why}");
+        }
+    }
+    let on_node =
+        changed("deployments", |it| push(&mut it["containers"][0]["ports"], json!({ "hostPort": 80 })));
+    assert_eq!(
+        denials(OPERATOR, ("apps", "deployments"), None, Some(&on_node)).map(|all| all.len()),
+        Some(1)
+    );
 }

@@ -32,19 +32,22 @@ pub fn upstream() -> Vec<Policy> {
     policies
 }
 
+/// Returns the expression of a validation in the `spec` of a policy. The interpreter has no variables, so each is replaced by its
+/// expression. A variable can only use earlier ones.
+pub fn without_variables(spec: &Value, validation: &Value) -> String {
+    let mut expression = text(&validation["expression"]).to_owned();
+    for variable in array(&spec["variables"]).iter().rev() {
+        let name = format!("variables.{}", text(&variable["name"]));
+        expression = expression.replace(&name, &format!("({})", text(&variable["expression"])));
+    }
+    expression
+}
+
 fn compile(spec: &Value) -> Vec<Result<CompiledVapExpression, VapError>> {
-    let validations = array(&spec["validations"]).iter().map(|validation| {
-        // The interpreter has no variables, so each is replaced by its expression. A variable can only use earlier ones.
-        let mut expression = text(&validation["expression"]).to_owned();
-        for variable in array(&spec["variables"]).iter().rev() {
-            let name = format!("variables.{}", text(&variable["name"]));
-            expression = expression.replace(&name, &format!("({})", text(&variable["expression"])));
-        }
-        VapExpression {
-            expression,
-            message: Some(text(&validation["message"]).into()),
-            message_expression: None,
-        }
+    let validations = array(&spec["validations"]).iter().map(|validation| VapExpression {
+        expression: without_variables(spec, validation),
+        message: Some(text(&validation["message"]).into()),
+        message_expression: None,
     });
     let compiled = VapEvaluator::builder().build().compile_expressions(&Vec::from_iter(validations));
     let errors = Vec::from_iter(compiled.iter().filter_map(|it| it.as_ref().err()));

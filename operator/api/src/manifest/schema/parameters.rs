@@ -21,6 +21,11 @@ pub(super) fn spec() -> Schema {
         optional("replicas", int32().min(1).max(1000)),
         optional("autoscaling", autoscaling()),
         optional("disruption", object([optional("maxUnavailable", int32().min(1).max(1000))])),
+        optional("daemonSet", daemon_set()),
+        optional(
+            "patches",
+            object([optional("deployment", open_object()), optional("service", open_object())]),
+        ),
         optional("pod", pod()),
         optional("service", service()),
         optional("dataPlane", data_plane()),
@@ -42,6 +47,13 @@ fn autoscaling() -> Schema {
         let [min, max] = ["minReplicas", "maxReplicas"].map(|field| autoscaling.integer(field));
         violated(max.is_some_and(|max| min > Some(max))).within("minReplicas")
     })
+}
+
+fn daemon_set() -> Schema {
+    object([
+        optional("ports", list(int32().min(1).max(65_535)).min(1).max(256)),
+        optional("namespaces", list(string().min(1).max(63)).max(256)),
+    ])
 }
 
 fn pod() -> Schema {
@@ -121,6 +133,7 @@ fn data_plane() -> Schema {
     ]);
     object([
         optional("workers", int32().min(1).max(256)),
+        optional("adminPort", int32().min(1).max(65_535)),
         optional("accessLog", string_enum(&["JSON", "None"])),
         optional("logLevel", log_level()),
         optional("drainSeconds", int32().min(1).max(3600)),

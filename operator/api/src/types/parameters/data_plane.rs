@@ -14,6 +14,11 @@ pub struct DataPlaneParameters {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 256))]
     pub workers: Option<i32>,
+    /// The port for probes and metrics, which no listener can have; 15021 by default. Istio's sidecar needs the ports from 15000
+    /// to 15090 for itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65535))]
+    pub admin_port: Option<i32>,
     /// The access log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_log: Option<AccessLog>,

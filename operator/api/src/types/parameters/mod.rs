@@ -8,6 +8,7 @@ mod scaling;
 mod schema;
 mod service;
 mod telemetry;
+mod workload;
 
 use std::collections::BTreeMap;
 
@@ -30,6 +31,7 @@ pub use telemetry::{
     OtlpProvider, ParentBasedSampling, ParentBasedSamplingMode, RouteSampling, TelemetryParameters,
     TracePropagation, TracingMode, TracingParameters,
 };
+pub use workload::{DaemonSetParameters, PatchParameters};
 
 /// The API group of our own kinds.
 pub const OWN_GROUP: &str = "postern.dev";
@@ -81,6 +83,13 @@ pub struct PosternParametersSpec {
     /// Limits how many pods may be evicted at a time, with a PodDisruptionBudget for each Gateway.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disruption: Option<DisruptionParameters>,
+    /// Runs each Gateway as a DaemonSet with host ports instead of a Deployment, if it is present. `replicas`, `autoscaling` and
+    /// `disruption` then have no effect. Only the parameters of a GatewayClass may set it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub daemon_set: Option<DaemonSetParameters>,
+    /// Patches for the generated objects, for what no other field sets. Only the parameters of a GatewayClass may set them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub patches: Option<PatchParameters>,
     /// The pods and their scheduling. A change replaces them one by one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<PodParameters>,

@@ -102,9 +102,12 @@ fn workload(workload: &Workload) -> Value {
     let mut value = json!({
         "serviceAccount": workload.service_account,
         "ca": workload.ca,
-        "deployment": workload.deployment,
         "service": workload.service,
     });
+    match &workload.daemon_set {
+        Some(daemon_set) => value["daemonSet"] = json!(daemon_set),
+        None => value["deployment"] = json!(workload.deployment),
+    }
     if let Some(autoscaler) = &workload.autoscaler {
         value["autoscaler"] = json!(autoscaler);
     }

@@ -13,15 +13,17 @@ const GATEWAY_API: [(&str, &str); 10] = [
     ("TLSRoute", "tlsroutes"),
     ("UDPRoute", "udproutes"),
 ];
-const CORE: [(&str, &str); 5] = [
+const CORE: [(&str, &str); 6] = [
+    ("Pod", "pods"),
     ("Service", "services"),
     ("Secret", "secrets"),
     ("ConfigMap", "configmaps"),
     ("Namespace", "namespaces"),
     ("ServiceAccount", "serviceaccounts"),
 ];
-const OTHERS: [(&str, &str, &str); 15] = [
+const OTHERS: [(&str, &str, &str); 16] = [
     ("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions"),
+    ("apps/v1", "DaemonSet", "daemonsets"),
     ("apps/v1", "Deployment", "deployments"),
     ("autoscaling/v2", "HorizontalPodAutoscaler", "horizontalpodautoscalers"),
     ("certificates.k8s.io/v1beta1", "ClusterTrustBundle", "clustertrustbundles"),

@@ -1,0 +1,2 @@
+# which is the port of the channel
+operator: { adminPort: 15010 }

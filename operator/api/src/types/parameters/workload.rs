@@ -1,0 +1,44 @@
+//! What only the parameters of a GatewayClass may say about the objects that run its Gateways.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::schema;
+
+/// One pod on each node, which takes the ports of the listeners on that node.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct DaemonSetParameters {
+    /// The ports that listeners may have; 80 and 443 by default. A listener on another port is not accepted, since it could
+    /// take over the traffic of a service of the nodes, such as SSH.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 256), inner(range(min = 1, max = 65535)))]
+    pub ports: Option<Vec<i32>>,
+    /// The namespaces whose Gateways may use the class; all by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 256), inner(length(min = 1, max = 63)))]
+    pub namespaces: Option<Vec<String>>,
+}
+
+impl DaemonSetParameters {
+    /// Returns the ports that listeners may have.
+    pub fn ports(&self) -> &[i32] {
+        self.ports.as_deref().unwrap_or(&[80, 443])
+    }
+}
+
+/// Strategic merge patches for the generated objects, as `kubectl patch` takes them.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct PatchParameters {
+    /// The patch for the Deployment, or for the DaemonSet that runs in its place. It cannot add containers or volumes, or change
+    /// the image, the command, the ServiceAccount, names, selectors or owners.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "schema::open_object")]
+    pub deployment: Option<Map<String, Value>>,
+    /// The patch for the Gateway's own Service. It cannot change the name, the type, the selector or the owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "schema::open_object")]
+    pub service: Option<Map<String, Value>>,
+}

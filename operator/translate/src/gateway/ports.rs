@@ -1,0 +1,41 @@
+//! The ports that the parameters of a Gateway leave to its listeners in a cluster.
+
+use std::sync::Arc;
+
+use postern_api::types::PosternParametersSpec;
+
+use super::listeners::OurListener;
+use crate::inputs::parents::Exposure;
+use crate::refusal::{Reason, Refusal};
+use crate::workload::admin_port;
+
+/// Returns the listeners, with those refused whose port the parameters keep from them. Without parameters all stay as they are.
+pub(super) fn judge(
+    listeners: &[Arc<OurListener>],
+    parameters: Option<&PosternParametersSpec>,
+) -> Vec<Arc<OurListener>> {
+    let judged = listeners.iter().map(|listener| {
+        let is_served = listener.offer.exposure != Exposure::None;
+        match parameters.filter(|_| is_served).and_then(|it| refusal(listener.offer.port, it)) {
+            Some(refusal) => Arc::new(OurListener { refusal: Some(refusal), ..listener.withdrawn() }),
+            None => listener.clone(),
+        }
+    });
+    judged.collect()
+}
+
+fn refusal(port: u16, parameters: &PosternParametersSpec) -> Option<Refusal> {
+    // No Service of a Gateway must lead to its metrics.
+    if port == admin_port(parameters) {
+        return Some(Reason::PortUnavailable.because(format!(
+            "data planes report their metrics on port {port}: use another port, or change `dataPlane.adminPort` in the parameters"
+        )));
+    }
+    let on_nodes = parameters.daemon_set.as_ref()?;
+    (!on_nodes.ports().contains(&port.into())).then(|| {
+        Reason::PortUnavailable.because(format!(
+            "the GatewayClass does not let listeners take port {port} of the nodes: use another port, or add it to \
+             `daemonSet.ports` in the parameters of the class"
+        ))
+    })
+}

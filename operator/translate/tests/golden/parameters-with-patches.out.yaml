@@ -1,0 +1,238 @@
+configs:
+  shop/web:
+    listeners:
+      http-80:
+        port: 80
+        protocol:
+          type: http
+gatewayClasses:
+  postern:
+    Accepted: "True/Accepted: The class is served by this controller"
+gateways:
+  shop/web:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http-80:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+workloads:
+  shop/web:
+    ca:
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: trust
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+    deployment:
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        annotations:
+          example.com/owner: edge
+          postern.dev/controller: postern.dev/gateway-controller
+          postern.dev/revision: eb92aa16e977ee8d
+        labels:
+          app.kubernetes.io/component: data-plane
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+      spec:
+        revisionHistoryLimit: 2
+        selector:
+          matchLabels:
+            app.kubernetes.io/instance: web-postern
+            app.kubernetes.io/name: postern-dataplane
+        strategy:
+          rollingUpdate:
+            maxSurge: 1
+            maxUnavailable: 0
+          type: RollingUpdate
+        template:
+          metadata:
+            annotations:
+              postern.dev/controller: postern.dev/gateway-controller
+            labels:
+              app.kubernetes.io/component: data-plane
+              app.kubernetes.io/instance: web-postern
+              app.kubernetes.io/managed-by: postern
+              app.kubernetes.io/name: postern-dataplane
+              app.kubernetes.io/part-of: postern
+              gateway.networking.k8s.io/gateway-class-name: postern
+              gateway.networking.k8s.io/gateway-name: web
+              sidecar.istio.io/inject: "false"
+          spec:
+            automountServiceAccountToken: false
+            containers:
+            - command:
+              - /postern-dataplane
+              env:
+              - name: POSTERN_CHANNEL
+                value: https://postern.postern-system.svc:15010
+              - name: POSTERN_CA
+                value: /etc/postern/ca.crt
+              - name: POSTERN_TOKEN
+                value: /var/run/secrets/postern/token
+              - name: POSTERN_STATE
+                value: /var/lib/postern/config.json
+              - name: POSTERN_LEAVE
+                value: "3"
+              - name: NODE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: spec.nodeName
+              image: example.com/postern:1
+              name: postern
+              ports:
+              - containerPort: 15021
+                name: admin
+                protocol: TCP
+              readinessProbe:
+                failureThreshold: 3
+                httpGet:
+                  path: /healthz/ready
+                  port: admin
+                  scheme: HTTP
+                periodSeconds: 5
+              resources:
+                requests:
+                  cpu: 10m
+                  memory: 32Mi
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
+              volumeMounts:
+              - mountPath: /etc/postern
+                name: ca
+                readOnly: true
+              - mountPath: /var/run/secrets/postern
+                name: token
+                readOnly: true
+              - mountPath: /var/lib/postern
+                name: state
+            securityContext:
+              runAsNonRoot: true
+              runAsUser: 1234
+              seccompProfile:
+                type: RuntimeDefault
+              sysctls:
+              - name: net.ipv4.ip_unprivileged_port_start
+                value: "0"
+            serviceAccountName: web-postern
+            terminationGracePeriodSeconds: 15
+            topologySpreadConstraints: []
+            volumes:
+            - configMap:
+                items:
+                - key: ca.crt
+                  path: ca.crt
+                name: web-postern
+              name: ca
+            - name: token
+              projected:
+                sources:
+                - serviceAccountToken:
+                    audience: postern
+                    expirationSeconds: 3600
+                    path: token
+            - emptyDir:
+                medium: Memory
+                sizeLimit: 256Mi
+              name: state
+    service:
+      apiVersion: v1
+      kind: Service
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: address
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+      spec:
+        ports:
+        - appProtocol: http
+          name: tcp-80
+          port: 80
+          protocol: TCP
+          targetPort: 80
+        - name: health
+          port: 15021
+        selector:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+        sessionAffinity: ClientIP
+        type: LoadBalancer
+    serviceAccount:
+      apiVersion: v1
+      automountServiceAccountToken: false
+      kind: ServiceAccount
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: identity
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
