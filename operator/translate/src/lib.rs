@@ -4,6 +4,7 @@ pub mod ingress;
 pub mod snapshot;
 pub mod workload;
 
+mod acme;
 mod backend;
 mod conditions;
 mod filters;

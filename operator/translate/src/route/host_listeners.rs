@@ -22,7 +22,7 @@ pub(crate) fn attach(
         match &found.hostname {
             Some(all) if all == host => Some(listener.clone()),
             Some(all) if !all.is_wildcard() || all.intersect(host).is_none() => None,
-            _ => Some(format!("{listener}:{host}")),
+            _ => Some(name(listener, host)),
         }
     };
     let mut further = Vec::new();
@@ -71,6 +71,11 @@ pub(crate) fn listener<'a>(
     Some((Arc::new(listener), added))
 }
 
+/// Returns the name of the listener that a host has to itself, made from one of the Gateway.
+pub(crate) fn name(listener: &str, host: &Hostname) -> ListenerName {
+    format!("{listener}:{host}")
+}
+
 /// Splits the name of a listener that a host has to itself.
 fn split(name: &str) -> (&str, Option<Hostname>) {
     name.split_once(':').map_or((name, None), |(listener, host)| (listener, host.parse().ok()))
@@ -116,7 +121,7 @@ impl<'a> Listeners<'a> {
     }
 
     /// Returns the listener that requests for all of these hosts reach: the one with the most specific hostname.
-    fn taker(&self, port: Port, hosts: Option<&Hostname>) -> Option<&'a ListenerName> {
+    pub(crate) fn taker(&self, port: Port, hosts: Option<&Hostname>) -> Option<&'a ListenerName> {
         let named = |hostname: Option<&Hostname>| self.names.get(&(port, hostname)).copied();
         let above =
             || hosts.into_iter().flat_map(wildcards_above).find_map(|wildcard| named(Some(&wildcard)));

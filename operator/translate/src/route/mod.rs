@@ -123,6 +123,10 @@ impl RouteResult {
         let host = ingress.hosts.get(&name.key)?;
         let route = AnyRoute::new(&name.key, &host.route, RouteObject::HttpRoute(&host.route));
         let Self { status, mut served, .. } = Self::new(inputs, &route);
+        if host.is_solver {
+            // Its listeners are those of the host's owner, who is not known yet.
+            return Some(Self { status, served, ..Self::default() });
+        }
         // The other hosts concern only what is for all of them.
         let is_for_all = host.route.spec.hostnames.is_empty();
         let hosts = if is_for_all { ingress.exact_hosts() } else { Vec::new() };

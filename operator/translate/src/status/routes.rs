@@ -78,7 +78,7 @@ impl RouteTotals {
             let mut listeners = inputs.parent(parent).into_iter().flatten();
             listeners.any(|listener| listener.gateway == *gateway)
         };
-        for (gateway, name, loss) in owners.losses() {
+        for (gateway, name, loss) in owners.losses().filter(|(.., loss)| !loss.refusals.is_empty()) {
             if let (Some(status), Some(route)) = (routes.get_mut(name), inputs.route(name)) {
                 let (status, is_total) = (Arc::make_mut(status), loss.is_total());
                 status::take_hosts(status, &route, &loss.refusals, is_total, |parent| {

@@ -1,6 +1,7 @@
 //! What becomes of each annotation of ingress-nginx.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use super::Verdict;
 
@@ -256,7 +257,22 @@ fn is_off(value: &str) -> bool {
     ["", "0", "false", "off"].contains(&value)
 }
 
+/// Returns whether a list of ranges admits every client. `0.0.0.0/0` alone keeps out those that come by IPv6, and with an entry that is
+/// no range, the list is not understood.
+fn admits_everybody(ranges: &str) -> bool {
+    let parse = |range: &str| {
+        let (address, bits) = range.split_once('/').unwrap_or((range, "32"));
+        let (address, bits) = (address.parse::<IpAddr>().ok()?, bits.parse::<u8>().ok()?);
+        (bits <= if address.is_ipv4() { 32 } else { 128 }).then_some((address.is_ipv4(), bits))
+    };
+    let ranges: Option<Vec<_>> = ranges.split(',').map(|range| parse(range.trim())).collect();
+    ranges.is_some_and(|ranges| ranges.contains(&(true, 0)) && ranges.contains(&(false, 0)))
+}
+
 fn verdict(name: &str, value: &str) -> Verdict {
+    if ["allowlist-source-range", "whitelist-source-range"].contains(&name) && admits_everybody(value) {
+        return Verdict::Unneeded("it admits every address".into());
+    }
     let known = ANNOTATIONS.iter().find(|(known, _)| *known == name);
     match known.map(|(_, treatment)| *treatment) {
         // It asks for nothing.
@@ -293,6 +309,23 @@ mod tests {
         assert!(ANNOTATIONS.is_sorted_by(|(a, _), (b, _)| a < b));
         let missing = ANNOTATIONS.iter().filter(|annotation| !is_documented(annotation));
         assert_eq!(missing.map(|(name, _)| *name).collect::<Vec<_>>(), [""; 0]);
+    }
+
+    #[test]
+    fn only_valid_ranges_with_all_addresses_of_both_families_admit_everybody() {
+        for ranges in ["0.0.0.0/0,::/0", "::/0, 192.0.2.1, 0.0.0.0/0"] {
+            assert!(admits_everybody(ranges), "{ranges}");
+        }
+        for ranges in [
+            "0.0.0.0/0",
+            "::/0",
+            "0.0.0.0,::",
+            "0.0.0.0/1,::/0",
+            "0.0.0.0/0,::/0,office",
+            "0.0.0.0/0,::/0,::/129",
+        ] {
+            assert!(!admits_everybody(ranges), "{ranges}");
+        }
     }
 
     #[test]

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::rules::Rules;
 use super::servers::{Location, Server};
+use crate::acme;
 use crate::workload::short;
 
 /// The most rules of an HTTPRoute.
@@ -104,7 +105,9 @@ impl<'a> Gateways<'a> {
         // ingress-nginx has no certificate for hosts that it does not know, so only a forced redirect is for them.
         let redirects = |location: &Location<'_>| {
             let settings = &location.source.settings;
-            settings.forces_https || (settings.redirects_to_https && !server.host.is_empty())
+            let is_asked = settings.forces_https || (settings.redirects_to_https && !server.host.is_empty());
+            // Its setting `no-tls-redirect-locations` spares ACME challenges by default.
+            is_asked && !location.path.starts_with(acme::CHALLENGES)
         };
         let rules =
             |(location, rules): &(&Location<'_>, Rules)| (location.source.key.clone(), rules.objects());

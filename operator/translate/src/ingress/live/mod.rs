@@ -4,7 +4,7 @@ mod classes;
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::networking::v1::{IngressBackend, IngressServiceBackend, IngressSpec};
+use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressBackend, IngressServiceBackend, IngressSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::ingress as fields;
 use postern_api::types::{
@@ -13,6 +13,7 @@ use postern_api::types::{
 };
 use postern_config::{CertificateKey, Hostname, ObjectKey, PathMatch, RouteKind, RouteName};
 
+use crate::acme;
 use crate::ingress::convert::Demands;
 use crate::inputs::grants::SERVICE;
 use crate::inputs::{Changes, Input, Inputs, Memo, Refreshed};
@@ -25,6 +26,8 @@ use crate::tls::certificates::Pair;
 const PORTS: [u16; 2] = [80, 443];
 /// Stands before the name of an Ingress in those of its routes. No object has a colon in its name.
 const PREFIX: &str = "ingress:";
+/// Stands behind the host in the name of the route for its ACME challenges.
+const SOLVER: &str = ":acme";
 
 /// All Ingresses by name, with what follows from those that are ours.
 pub(crate) type Ingresses = Memo<ObjectKey, Option<OurIngress>>;
@@ -64,6 +67,8 @@ pub(crate) struct OurIngress {
 pub(crate) struct IngressHost {
     /// The route for its paths.
     pub(crate) route: HttpRoute,
+    /// Whether these are the paths of ACME challenges, which have a route of their own: they are served even where the others are not.
+    pub(crate) is_solver: bool,
     /// Whether the Ingress names a certificate for it.
     pub(crate) has_tls: bool,
     /// That certificate, if it can be used.
@@ -82,9 +87,10 @@ impl OurIngress {
         self.hosts.keys().map(|key| RouteName { key: key.clone(), kind: RouteKind::Http })
     }
 
-    /// Returns its hosts, but for wildcards.
+    /// Returns its hosts, but for wildcards and for those that it only answers challenges for.
     pub(crate) fn exact_hosts(&self) -> Vec<Hostname> {
-        let hosts = self.hosts.values().flat_map(|host| &host.route.spec.hostnames);
+        let hosts =
+            self.hosts.values().filter(|host| !host.is_solver).flat_map(|host| &host.route.spec.hostnames);
         hosts.filter_map(|host| host.parse().ok()).filter(|host: &Hostname| !host.is_wildcard()).collect()
     }
 }
@@ -101,19 +107,22 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
     };
     let demands = Demands::new(ingress);
     let mut warnings = unserved(&demands);
-    let mut rules = if demands.is_canary { BTreeMap::new() } else { rules(inputs, key, spec) };
+    let (mut rules, challenges) =
+        if demands.is_canary { Default::default() } else { rules(inputs, key, spec) };
     if !demands.protective.is_empty() {
         // Without a backend, the answer is 500.
         rules.values_mut().flatten().for_each(|rule| rule.backend_refs.clear());
     }
-    let hosts = rules.into_iter().map(|(host, rules)| {
-        let certificate = certificate(inputs, key, spec, &host);
+    let hosts = rules.into_iter().map(|it| (it, false)).chain(challenges.into_iter().map(|it| (it, true)));
+    let hosts = hosts.map(|((host, rules), is_solver)| {
+        let certificate = if is_solver { None } else { certificate(inputs, key, spec, &host) };
         let has_tls = certificate.is_some();
         let certificate = certificate.and_then(|it| it.map_err(|refusal| warnings.push(refusal)).ok());
         let name = if host.is_empty() { "*" } else { host.as_str() };
-        let name = ObjectKey::new(key.namespace.as_str(), format!("{PREFIX}{}:{name}", key.name));
+        let suffix = if is_solver { SOLVER } else { "" };
+        let name = ObjectKey::new(key.namespace.as_str(), format!("{PREFIX}{}:{name}{suffix}", key.name));
         let route = route(&ingress.metadata, &name, &gateway, host, rules);
-        (name, IngressHost { route, has_tls, certificate })
+        (name, IngressHost { route, is_solver, has_tls, certificate })
     });
     let hosts = hosts.collect();
     Some(OurIngress { gateway: Some(gateway), hosts, refuses_hosts: demands.refuses_hosts, warnings })
@@ -141,14 +150,25 @@ fn unserved(demands: &Demands) -> Vec<Refusal> {
     protective.chain(others).collect()
 }
 
-/// Returns the rules of each host. An empty host is for all that have no paths of their own, and for what the paths of the others
-/// leave: so is the default backend, which "should handle requests that don't match any rule".
-fn rules(inputs: &Inputs<'_>, key: &ObjectKey, spec: &IngressSpec) -> BTreeMap<String, Vec<HttpRouteRule>> {
-    let mut rules: BTreeMap<String, Vec<HttpRouteRule>> = BTreeMap::new();
+/// The rules of each host. An empty host is for all that have no paths of their own, and for what the paths of the others leave: so is
+/// the default backend, which "should handle requests that don't match any rule".
+type Rules = BTreeMap<String, Vec<HttpRouteRule>>;
+
+/// Returns the rules for all paths but those of ACME challenges, and the rules for these.
+fn rules(inputs: &Inputs<'_>, key: &ObjectKey, spec: &IngressSpec) -> (Rules, Rules) {
+    let (mut rules, mut challenges) = (Rules::new(), Rules::new());
     for rule in spec.rules.iter().flatten() {
         for path in rule.http.iter().flat_map(|http| &http.paths) {
-            let rule_of_path = self::rule(inputs, key, fields::path_match(path), &path.backend);
-            rules.entry(fields::host(rule)).or_default().push(rule_of_path);
+            let (rules, matched) = match challenge(path) {
+                Some(matched) => (&mut challenges, matched),
+                None => (&mut rules, fields::path_match(path)),
+            };
+            rules.entry(fields::host(rule)).or_default().push(self::rule(
+                inputs,
+                key,
+                matched,
+                &path.backend,
+            ));
         }
     }
     if let Some(backend) = &spec.default_backend {
@@ -158,7 +178,14 @@ fn rules(inputs: &Inputs<'_>, key: &ObjectKey, spec: &IngressSpec) -> BTreeMap<S
         }
         rules.entry(String::new()).or_default().push(rule(inputs, key, PathMatch::default(), backend));
     }
-    rules
+    (rules, challenges)
+}
+
+/// Returns the match of a path that is that of an ACME challenge. cert-manager writes it as Exact, or as ImplementationSpecific where its
+/// feature ACMEHTTP01IngressPathTypeExact is off.
+fn challenge(path: &HTTPIngressPath) -> Option<PathMatch> {
+    let (text, _) = fields::path(path);
+    (path.path_type != "Prefix" && acme::is_challenge(text)).then(|| PathMatch::Exact(text.into()))
 }
 
 fn rule(inputs: &Inputs<'_>, key: &ObjectKey, matched: PathMatch, backend: &IngressBackend) -> HttpRouteRule {

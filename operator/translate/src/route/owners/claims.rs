@@ -7,24 +7,42 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
-use postern_config::{Attachment, Hostname, Route, RouteName};
+use postern_config::{Attachment, Hostname, ObjectKey, Route, RouteName};
 
+use super::solvers::Settled;
+use crate::acme;
 use crate::ingress::live::ingress_of;
 use crate::refusal::{Reason, Refusal};
-use crate::route::host_listeners::{Listeners, wildcards_above};
+use crate::route::host_listeners::{self, Listeners, wildcards_above};
 use crate::route::rules::ServedRoute;
 use crate::snapshot::Hosts;
 
 /// What a route does not get at a Gateway.
 #[derive(Debug)]
 pub(crate) struct Loss {
-    /// Why, for each host.
+    /// Why, for each host. Empty where the route is only attached to other listeners than it names.
     pub(crate) refusals: Vec<Refusal>,
     /// What is left of the route, if anything.
     pub(super) rest: Option<ServedRoute>,
 }
 
 impl Loss {
+    /// Returns the loss of a route that is left with some attachments, or `None` if these are its own.
+    pub(super) fn new(
+        route: &Route,
+        attachments: Vec<Attachment>,
+        mut refusals: Vec<Refusal>,
+    ) -> Option<Self> {
+        if attachments == route.attachments {
+            return None;
+        }
+        refusals.sort_by(|a, b| a.message.cmp(&b.message));
+        refusals.dedup();
+        let rest = (!attachments.is_empty())
+            .then(|| ServedRoute::Http(Arc::new(Route { attachments, ..Route::clone(route) })));
+        Some(Self { refusals, rest })
+    }
+
     /// Returns whether a Gateway serves nothing of the route.
     pub(crate) fn is_total(&self) -> bool {
         self.rest.is_none()
@@ -40,9 +58,9 @@ type Claimant<'a> = (bool, &'a str);
 
 /// A claim of a host. The first one in this order wins, so that an Ingress comes before a route of its age.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
-struct Claim<'a> {
+pub(super) struct Claim<'a> {
     created: i64,
-    is_route: bool,
+    pub(super) is_route: bool,
     name: &'a RouteName,
 }
 
@@ -56,12 +74,16 @@ type Protected<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Claim<'a>>;
 type Lost<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Refusal>;
 
 impl<'a> Claim<'a> {
-    fn new(name: &'a RouteName, route: &Route) -> Self {
+    pub(super) fn new(name: &'a RouteName, route: &Route) -> Self {
         Self { created: route.created, is_route: is_route(name), name }
     }
 
+    pub(super) fn namespace(&self) -> &'a str {
+        self.name.key.namespace.as_str()
+    }
+
     fn claimant(&self) -> Claimant<'a> {
-        (self.is_route, self.name.key.namespace.as_str())
+        (self.is_route, self.namespace())
     }
 
     /// Returns whether another claim for the same host is excluded. Their rules of precedence differ, so Ingresses and routes never
@@ -71,7 +93,7 @@ impl<'a> Claim<'a> {
     }
 
     /// Returns whether a claim is of another namespace, with which nothing is shared.
-    fn is_strange_to(&self, other: &Self, hosts: Hosts) -> bool {
+    pub(super) fn is_strange_to(&self, other: &Self, hosts: Hosts) -> bool {
         let have_owners = !self.is_route || hosts.have_owners;
         let is_apart = self.is_route != other.is_route || have_owners && !hosts.cross_namespace_paths;
         is_apart && self.name.key.namespace != other.name.key.namespace
@@ -114,12 +136,15 @@ impl fmt::Display for Claim<'_> {
 /// Returns what the routes of a Gateway do not get.
 pub(super) fn losses(
     hosts: Hosts,
+    gateway: &ObjectKey,
     listeners: &Listeners<'_>,
     routes: &[(&RouteName, &Arc<Route>)],
     is_protective: impl Fn(&RouteName) -> bool,
 ) -> BTreeMap<RouteName, Loss> {
     let (mut claims, mut protected) = (Claims::new(), Protected::new());
-    for (name, route) in routes {
+    let (solvers, routes): (Vec<_>, Vec<_>) =
+        routes.iter().copied().partition(|(_, route)| acme::is_solver(route));
+    for (name, route) in &routes {
         let claim = Claim::new(name, route);
         for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
             // Who cannot be reached at a host keeps it from nobody.
@@ -137,7 +162,39 @@ pub(super) fn losses(
         let loss = loss(&Claim::new(name, route), route, listeners, &lost, &protected)?;
         Some(((*name).clone(), loss))
     });
-    losses.collect()
+    let mut losses: BTreeMap<RouteName, Loss> = losses.collect();
+    if !solvers.is_empty() {
+        let served = routes.iter().filter_map(|(name, route)| match losses.get(*name) {
+            Some(loss) => loss.rest.as_ref()?.http(),
+            None => Some(*route),
+        });
+        let settled = Settled {
+            hosts,
+            namespace: &gateway.namespace,
+            listeners,
+            owners: winners(&claims, &lost),
+            host_listeners: served.flat_map(|route| host_listeners::of_route(route)).collect(),
+        };
+        let of_solvers =
+            solvers.iter().filter_map(|(name, route)| Some(((*name).clone(), settled.loss(name, route)?)));
+        let of_solvers = Vec::from_iter(of_solvers);
+        losses.extend(of_solvers);
+    }
+    losses
+}
+
+/// Returns the claims that have not lost, for each host that has any.
+fn winners<'a>(
+    claims: &'a Claims<'a>,
+    lost: &Lost<'a>,
+) -> BTreeMap<&'a Option<Hostname>, BTreeSet<Claim<'a>>> {
+    let mut winners = BTreeMap::<_, BTreeSet<_>>::new();
+    for (host, claims) in claims {
+        for claim in claims.values().filter(|claim| !lost.contains_key(&(host.clone(), claim.claimant()))) {
+            winners.entry(host).or_default().insert(*claim);
+        }
+    }
+    winners
 }
 
 /// Returns what a route does not get, if anything.
@@ -175,24 +232,17 @@ fn loss(
             refusals.push(out_of_reach(place.hosts.as_ref()));
         }
     }
-    if attachments == route.attachments {
-        return None;
-    }
-    refusals.sort_by(|a, b| a.message.cmp(&b.message));
-    refusals.dedup();
-    let rest = (!attachments.is_empty())
-        .then(|| ServedRoute::Http(Arc::new(Route { attachments, ..Route::clone(route) })));
-    Some(Loss { refusals, rest })
+    Loss::new(route, attachments, refusals)
 }
 
 /// Returns the hostnames of an attachment; a single `None` stands for all hosts of the listener.
-fn hostnames(attachment: &Attachment) -> impl Iterator<Item = (&Attachment, Option<&Hostname>)> {
+pub(super) fn hostnames(attachment: &Attachment) -> impl Iterator<Item = (&Attachment, Option<&Hostname>)> {
     let all = attachment.hostnames.is_empty().then_some(None);
     attachment.hostnames.iter().map(Some).chain(all).map(move |hostname| (attachment, hostname))
 }
 
 /// Refuses a host of an Ingress that a listener has which does not take it.
-fn out_of_reach(host: Option<&Hostname>) -> Refusal {
+pub(super) fn out_of_reach(host: Option<&Hostname>) -> Refusal {
     let host = host.map_or_else(|| "all hosts".into(), |host| format!("`{host}`"));
     Reason::NotAllowedByListeners.because(format!(
         "a listener of the Gateway has a more specific hostname for {host}, and takes no HTTPRoutes of this namespace: see its allowedRoutes"

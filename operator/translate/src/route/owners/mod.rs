@@ -3,6 +3,7 @@
 //! A route can lose only to routes with one of its hosts, or a wildcard above one. So a change is settled among these alone.
 
 mod claims;
+mod solvers;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -127,7 +128,7 @@ impl OfGateway {
         let rivals = self.routes_of(contested).into_iter().filter_map(|name| Some((name, route(name)?)));
         let is_protective = |name: &RouteName| routes.peek(name).is_some_and(|result| result.refuses_hosts);
         // Only those that are touched have met all of their rivals.
-        let mut losses = claims::losses(hosts, listeners, &Vec::from_iter(rivals), is_protective);
+        let mut losses = claims::losses(hosts, gateway, listeners, &Vec::from_iter(rivals), is_protective);
         for name in &*touched {
             self.losses.remove(name);
             self.losses.extend(losses.remove_entry(name));

@@ -34,24 +34,26 @@ pub fn contested() -> Vec<Value> {
     objects
 }
 
-/// Returns an Ingress or a route. Some have the same name.
+/// Returns an Ingress or a route. Some have the same name, and some only answer an ACME challenge.
 pub fn rival() -> impl Strategy<Value = Value> {
     let identity = (0..3, select(&["left", "right"][..]), 1..5);
     let hosts = prop::collection::btree_set(select(HOSTS), 1..3);
-    (identity, hosts, 80..82, 0..8).prop_map(|((name, namespace, day), hosts, port, sort)| {
+    let path = prop_oneof![3 => Just("/"), 1 => Just("/.well-known/acme-challenge/token")];
+    (identity, hosts, 80..82, 0..8, path).prop_map(|((name, namespace, day), hosts, port, sort, path)| {
+        let (of_route, of_ingress) = if path == "/" { ("PathPrefix", "Prefix") } else { ("Exact", "Exact") };
         let mut metadata = json!({ "name": format!("r{name}"), "namespace": namespace,
             "creationTimestamp": format!("2026-01-0{day}T00:00:00Z") });
         let named = Vec::from_iter(hosts.iter().filter(|host| !host.is_empty()));
         if sort < 3 {
             return json!({ "apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute", "metadata": metadata, "spec": {
                 "parentRefs": [{ "name": "open", "namespace": "left" }], "hostnames": named,
-                "rules": [{ "backendRefs": [{ "name": "web", "port": port }] }] } });
+                "rules": [{ "matches": [{ "path": { "type": of_route, "value": path } }], "backendRefs": [{ "name": "web", "port": port }] }] } });
         }
         if sort == 3 {
             metadata["annotations"] = json!({ "nginx.ingress.kubernetes.io/auth-tls-secret": "ca" });
         }
         let backend = json!({ "service": { "name": "web", "port": { "number": port } } });
-        let http = json!({ "paths": [{ "path": "/", "pathType": "Prefix", "backend": backend }] });
+        let http = json!({ "paths": [{ "path": path, "pathType": of_ingress, "backend": backend }] });
         let rules = Vec::from_iter(hosts.iter().map(|host| json!({ "host": (!host.is_empty()).then_some(host), "http": http })));
         json!({ "apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": metadata, "spec": {
             "ingressClassName": "open", "rules": rules, "defaultBackend": (sort == 4).then_some(backend),
@@ -64,9 +66,14 @@ fn rivals_are_served_and_lose_hosts() {
     use proptest::strategy::ValueTree;
 
     let mut runner = proptest::test_runner::TestRunner::deterministic();
-    let rivals = prop::collection::vec(rival(), 16).new_tree(&mut runner).expect("objects").current();
-    let mut snapshot = super::snapshot(&[contested(), rivals].concat());
-    snapshot.settings.hosts.ingresses = true;
-    let all = format!("{:?}", postern_translate::translate(&snapshot));
-    assert!(all.contains("\"https:") && all.contains("which is older"), "{all}");
+    let mut all = String::new();
+    for _ in 0..8 {
+        let rivals = prop::collection::vec(rival(), 16).new_tree(&mut runner).expect("objects").current();
+        let mut snapshot = super::snapshot(&[contested(), rivals].concat());
+        snapshot.settings.hosts.ingresses = true;
+        all += &format!("{:?}", postern_translate::translate(&snapshot));
+    }
+    for part in ["\"https:", "which is older", "may answer ACME challenges"] {
+        assert!(all.contains(part), "no translation has {part}");
+    }
 }

@@ -1,0 +1,107 @@
+//! Routes that only answer ACME challenges. They claim no host, and are served beside whoever owns it.
+//!
+//! Whoever answers a challenge gets a certificate for the host. So a solver has to come from a namespace that has the host already: as
+//! its owner, or by a listener.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::{Attachment, Hostname, ListenerName, Route, RouteName};
+
+use super::claims::{Claim, Loss, hostnames, out_of_reach};
+use crate::inputs::parents::listener_set_of;
+use crate::refusal::{Reason, Refusal};
+use crate::route::host_listeners::{self, Listeners, wildcards_above};
+use crate::snapshot::Hosts;
+
+/// The port on which clients get the certificate that a challenge is for.
+const HTTPS: u16 = 443;
+
+/// What the other routes of a Gateway have settled among themselves.
+pub(super) struct Settled<'a> {
+    pub(super) hosts: Hosts,
+    /// The namespace of the Gateway.
+    pub(super) namespace: &'a str,
+    pub(super) listeners: &'a Listeners<'a>,
+    /// The claims that have won, by host, from the oldest on.
+    pub(super) owners: BTreeMap<&'a Option<Hostname>, BTreeSet<Claim<'a>>>,
+    /// The listeners that hosts of Ingresses have to themselves.
+    pub(super) host_listeners: BTreeSet<&'a ListenerName>,
+}
+
+impl Settled<'_> {
+    /// Returns how a solver is served, where that is not as it is written.
+    pub(super) fn loss(&self, name: &RouteName, route: &Route) -> Option<Loss> {
+        let solver = Claim::new(name, route);
+        let (mut refusals, mut attached) = (Vec::new(), BTreeMap::<ListenerName, Vec<Hostname>>::new());
+        let (mut reached, mut hidden) = (Vec::new(), Vec::new());
+        for (Attachment { listener, .. }, hostname) in route.attachments.iter().flat_map(hostnames) {
+            match self.listeners.place(listener, hostname) {
+                Some((place, true)) => {
+                    match self.refusal(&solver, listener, &place.hosts) {
+                        Some(refusal) => refusals.push(refusal),
+                        None => attached
+                            .entry(self.taker(listener, hostname))
+                            .or_default()
+                            .extend(hostname.cloned()),
+                    }
+                    reached.push(place);
+                }
+                // As for other routes, a listener that gets no requests for a host is no loss.
+                Some(_) if solver.is_route => {
+                    attached.entry(listener.clone()).or_default().extend(hostname.cloned())
+                }
+                Some((place, false)) => hidden.push(place),
+                None => {}
+            }
+        }
+        hidden.retain(|place| !reached.contains(place));
+        refusals.extend(hidden.iter().map(|place| out_of_reach(place.hosts.as_ref())));
+        let attachments =
+            attached.into_iter().map(|(listener, hostnames)| Attachment { listener, hostnames });
+        Loss::new(route, attachments.collect(), refusals)
+    }
+
+    /// Returns the listener that gets the requests for a hostname on a listener of the Gateway. A solver never brings a listener for its
+    /// host into being, which would take all other requests from the host's routes.
+    fn taker(&self, listener: &ListenerName, hostname: Option<&Hostname>) -> ListenerName {
+        let own = hostname.map(|host| host_listeners::name(listener, host));
+        own.filter(|own| self.host_listeners.contains(own)).unwrap_or_else(|| listener.clone())
+    }
+
+    /// Returns why a solver may not answer for some hosts on a listener, if it may not.
+    fn refusal(
+        &self,
+        solver: &Claim<'_>,
+        listener: &ListenerName,
+        hosts: &Option<Hostname>,
+    ) -> Option<Refusal> {
+        let is_own = |listener: &ListenerName| match listener_set_of(listener) {
+            Some(set) => set.namespace == solver.namespace(),
+            None => self.namespace == solver.namespace(),
+        };
+        if is_own(listener) {
+            return None;
+        }
+        let reason = if solver.is_route { Reason::HostnameConflict } else { Reason::PathConflict };
+        if hosts.as_ref().is_none_or(Hostname::is_wildcard) {
+            // Requests that the routes of a host leave go on to the wildcards above it.
+            if self.hosts.have_owners && !self.hosts.cross_namespace_paths {
+                return Some(reason.because(
+                    "only the namespace of the listener may answer ACME challenges for many hosts at once: name a single host",
+                ));
+            }
+        } else if self.listeners.taker(HTTPS.into(), hosts.as_ref()).is_some_and(is_own) {
+            return None;
+        }
+        let above = hosts.iter().flat_map(wildcards_above).map(Some);
+        let owners = std::iter::once(hosts.clone()).chain(above).find_map(|hosts| self.owners.get(&hosts))?;
+        let owner =
+            owners.first().filter(|_| owners.iter().all(|it| it.is_strange_to(solver, self.hosts)))?;
+        let hosts =
+            hosts.as_ref().map_or_else(|| "what no other hostname is for".into(), |it| format!("`{it}`"));
+        Some(reason.because(format!(
+            "{hosts} belongs to {owner}, and only its namespace and that of the listener may answer ACME challenges for it: \
+             request the certificate there"
+        )))
+    }
+}

@@ -1,0 +1,149 @@
+# shop/allowlist: nginx.ingress.kubernetes.io/allowlist-source-range: not needed: it admits every address
+# shop/cm-acme-http-solver-token: nginx.ingress.kubernetes.io/whitelist-source-range: not needed: it admits every address
+# shop/ipv4: nginx.ingress.kubernetes.io/allowlist-source-range: not supported: limit the addresses of clients in the Service of the Gateway, or by a NetworkPolicy
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  name: nginx
+  namespace: shop
+spec:
+  gatewayClassName: postern
+  listeners:
+  - hostname: allowlist.example
+    name: http.allowlist.example
+    port: 80
+    protocol: HTTP
+  - hostname: ipv4.example
+    name: http.ipv4.example
+    port: 80
+    protocol: HTTP
+  - hostname: shop.example
+    name: http.shop.example
+    port: 80
+    protocol: HTTP
+  - hostname: shop.example
+    name: https.shop.example
+    port: 443
+    protocol: HTTPS
+    tls:
+      certificateRefs:
+      - name: not-issued-yet
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: allowlist.allowlist.example
+  namespace: shop
+spec:
+  hostnames:
+  - allowlist.example
+  parentRefs:
+  - name: nginx
+    sectionName: http.allowlist.example
+  rules:
+  - backendRefs:
+    - name: web
+      port: 80
+    matches:
+    - path:
+        type: PathPrefix
+        value: /
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: ipv4.ipv4.example
+  namespace: shop
+spec:
+  hostnames:
+  - ipv4.example
+  parentRefs:
+  - name: nginx
+    sectionName: http.ipv4.example
+  rules:
+  - matches:
+    - path:
+        type: PathPrefix
+        value: /
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: cm-acme-http-solver-token.shop.example
+  namespace: shop
+spec:
+  hostnames:
+  - shop.example
+  parentRefs:
+  - name: nginx
+    sectionName: https.shop.example
+  rules:
+  - backendRefs:
+    - name: cm-acme-http-solver
+      port: 8089
+    matches:
+    - path:
+        type: Exact
+        value: /.well-known/acme-challenge/token
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: web.shop.example
+  namespace: shop
+spec:
+  hostnames:
+  - shop.example
+  parentRefs:
+  - name: nginx
+    sectionName: https.shop.example
+  rules:
+  - backendRefs:
+    - name: web
+      port: 80
+    matches:
+    - path:
+        type: PathPrefix
+        value: /
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: cm-acme-http-solver-token.shop.example-http
+  namespace: shop
+spec:
+  hostnames:
+  - shop.example
+  parentRefs:
+  - name: nginx
+    sectionName: http.shop.example
+  rules:
+  - backendRefs:
+    - name: cm-acme-http-solver
+      port: 8089
+    matches:
+    - path:
+        type: Exact
+        value: /.well-known/acme-challenge/token
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: web.shop.example-http
+  namespace: shop
+spec:
+  hostnames:
+  - shop.example
+  parentRefs:
+  - name: nginx
+    sectionName: http.shop.example
+  rules:
+  - filters:
+    - requestRedirect:
+        scheme: https
+        statusCode: 308
+      type: RequestRedirect
+    matches:
+    - path:
+        type: PathPrefix
+        value: /
