@@ -13,6 +13,7 @@ mod latency;
 mod load;
 mod loss;
 mod manifests;
+mod neighbors;
 mod objects;
 mod observability;
 mod parameters;
@@ -60,6 +61,8 @@ enum Suite {
     Latency(latency::Options),
     /// Requests that clients lose during restarts, rollouts and changes
     Loss(loss::Options),
+    /// Certificates from cert-manager and Pebble, and the records of external-dns
+    Neighbors,
     /// Traces in Jaeger, dashboards and alerts in Prometheus, and collectors that are out of order
     Observability(observability::Options),
     /// The effects of PosternParameters on data planes
@@ -100,6 +103,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Ingress => ingress::run(&cluster, report).await,
         Suite::Latency(options) => latency::run(&cluster, report, &options).await,
         Suite::Loss(options) => loss::run(&cluster, report, &options).await,
+        Suite::Neighbors => neighbors::run(&cluster, report).await,
         Suite::Observability(options) => observability::run(&cluster, report, &options).await,
         Suite::Parameters => parameters::run(&cluster, report).await,
         Suite::Rights => rights::run(&cluster, report).await,
