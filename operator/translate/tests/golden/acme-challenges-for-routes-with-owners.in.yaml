@@ -24,6 +24,8 @@ spec:
   listeners:
   - {name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}
   - {name: shop, port: 443, protocol: HTTPS, hostname: shop.example, tls: {certificateRefs: [{name: not-issued-yet}]}}
+  # It gets no requests for shop.example, so a solver that is left with only this listener is not accepted.
+  - {name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: default}]}, allowedRoutes: {namespaces: {from: All}}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
@@ -244,3 +246,8 @@ apiVersion: v1
 kind: Service
 metadata: {name: cm-acme-http-solver, namespace: certs}
 spec: {ports: [{port: 8089}]}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: default, namespace: infra}
+stringData: {tls.crt: "@certificate default.example", tls.key: "@key default.example"}

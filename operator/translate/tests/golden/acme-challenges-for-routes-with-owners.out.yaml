@@ -11,6 +11,10 @@ configs:
         endpoints: []
       "infra/cm-acme-http-solver:8089":
         endpoints: []
+    certificates:
+      infra/default:
+        chain: "[1 certificate]"
+        key: "[redacted]"
     listeners:
       b/side/shop:
         hostname: shop.example
@@ -33,6 +37,12 @@ configs:
         port: 80
         protocol:
           type: http
+      https:
+        port: 443
+        protocol:
+          certificates:
+          - infra/default
+          type: https
       shop:
         hostname: shop.example
         port: 443
@@ -45,6 +55,9 @@ configs:
         - hostnames:
           - blog.example
           listener: http
+        - hostnames:
+          - blog.example
+          listener: https
         created: 1640995200
         rules:
         - action:
@@ -65,6 +78,9 @@ configs:
         - hostnames:
           - shop.example
           listener: http
+        - hostnames:
+          - shop.example
+          listener: https
         created: 1735689600
         rules:
         - action:
@@ -105,6 +121,9 @@ configs:
         - hostnames:
           - shop.example
           listener: http
+        - hostnames:
+          - shop.example
+          listener: https
         created: 1640995200
         rules:
         - action:
@@ -144,6 +163,9 @@ configs:
         - hostnames:
           - new.example
           listener: http
+        - hostnames:
+          - new.example
+          listener: https
         created: 1735689600
         rules:
         - action:
@@ -159,11 +181,34 @@ configs:
           - path:
               type: Exact
               value: /.well-known/acme-challenge/no-owner
+      HTTPRoute/b/escaped:
+        attachments:
+        - hostnames:
+          - shop.example
+          listener: https
+        created: 1735689600
+        rules:
+        - action:
+            backends:
+            - protocol: http1
+              target:
+                backend: b/cm-acme-http-solver:8089
+              weight: 1
+            timeouts: {}
+            type: forward
+          index: 0
+          matches:
+          - path:
+              type: Exact
+              value: /.well-known/acme-challenge/%65scaped
       HTTPRoute/certs/cm-acme-http-solver-fallback:
         attachments:
         - hostnames:
           - blog.example
           listener: http
+        - hostnames:
+          - blog.example
+          listener: https
         created: 1735689600
         rules:
         - action:
@@ -206,6 +251,9 @@ configs:
           listener: http
         - hostnames:
           - shop.example
+          listener: https
+        - hostnames:
+          - shop.example
           listener: shop
         created: 1735689600
         rules:
@@ -222,6 +270,8 @@ configs:
           - path:
               type: Exact
               value: /.well-known/acme-challenge/listener
+expiries:
+  infra/default: 2082758400
 gateways:
   infra/web:
     addresses: "127.0.0.1"
@@ -232,18 +282,28 @@ gateways:
       ResolvedRefs: "False/ListenersNotResolved: Listener `shop` has unresolved references: see its conditions"
     listeners:
       http:
-        attachedRoutes: 6
+        attachedRoutes: 7
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: Data planes serve the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
+      https:
+        attachedRoutes: 7
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `shop` and of other objects of the Gateway: requests that a client sends on a connection of the other are answered 421"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/default` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
       shop:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `https`: requests that a client sends on a connection of the other are answered 421"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidCertificateRef: Secret `infra/not-issued-yet` does not exist: create it"
         supportedKinds: GRPCRoute, HTTPRoute
@@ -290,7 +350,8 @@ httpRoutes:
     parent: Gateway infra/web
   b/escaped:
   - conditions:
-      Accepted: "False/HostnameConflict: `shop.example` belongs to HTTPRoute `a/shop`, which is older: remove it there or here"
+      Accepted: "True/Accepted: The route is attached"
+      PartiallyInvalid: "True/HostnameConflict: `shop.example` belongs to HTTPRoute `a/shop`, which is older: remove it there or here"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   certs/cm-acme-http-solver-fallback:
@@ -311,7 +372,8 @@ httpRoutes:
 ingresses:
   a/cm-acme-http-solver-ingress:
     addresses: "127.0.0.1"
-    warnings: []
+    warnings:
+    - "NotAllowedByListeners: A listener of the Gateway has a more specific hostname for `shop.example`, and takes no HTTPRoutes of this namespace: see its allowedRoutes"
 listenerSets:
   b/side:
     conditions:
@@ -336,6 +398,7 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of a listener of another object of the Gateway: requests that a client sends on a connection of the other are answered 421"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidCertificateRef: Secret `certs/not-issued-yet` does not exist: create it"
         supportedKinds: GRPCRoute, HTTPRoute

@@ -35,27 +35,27 @@ impl Settled<'_> {
         let (mut refusals, mut attached) = (Vec::new(), BTreeMap::<ListenerName, Vec<Hostname>>::new());
         let (mut reached, mut hidden) = (Vec::new(), Vec::new());
         for (Attachment { listener, .. }, hostname) in route.attachments.iter().flat_map(hostnames) {
-            match self.listeners.place(listener, hostname) {
-                Some((place, true)) => {
-                    match self.refusal(&solver, listener, &place.hosts) {
-                        Some(refusal) => refusals.push(refusal),
-                        None => attached
-                            .entry(self.taker(listener, hostname))
-                            .or_default()
-                            .extend(hostname.cloned()),
-                    }
-                    reached.push(place);
-                }
-                // As for other routes, a listener that gets no requests for a host is no loss.
-                Some(_) if solver.is_route => {
-                    attached.entry(listener.clone()).or_default().extend(hostname.cloned())
-                }
-                Some((place, false)) => hidden.push(place),
-                None => {}
+            let Some((place, is_reached)) = self.listeners.place(listener, hostname) else { continue };
+            if !is_reached {
+                hidden.push((listener, hostname, place));
+                continue;
+            }
+            match self.refusal(&solver, listener, &place.hosts) {
+                Some(refusal) => refusals.push(refusal),
+                None => attached.entry(self.taker(listener, hostname)).or_default().extend(hostname.cloned()),
+            }
+            reached.push(place);
+        }
+        // A listener that gets no requests for a host is no loss to a route, and must not make a refused one look accepted.
+        let is_refused = attached.is_empty() && !refusals.is_empty();
+        for (listener, hostname, place) in hidden {
+            if solver.is_route && !is_refused {
+                attached.entry(listener.clone()).or_default().extend(hostname.cloned());
+            } else if !solver.is_route && !reached.contains(&place) {
+                refusals.push(out_of_reach(place.hosts.as_ref()));
             }
         }
-        hidden.retain(|place| !reached.contains(place));
-        refusals.extend(hidden.iter().map(|place| out_of_reach(place.hosts.as_ref())));
+        attached.values_mut().for_each(|hostnames| hostnames.sort());
         let attachments =
             attached.into_iter().map(|(listener, hostnames)| Attachment { listener, hostnames });
         Loss::new(route, attachments.collect(), refusals)
