@@ -77,7 +77,10 @@ impl State {
             [] => self.discover(&api_version),
             _ if !(self.permits)(path) => failure(StatusCode::FORBIDDEN, "Forbidden"),
             ["subjectaccessreviews"] => self.review(body),
-            ["namespaces", _, "pods", name, "log"] => self.log(name),
+            ["namespaces", _, "pods", name, "log"] => self.of_pod(name, "log"),
+            ["namespaces", _, "pods", name, "proxy", "metrics"] => {
+                self.of_pod(name.trim_end_matches(":15021"), "metrics")
+            }
             ["namespaces", namespace, plural, name @ ..] => {
                 self.read(&api_version, plural, [Some(namespace), name.first()], labels(uri))
             }
@@ -149,11 +152,11 @@ impl State {
         }
     }
 
-    /// Returns the log of a pod, which it has as an annotation. It ends at once, also for somebody who follows it.
-    fn log(&self, pod: &str) -> Response {
+    /// Returns the `log` or the `metrics` of a pod, which it has as annotations. A log ends at once, also for somebody who follows it.
+    fn of_pod(&self, pod: &str, annotation: &str) -> Response {
         let metadata = self.objects.iter().map(|it| &it["metadata"]).find(|it| it["name"] == pod);
-        let log = metadata.and_then(|metadata| metadata["annotations"]["log"].as_str());
-        log.unwrap_or_default().to_owned().into_response()
+        let text = metadata.and_then(|metadata| metadata["annotations"][annotation].as_str());
+        text.unwrap_or_default().to_owned().into_response()
     }
 
     /// Answers a SubjectAccessReview.

@@ -10,3 +10,4 @@ mod parameters;
 mod proxy;
 mod serve;
 mod tls;
+mod watches;

@@ -15,7 +15,7 @@ use postern_translate::snapshot::{Absence, Channel, Snapshot};
 use postern_translate::workload::GATEWAY_LABEL;
 
 use super::report::{Check, Problem};
-use super::rights;
+use super::{rights, watches};
 use crate::input::Input;
 use crate::input::live::is_forbidden;
 
@@ -29,7 +29,8 @@ pub async fn checks(client: &Client, input: &Input) -> Vec<Check> {
         };
     let daemon_sets = daemon_sets(client).await;
     let rights = rights::check(client, &operators, input).await;
-    vec![api, operator(&operators), rights, pods(&data_planes, &daemon_sets, &operators)]
+    let watches = watches::check(client, &operators).await;
+    vec![api, operator(&operators), rights, watches, pods(&data_planes, &daemon_sets, &operators)]
 }
 
 /// Says why something could not be looked at.

@@ -5,6 +5,7 @@ mod installation;
 mod objects;
 mod report;
 mod rights;
+mod watches;
 
 use self::certificates::Certificates;
 use self::report::{Check, CheckResult};
