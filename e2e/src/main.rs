@@ -16,6 +16,7 @@ mod manifests;
 mod neighbors;
 mod objects;
 mod observability;
+mod outages;
 mod parameters;
 mod report;
 mod request;
@@ -65,6 +66,8 @@ enum Suite {
     Neighbors,
     /// Traces in Jaeger, dashboards and alerts in Prometheus, and collectors that are out of order
     Observability(observability::Options),
+    /// Restarts of the API server, and connections to it that go silent
+    Outages(outages::Options),
     /// The effects of PosternParameters on data planes
     Parameters,
     /// That the operator uses all of its rights, and gets along with few Secrets
@@ -105,6 +108,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Loss(options) => loss::run(&cluster, report, &options).await,
         Suite::Neighbors => neighbors::run(&cluster, report).await,
         Suite::Observability(options) => observability::run(&cluster, report, &options).await,
+        Suite::Outages(options) => outages::run(&cluster, report, &options).await,
         Suite::Parameters => parameters::run(&cluster, report).await,
         Suite::Rights => rights::run(&cluster, report).await,
         Suite::Sessions(options) => sessions::run(&cluster, report, &options).await,
