@@ -1,4 +1,4 @@
-# Two cafés in one cluster, each with a Gateway of its own: same port, same hostname, nothing shared.
+# A café with a Gateway, a route and a backend. cluster-bakery.yaml adds a second team.
 #   kubectl apply -f docs/cluster.yaml
 apiVersion: v1
 kind: Namespace
@@ -6,23 +6,9 @@ metadata:
   name: cafe
   labels: { pod-security.kubernetes.io/enforce: restricted }
 ---
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: bakery
-  labels: { pod-security.kubernetes.io/enforce: restricted }
----
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: { name: web, namespace: cafe }
-spec:
-  gatewayClassName: postern
-  listeners:
-    - { name: http, port: 80, protocol: HTTP, hostname: shop.example.com }
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: { name: web, namespace: bakery }
 spec:
   gatewayClassName: postern
   listeners:
@@ -46,25 +32,9 @@ spec:
             path: { type: ReplaceFullPath, replaceFullPath: /menu }
             statusCode: 301
 ---
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: { name: menu, namespace: bakery }
-spec:
-  parentRefs: [{ name: web }]
-  rules:
-    - backendRefs:
-        - { name: menu, port: 8080 }
----
 apiVersion: v1
 kind: Service
 metadata: { name: menu, namespace: cafe }
-spec:
-  selector: { app: menu }
-  ports: [{ port: 8080, targetPort: 3000 }]
----
-apiVersion: v1
-kind: Service
-metadata: { name: menu, namespace: bakery }
 spec:
   selector: { app: menu }
   ports: [{ port: 8080, targetPort: 3000 }]
@@ -81,40 +51,10 @@ spec:
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
+        runAsUser: 65532 # remove this on OpenShift, which chooses the user
         seccompProfile: { type: RuntimeDefault }
       containers:
         # Answers with the request as it came, and where it runs.
-        - name: echo
-          image: registry.k8s.io/gateway-api/conformance/echo-basic:v0.1.0
-          imagePullPolicy: IfNotPresent
-          env:
-            - name: NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-            - name: POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-          readinessProbe:
-            httpGet: { path: /health, port: 3000 }
-            periodSeconds: 2
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: { drop: [ALL] }
----
-apiVersion: apps/v1
-kind: Deployment
-metadata: { name: menu, namespace: bakery }
-spec:
-  replicas: 2
-  selector: { matchLabels: { app: menu } }
-  template:
-    metadata: { labels: { app: menu } }
-    spec:
-      automountServiceAccountToken: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        seccompProfile: { type: RuntimeDefault }
-      containers:
         - name: echo
           image: registry.k8s.io/gateway-api/conformance/echo-basic:v0.1.0
           imagePullPolicy: IfNotPresent

@@ -3,6 +3,7 @@
 pub mod certificates;
 mod installation;
 mod objects;
+mod platform;
 mod report;
 mod rights;
 mod watches;
@@ -34,6 +35,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         Some(Connection { runtime, client, .. }) => runtime.block_on(installation::checks(client, &input)),
         None => Vec::new(),
     };
+    if let Some(Connection { runtime, client, .. }) = &connection {
+        checks.extend(runtime.block_on(platform::checks(client, &input, shows)));
+    }
     let certificates = Certificates::load(connection.as_ref(), &input, shows);
     checks.extend(objects::checks(&input, shows));
     checks.push(certificates.check(&input, stamp::now()));

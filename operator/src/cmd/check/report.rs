@@ -25,6 +25,8 @@ pub struct Check {
 pub enum CheckResult {
     Passed,
     Failed,
+    /// It works, but may not do what its author expects.
+    Warning,
     /// It could not be looked at.
     Skipped,
 }
@@ -67,6 +69,7 @@ pub fn text(checks: &[Check]) -> String {
         let result = match result {
             CheckResult::Passed => paint(GOOD, "passed"),
             CheckResult::Failed => paint(BAD, "failed"),
+            CheckResult::Warning => paint(WARN, "warning"),
             CheckResult::Skipped => paint(DIM, "skipped"),
         };
         columns.row([name, &result, seen]);

@@ -1,6 +1,7 @@
 //! The project's Markdown pages: what they list is complete, what they name exists, and their lines have one width.
 
 mod conformance;
+mod platforms;
 
 use std::fs;
 use std::io::Write as _;

@@ -20,6 +20,7 @@ use crate::inputs::Inputs;
 use crate::inputs::grants::{Referrer, SERVICE};
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::refusal::{Reason, Refusal};
+use crate::releases;
 use crate::snapshot::Absence;
 
 /// Follows a reference to a Service port or an XBackend. The grant is checked before the Service is looked up.
@@ -144,6 +145,13 @@ fn x_backend(
         Reason::BackendNotFound
             .because(format!("XBackend `{object}` {}", inputs.why_missing::<XBackend>(&object, why)))
     })?;
+    // Its own status cannot say this, since the API server would drop what we write there.
+    if let Some(release) = releases::older_x_backend(inputs.settings) {
+        let message = format!(
+            "XBackend `{object}` is of Gateway API {release}, which has other fields: install the CRDs of v1.7"
+        );
+        return Err(Reason::InvalidKind.because(message));
+    }
     if let Some(port) = reference.port {
         let message = format!(
             "the reference to XBackend `{object}` has port {port}, but the XBackend has its own: remove it"

@@ -17,7 +17,7 @@ use crate::stage::{Context, Stage};
 use crate::tls::authorities::{Authorities, Found};
 use crate::tls::certificates::Pair;
 use crate::tls::{authorities, certificates};
-use crate::{backend, releases, workload};
+use crate::{backend, workload};
 
 /// What all XBackends ask for.
 pub(crate) type Destinations = Memo<ObjectKey, Destination>;
@@ -78,7 +78,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &XBackend) -> Destinati
     let spec = &object.spec;
     let from = Referrer { kind: XBackendSpec::KIND, namespace: &key.namespace };
     let mut destination = Destination::default();
-    let backend = check_release(inputs).and_then(|()| check(spec)).and_then(|()| {
+    let backend = check(spec).and_then(|()| {
         let mut backend = Backend::default();
         if spec.kind == XBackendType::EndpointSelector {
             destination.pod_selector = Some(pod_selector(inputs, object)?);
@@ -99,11 +99,6 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &XBackend) -> Destinati
         Backend { fault, ..Backend::default() }
     });
     Destination { backend: Arc::new(backend), ..destination }
-}
-
-fn check_release(inputs: &Inputs<'_>) -> Result<(), Refusal> {
-    let Some(release) = releases::older_x_backend(inputs.settings) else { return Ok(()) };
-    unsupported(format!("XBackend has other fields in Gateway API {release}: install the CRDs of v1.7"))
 }
 
 /// Refuses what we do not do, and fields that we do not know: they may say how to protect a request.

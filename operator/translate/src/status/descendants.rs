@@ -13,7 +13,6 @@ use crate::inputs::{Changes, Dependency, Inputs};
 use crate::policy::backend_tls::TlsSettings;
 use crate::policy::backend_traffic;
 use crate::refusal::Reason;
-use crate::releases;
 use crate::stage::{Context, Stage};
 
 /// The statuses of policies and XBackends, and the Services for the XBackends that are used. Each translation computes all of them.
@@ -87,10 +86,6 @@ fn telemetry(context: &Context<'_>, policy: &ObjectKey, gateway: &ObjectKey) -> 
 /// Returns the statuses of XBackends. Their ancestors are the Gateways that forward to them.
 fn x_backends(context: &Context<'_>) -> Statuses {
     let inputs = &context.inputs;
-    // The API server would drop `ancestors`, so each comparison would write it again, with its Events.
-    if releases::older_x_backend(inputs.settings).is_some() {
-        return Statuses::new();
-    }
     let statuses = inputs.all::<XBackend>().iter().filter_map(|(key, object)| {
         let ancestors = Some(ancestors::of_x_backend(context, key)).filter(|all| !all.is_empty())?;
         let destination = context.results::<Destinations>().get(inputs, key)?;

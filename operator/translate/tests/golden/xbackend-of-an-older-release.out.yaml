@@ -1,11 +1,5 @@
 configs:
   shop/web:
-    backends:
-      "XBackend/shop/api:0":
-        endpoints: []
-        fault:
-          message: "XBackend has other fields in Gateway API v1.6.3: install the CRDs of v1.7"
-          reason: UnsupportedValue
     listeners:
       http:
         port: 80
@@ -21,7 +15,9 @@ configs:
             backends:
             - protocol: http1
               target:
-                backend: XBackend/shop/api:0
+                invalid:
+                  message: "XBackend `shop/api` is of Gateway API v1.6.3, which has other fields: install the CRDs of v1.7"
+                  reason: InvalidKind
               weight: 1
             timeouts: {}
             type: forward
@@ -50,5 +46,5 @@ httpRoutes:
   shop/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+      ResolvedRefs: "False/InvalidKind: Rule 0: XBackend `shop/api` is of Gateway API v1.6.3, which has other fields: install the CRDs of v1.7"
     parent: Gateway shop/web

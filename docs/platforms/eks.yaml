@@ -1,0 +1,8 @@
+# Values of the chart postern for EKS with the AWS Load Balancer Controller. eks.md explains them.
+gatewayClass:
+  parameters:
+    service:
+      loadBalancerClass: service.k8s.aws/nlb
+      annotations:
+        service.beta.kubernetes.io/aws-load-balancer-scheme: internet-facing
+        service.beta.kubernetes.io/aws-load-balancer-nlb-target-type: ip

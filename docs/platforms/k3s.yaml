@@ -1,0 +1,3 @@
+# Values of the chart postern for k3s with ServiceLB. k3s.md explains them.
+dataPlane:
+  serviceType: LoadBalancer

@@ -1,0 +1,116 @@
+//! The common mistakes on EKS, GKE and AKS. The pages in `docs/platforms/` name the source of each.
+
+use k8s_openapi::api::core::v1::EnvVar;
+use kube::ResourceExt;
+use postern_config::ObjectKey;
+use postern_translate::kinds::key;
+
+use super::{Balancer, Review};
+
+const AWS: &str = "service.beta.kubernetes.io/aws-load-balancer";
+/// The `loadBalancerClass` of the AWS Load Balancer Controller.
+const AWS_CLASS: &str = "service.k8s.aws/nlb";
+const READINESS_GATES: &str = "elbv2.k8s.aws/pod-readiness-gate-inject";
+const AZURE: &str = "service.beta.kubernetes.io/azure-load-balancer";
+const MIXED_PROTOCOLS: &str = "has TCP and UDP ports, which the cloud provider refuses: move the UDP listeners to a Gateway of their own";
+
+impl Review<'_> {
+    pub(super) fn eks(&mut self) {
+        for balancer in self.balancers.clone() {
+            let annotation = |name: &str| balancer.annotation(&format!("{AWS}-{name}"));
+            let is_of_controller = match balancer.class() {
+                Some(class) => class == AWS_CLASS,
+                None => matches!(annotation("type"), Some("external" | "nlb-ip")),
+            };
+            if is_of_controller {
+                self.aws_controller(balancer);
+            } else if balancer.class().is_none() && balancer.mixes_protocols() {
+                self.faults.push(balancer.problem(MIXED_PROTOCOLS));
+            }
+            if annotation("proxy-protocol") == Some("*")
+                && self.expects_proxy_protocol(balancer) == Some(false)
+            {
+                self.faults.push(balancer.problem(
+                    "its load balancer sends the PROXY protocol, which its data planes do not expect: \
+                     set `dataPlane.proxyProtocol` and `dataPlane.trustedProxies`",
+                ));
+            }
+        }
+    }
+
+    /// Checks a Service that is meant for the AWS Load Balancer Controller.
+    fn aws_controller(&mut self, balancer: Balancer<'_>) {
+        let annotation = |name: &str| balancer.annotation(&format!("{AWS}-{name}"));
+        if balancer.is_pending() && self.facts.has_aws_controller == Some(false) {
+            let message = "waits for the AWS Load Balancer Controller, which is not installed: install it";
+            self.faults.push(balancer.problem(message));
+        }
+        if let Some(address) = &balancer.spec.load_balancer_ip {
+            self.faults.push(balancer.problem(format!(
+                "asks for the address {address}, which AWS ignores: remove it from the Gateway, and use the annotation \
+                 `{AWS}-eip-allocations`"
+            )));
+        }
+        if annotation("scheme").is_none() && annotation("internal").is_none() {
+            self.warnings.push(balancer.problem(format!(
+                "names no scheme, so its load balancer is internal by default: set the annotation `{AWS}-scheme` to \
+                 `internet-facing` or `internal`"
+            )));
+        }
+        let has_pod_targets =
+            annotation("nlb-target-type") == Some("ip") || annotation("type") == Some("nlb-ip");
+        let name = balancer.service.namespace().unwrap_or_default();
+        let namespace = self.input.snapshot.objects.namespaces.get(&ObjectKey::new("", name.as_str()));
+        let lacks_gates =
+            namespace.is_some_and(|it| it.labels().get(READINESS_GATES).is_none_or(|it| it != "enabled"));
+        if has_pod_targets && lacks_gates {
+            self.warnings.push(balancer.problem(format!(
+                "a rollout may end old pods before the load balancer uses the new ones: run \
+                 `kubectl label namespace {name} {READINESS_GATES}=enabled`"
+            )));
+        }
+    }
+
+    /// Returns whether the data planes behind a Service expect the PROXY protocol on any port; `None` if they cannot be seen.
+    fn expects_proxy_protocol(&self, balancer: Balancer<'_>) -> Option<bool> {
+        let name = key(&balancer.service.metadata);
+        let deployment = self.facts.deployments.iter().find(|it| key(&it.metadata) == name)?;
+        let containers = &deployment.spec.as_ref()?.template.spec.as_ref()?.containers;
+        let is_set = |variable: &EnvVar| variable.name == "POSTERN_PROXY_PROTOCOL";
+        Some(containers.iter().flat_map(|container| container.env.iter().flatten()).any(is_set))
+    }
+
+    pub(super) fn gke(&mut self) {
+        const TYPE: &str = "networking.gke.io/load-balancer-type";
+        for balancer in self.balancers.iter().filter(|it| it.class().is_none()) {
+            // GKE's newer controllers can do both protocols, so only a Service without an address is known to be refused.
+            if balancer.mixes_protocols() && balancer.is_pending() {
+                self.faults.push(balancer.problem(MIXED_PROTOCOLS));
+            }
+            if let Some(value) = balancer.annotation(TYPE)
+                && !["Internal", "internal", "External"].contains(&value)
+            {
+                self.faults.push(balancer.problem(format!(
+                    "its annotation `{TYPE}` is `{value}`, so its load balancer is public: write `Internal`, or remove it"
+                )));
+            }
+        }
+    }
+
+    pub(super) fn aks(&mut self) {
+        for balancer in self.balancers.iter().filter(|it| it.class().is_none()) {
+            let [internal, timeout] = ["internal", "tcp-idle-timeout"].map(|name| format!("{AZURE}-{name}"));
+            if let Some(value) = balancer.annotation(&internal).filter(|it| !["true", "false"].contains(it)) {
+                self.faults.push(balancer.problem(format!(
+                    "its annotation `{internal}` is `{value}`, so its load balancer is public: write `true` or `false`"
+                )));
+            }
+            let is_valid = |minutes: &str| minutes.parse::<u32>().is_ok_and(|minutes| minutes >= 4);
+            if let Some(value) = balancer.annotation(&timeout).filter(|it| !is_valid(it)) {
+                self.faults.push(balancer.problem(format!(
+                    "its annotation `{timeout}` is `{value}`, which Azure refuses: write a whole number of minutes, at least 4"
+                )));
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Reads what tells platforms and their mistakes apart. Every fact is optional: what cannot be read is left out.
+
+use std::collections::BTreeSet;
+
+use futures::join;
+use k8s_openapi::api::apps::v1::{DaemonSet, Deployment};
+use k8s_openapi::api::core::v1::Node;
+use kube::api::{Api, DynamicObject, ListParams};
+use kube::core::GroupVersionKind;
+use kube::core::discovery::ApiResource;
+use kube::{Client, ResourceExt};
+
+use crate::cmd::check::installation::{deployments, unread};
+
+/// The most Nodes that are read. A few are enough to recognize a platform.
+const MAX_NODES: u32 = 50;
+
+/// What is known of a cluster beside the objects that are translated.
+pub struct Facts {
+    /// The version of the API server, such as `v1.33.1+k3s1`; empty if it is unknown.
+    pub version: String,
+    /// Some of the Nodes, or why they cannot be read.
+    pub nodes: Result<Vec<Node>, String>,
+    /// Whether these are all of them.
+    pub has_all_nodes: bool,
+    /// Whether the cluster has the kinds of OpenShift.
+    pub is_openshift: bool,
+    /// Whether it has the kinds of the AWS Load Balancer Controller; `None` if that is unknown.
+    pub has_aws_controller: Option<bool>,
+    /// The settings of MetalLB, if it is installed.
+    pub metallb: Option<MetalLb>,
+    /// The operators.
+    pub operators: Vec<Deployment>,
+    /// The data planes that run as Deployments.
+    pub deployments: Vec<Deployment>,
+    /// The data planes that run on every node.
+    pub daemon_sets: Vec<DaemonSet>,
+}
+
+/// The settings of MetalLB. Each is `None` if it cannot be read.
+pub struct MetalLb {
+    /// The names of its IPAddressPools.
+    pub pools: Option<BTreeSet<String>>,
+    /// Whether there is any L2Advertisement or BGPAdvertisement.
+    pub advertises: Option<bool>,
+}
+
+impl Facts {
+    /// Reads them.
+    pub async fn read(client: &Client) -> Self {
+        let (nodes, daemon_sets) = (Api::<Node>::all(client.clone()), Api::<DaemonSet>::all(client.clone()));
+        let few = ListParams::default().limit(MAX_NODES);
+        let ours = ListParams::default()
+            .labels("app.kubernetes.io/part-of=postern,app.kubernetes.io/component=data-plane");
+        let (version, nodes, is_openshift, has_aws_controller, metallb, operators, data_planes, daemon_sets) = join!(
+            client.apiserver_version(),
+            nodes.list(&few),
+            serves(client, "security.openshift.io/v1"),
+            serves(client, "elbv2.k8s.aws/v1beta1"),
+            metallb(client),
+            deployments(client, "operator"),
+            deployments(client, "data-plane"),
+            daemon_sets.list(&ours),
+        );
+        Self {
+            version: version.map(|it| it.git_version).unwrap_or_default(),
+            has_all_nodes: nodes
+                .as_ref()
+                .is_ok_and(|it| it.metadata.continue_.as_deref().is_none_or(str::is_empty)),
+            nodes: nodes.map(|it| it.items).map_err(|error| unread("list Nodes", &error)),
+            is_openshift: is_openshift == Some(true),
+            has_aws_controller,
+            metallb,
+            operators: operators.unwrap_or_default(),
+            deployments: data_planes.unwrap_or_default(),
+            daemon_sets: daemon_sets.map(|it| it.items).unwrap_or_default(),
+        }
+    }
+
+    /// Returns the Nodes that were read.
+    pub fn nodes(&self) -> &[Node] {
+        self.nodes.as_deref().unwrap_or_default()
+    }
+}
+
+/// Returns whether the cluster serves a group and version, which every user may ask; `None` if it does not say.
+async fn serves(client: &Client, api_version: &str) -> Option<bool> {
+    match client.list_api_group_resources(api_version).await {
+        Ok(_) => Some(true),
+        Err(kube::Error::Api(status)) if status.code == 404 => Some(false),
+        Err(_) => None,
+    }
+}
+
+async fn metallb(client: &Client) -> Option<MetalLb> {
+    if !serves(client, "metallb.io/v1beta1").await? {
+        return None;
+    }
+    let names = async |kind: &str| {
+        let resource = ApiResource::from_gvk(&GroupVersionKind::gvk("metallb.io", "v1beta1", kind));
+        let list =
+            Api::<DynamicObject>::all_with(client.clone(), &resource).list(&ListParams::default()).await;
+        list.ok().map(|list| BTreeSet::from_iter(list.iter().map(ResourceExt::name_any)))
+    };
+    let (pools, layer2, bgp) =
+        join!(names("IPAddressPool"), names("L2Advertisement"), names("BGPAdvertisement"));
+    let advertises = layer2.zip(bgp).map(|(layer2, bgp)| !layer2.is_empty() || !bgp.is_empty());
+    Some(MetalLb { pools, advertises })
+}

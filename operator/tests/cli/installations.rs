@@ -1,0 +1,138 @@
+//! `--cluster` with installations that are not the default one: other settings of the operator, and older bundles.
+
+use postern_support::run::changed;
+use postern_support::transcript::run;
+
+use crate::cluster::Cluster;
+
+const DEFAULT: &str = "postern.dev/gateway-controller";
+/// As long as the default, so that tables have the same columns.
+const OTHER: &str = "example.com/gateway-controller";
+const CONTAINER: &str = "{name: operator, ";
+
+/// Returns the objects of the cluster, whose operator has a controller name and further arguments.
+fn installed(controller: &str, arguments: &str) -> String {
+    let container = format!("{CONTAINER}args: [operator, --controller-name={controller}, {arguments}], ");
+    changed("cluster.yaml", &[(DEFAULT, controller), (CONTAINER, &container)])
+}
+
+/// Returns standard output and standard error of a command.
+fn ask(cluster: &Cluster, line: &str) -> (String, String) {
+    let output = run(&format!("{line} --cluster --kubeconfig {}", cluster.kubeconfig.display()), "");
+    (String::from_utf8_lossy(&output.stdout).into(), String::from_utf8_lossy(&output.stderr).into())
+}
+
+#[test]
+fn another_controller_name_changes_no_answer() {
+    let usual = Cluster::start("name-usual", &installed(DEFAULT, ""), |_| true);
+    let other = Cluster::start("name-other", &installed(OTHER, "--flag-of-a-newer-release=1"), |_| true);
+    for line in ["route GET http://app.shop.test/", "status", "status -o json", "check"] {
+        let (stdout, stderr) = ask(&other, line);
+        assert_eq!((stdout.replace(OTHER, DEFAULT), stderr), ask(&usual, line), "{line}");
+    }
+}
+
+#[test]
+fn who_may_not_list_deployments_has_the_name_from_the_class_or_from_a_flag() {
+    let permits: fn(&str) -> bool = |path| !path.contains("deployments");
+    let is_served = |(stdout, _): (String, String)| stdout.starts_with("Gateway shop/web");
+    let cluster = Cluster::start("name-flag", &installed(OTHER, ""), permits);
+    assert!(!is_served(ask(&cluster, "table shop/web")));
+    assert!(is_served(ask(&cluster, &format!("table shop/web --controller-name {OTHER}"))));
+
+    let class = "kind: GatewayClass\nmetadata: {name: postern";
+    let labelled = installed(OTHER, "")
+        .replace(class, &format!("{class}, labels: {{app.kubernetes.io/part-of: postern}}"));
+    assert!(is_served(ask(&Cluster::start("name-class", &labelled, permits), "table shop/web")));
+}
+
+#[test]
+fn second_installation_is_named_and_a_deployment_without_a_class_is_ignored() {
+    let second = format!(
+        "
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: edge
+  namespace: edge
+  labels: {{app.kubernetes.io/part-of: postern, app.kubernetes.io/component: operator}}
+spec: {{selector: {{}}, template: {{spec: {{containers: [{{name: operator, args: [--controller-name={OTHER}]}}]}}}}}}
+"
+    );
+    let manifests = installed("example.com/main", "") + &second;
+    let (stdout, stderr) = ask(&Cluster::start("name-stray", &manifests, |_| true), "table shop/web");
+    assert!(stdout.starts_with("Gateway shop/web") && stderr.is_empty(), "{stderr}");
+
+    let class = format!(
+        "---\n{{apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: {{name: edge}}, spec: {{controllerName: {OTHER}}}}}"
+    );
+    let manifests = installed(DEFAULT, "") + &second + &class;
+    let (stdout, stderr) = ask(&Cluster::start("name-second", &manifests, |_| true), "table shop/web");
+    assert!(stdout.starts_with("Gateway shop/web"), "{stderr}");
+    assert!(stderr.contains(&format!("use --controller-name for `{OTHER}`")), "{stderr}");
+}
+
+#[test]
+fn quotas_of_the_operator_apply() {
+    let routes = |name, arguments| {
+        let (table, _) =
+            ask(&Cluster::start(name, &installed(DEFAULT, arguments), |_| true), "table shop/web");
+        ["shop/app rule", "shop/cart rule"].iter().filter(|route| table.contains(**route)).count()
+    };
+    assert_eq!((routes("quota-none", ""), routes("quota-one", "--routes-per-namespace=1")), (2, 1));
+}
+
+#[test]
+fn ingresses_are_seen_if_the_operator_serves_them() {
+    let ingress = "
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: postern}
+spec:
+  controller: postern.dev/ingress-controller
+  parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: shop, scope: Namespace}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: old, namespace: shop, generation: 1}
+spec:
+  ingressClassName: postern
+  tls: [{hosts: [old.shop.test], secretName: old}]
+  rules:
+  - host: old.shop.test
+    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: blue, port: {number: 8080}}}}]}
+";
+    let line = "route --gateway shop/web GET http://old.shop.test/";
+    let without = Cluster::start("ingress-off", &(installed(DEFAULT, "") + ingress), |_| true);
+    assert!(!ask(&without, line).0.contains("shop/blue:8080"));
+    let with = Cluster::start("ingress-on", &(installed(DEFAULT, "--ingress") + ingress), |_| true);
+    let (stdout, stderr) = ask(&with, line);
+    assert!(stdout.contains("winner: shop/ingress:old"), "{stdout}{stderr}");
+    for line in ["status", "table", "lint", "check"] {
+        let (stdout, stderr) = ask(&with, line);
+        assert!(!stdout.is_empty() && !stderr.contains("panicked"), "{line}: {stderr}");
+    }
+}
+
+#[test]
+fn routes_are_read_in_the_version_that_an_older_bundle_serves() {
+    let objects = "
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: data, namespace: shop, generation: 1}
+spec: {gatewayClassName: postern, listeners: [{name: tcp, port: 5432, protocol: TCP}]}
+---
+apiVersion: gateway.networking.k8s.io/v1alpha2
+kind: TCPRoute
+metadata: {name: db, namespace: shop, generation: 1}
+spec: {parentRefs: [{name: data}], rules: [{backendRefs: [{name: blue, port: 8080}]}]}
+";
+    let manifests = changed("cluster.yaml", &[("v1.7.0", "v1.5.1")]) + objects;
+    let cluster = Cluster::start("bundle", &manifests, |_| true);
+    let (stdout, stderr) = ask(&cluster, "route --tcp 5432");
+    assert!(stdout.contains("shop/blue:8080"), "{stdout}{stderr}");
+    assert!(ask(&cluster, "check").0.contains(" v1.5.1\n"), "no channel is claimed");
+}
