@@ -26,6 +26,7 @@ mod script;
 mod sessions;
 mod skew;
 mod tenants;
+mod workloads;
 mod xbackend;
 
 use std::process::ExitCode;
@@ -78,6 +79,8 @@ enum Suite {
     Skew(skew::Options),
     /// The latency of changes while another tenant does its worst
     Tenants(tenants::Options),
+    /// What the admission policy lets the operator run, patches, arbitrary users and DaemonSets
+    Workloads,
     /// An XBackend that selects pods by their labels
     #[command(name = "xbackend")]
     XBackend,
@@ -114,6 +117,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Sessions(options) => sessions::run(&cluster, report, &options).await,
         Suite::Skew(options) => skew::run(&cluster, report, &options).await,
         Suite::Tenants(options) => tenants::run(&cluster, report, &options).await,
+        Suite::Workloads => workloads::run(&cluster, report).await,
         Suite::XBackend => xbackend::run(&cluster, report).await,
     }
 }

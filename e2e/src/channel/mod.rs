@@ -2,7 +2,7 @@
 
 mod canary;
 mod client;
-mod tokens;
+pub mod tokens;
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
