@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use clap::Parser;
 use http::Uri;
+use postern_common::with_ipv4_fallback;
 use postern_config::Config;
 use postern_dataplane::admin::{self, Readiness};
 use postern_dataplane::{
@@ -168,6 +169,7 @@ async fn serve_admin(
     plane: Weak<Plane>,
     readiness: watch::Receiver<Readiness>,
 ) -> std::io::Result<()> {
+    let address = with_ipv4_fallback(address);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let (started_to, started) = oneshot::channel();
     std::thread::Builder::new().name("admin".into()).spawn(move || {
@@ -176,7 +178,15 @@ async fn serve_admin(
             std::future::pending::<()>().await
         });
     })?;
-    started.await.map_err(std::io::Error::other)?.map(drop)
+    let bound = started.await.map_err(std::io::Error::other)?.map_err(|error| {
+        let hint = "choose another port with `dataPlane.adminPort` of PosternParameters, or with --admin";
+        std::io::Error::new(
+            error.kind(),
+            format!("cannot serve probes and metrics at {address}: {error}: {hint}"),
+        )
+    })?;
+    tracing::info!(address = %bound, "serving probes and metrics");
+    Ok(())
 }
 
 fn settings(arguments: &Arguments) -> Settings {

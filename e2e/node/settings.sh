@@ -79,3 +79,10 @@ kind: Policy
 omitStages: [RequestReceived]
 rules: [{level: Metadata, userGroups: ["system:serviceaccounts:postern-system"]}]
 Y
+
+# For the suite `ipv4`: socket(AF_INET6, ..) fails with EAFNOSUPPORT, as on a node without IPv6.
+mkdir -p "$state/kubelet/seccomp"
+cat >"$state/kubelet/seccomp/without-ipv6.json" <<Y
+{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": [
+  {"names": ["socket"], "action": "SCMP_ACT_ERRNO", "errnoRet": 97, "args": [{"index": 0, "value": 10, "op": "SCMP_CMP_EQ"}]}]}
+Y

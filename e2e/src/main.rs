@@ -9,6 +9,7 @@ mod convergence;
 mod explain;
 mod features;
 mod ingress;
+mod ipv4;
 mod latency;
 mod load;
 mod loss;
@@ -59,6 +60,8 @@ enum Suite {
     Features(features::Options),
     /// Hosts that move from Ingresses to HTTPRoutes and back, and from other controllers
     Ingress,
+    /// That the operator and data planes run where IPv6 sockets are unavailable
+    Ipv4,
     /// The latency of changes and of new Gateways, and the memory of an idle one
     Latency(latency::Options),
     /// Requests that clients lose during restarts, rollouts and changes
@@ -107,6 +110,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Explain(options) => explain::run(&cluster, report, &options).await,
         Suite::Features(options) => features::run(&cluster, report, &options).await,
         Suite::Ingress => ingress::run(&cluster, report).await,
+        Suite::Ipv4 => ipv4::run(&cluster, report).await,
         Suite::Latency(options) => latency::run(&cluster, report, &options).await,
         Suite::Loss(options) => loss::run(&cluster, report, &options).await,
         Suite::Neighbors => neighbors::run(&cluster, report).await,

@@ -3,9 +3,11 @@
 mod backoff;
 mod log_filter;
 mod process;
+mod sockets;
 mod token_bucket;
 
 pub use backoff::Backoff;
 pub use log_filter::{MOVED_MODULES, log_filter};
 pub use process::ProcessStats;
+pub use sockets::{file_limit, raise_file_limit, with_ipv4_fallback};
 pub use token_bucket::TokenBucket;

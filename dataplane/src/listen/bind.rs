@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures::future::join_all;
+use postern_common::with_ipv4_fallback;
 use postern_config::{Port, Transport};
 use socket2::{Domain, Protocol, SockRef, Socket, Type};
 
@@ -105,6 +106,7 @@ impl Ports {
                     binds.offset
                 )
             })?;
+        let wanted = with_ipv4_fallback(wanted);
         let drainer = Drainer::new();
         let bind = || -> io::Result<_> {
             let (local, sockets) = match (port.transport, inherited.and_then(|it| it.listening)) {

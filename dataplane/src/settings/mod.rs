@@ -304,7 +304,7 @@ fn local_ports() -> usize {
 /// Raises the soft limit on open files to the hard one. It is often 1024, for the sake of programs that use
 /// select(2).
 pub(crate) fn raise_file_limit() {
-    if let Err(error) = rlimit::increase_nofile_limit(u64::MAX) {
+    if let Err(error) = postern_common::raise_file_limit() {
         tracing::warn!(%error, "cannot raise the limit on open files");
     }
 }

@@ -9,6 +9,7 @@ mod client;
 mod leader;
 mod object;
 mod operator;
+mod pending;
 mod queue;
 mod status;
 mod telemetry;

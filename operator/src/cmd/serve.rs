@@ -82,7 +82,7 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
         let hint = "choose free addresses with --bind PORT=ADDRESS:PORT; port 0 picks a free one";
         return Err(Failure::Failed(Message::new("no port could be opened").hint(hint)));
     }
-    if let Some(address) = args.admin {
+    if let Some(address) = args.admin.map(postern_common::with_ipv4_fallback) {
         let bound = admin::start(address, pages, gateways.clone()).await;
         let bound = bound.map_err(|error| failed(&format!("cannot serve --admin at {address}"), error))?;
         output::stderr(&format!("admin: http://{bound}"));

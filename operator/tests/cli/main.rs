@@ -11,5 +11,7 @@ mod parameters;
 mod platforms;
 mod proxy;
 mod serve;
+#[cfg(target_os = "linux")]
+mod sockets;
 mod tls;
 mod watches;

@@ -13,6 +13,8 @@ mod layer4;
 mod limits;
 mod overload;
 mod pool;
+#[cfg(target_os = "linux")]
+mod program;
 mod proxy_protocol;
 mod proxy_protocol_backends;
 mod tls;

@@ -12,6 +12,7 @@ pub mod frames;
 pub mod origin;
 pub mod tls;
 pub mod tls_origin;
+pub mod without_ipv6;
 
 use std::fmt::Display;
 use std::future::Future;

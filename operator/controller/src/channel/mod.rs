@@ -1,13 +1,15 @@
 //! The channel to data planes: authenticates them, pushes their configuration, and tracks what they acknowledge.
 
+mod admission;
 mod ca;
 mod desired;
 mod identity;
-mod pending;
+mod limits;
 mod push;
 mod session_keys;
 mod tracker;
 
 pub use ca::Authority;
 pub(crate) use ca::CaRotator;
-pub use push::{IDLE_TIMEOUT, serve};
+pub use limits::Limits;
+pub use push::{IDLE_TIMEOUT, Listener, serve};

@@ -5,7 +5,7 @@
 
 use std::io;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use futures::{Stream, future, stream};
@@ -18,24 +18,24 @@ use postern_config::wire::{
 use postern_config::{Inventory, ObjectKey};
 use rustls::ServerConfig;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Semaphore, mpsc, watch};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_rustls::TlsAcceptor;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status, Streaming};
 
+use crate::channel::admission::{Admission, Admitted, Full};
 use crate::channel::desired::{DesiredConfig, DesiredConfigs, publish};
 use crate::channel::identity::{Authenticate, Denied, Identity, TokenReviewer};
-use crate::channel::pending::{Pending, PendingConnections};
+use crate::channel::limits::Limits;
 use crate::channel::session_keys::SessionSecrets;
 use crate::channel::tracker::{Peer, Tracker};
+use crate::pending::{Pending, PendingConnections};
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
 use crate::translate::observe::Acknowledgements;
 
-/// Maximum number of open connections, including those that have not authenticated yet.
-const MAX_CONNECTIONS: usize = 4096;
 /// Time limits for the TLS handshake, for a data plane's first report, and for its acknowledgement of an update.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 const HELLO_TIMEOUT: Duration = Duration::from_secs(10);
@@ -52,12 +52,20 @@ const MAX_STREAMS: u32 = 4;
 /// Maximum number of reports that a data plane may send in a second, acknowledgements included.
 const MAX_REPORTS_PER_SECOND: u32 = 1000;
 
+/// Where data planes connect.
+pub struct Listener {
+    /// The listening socket.
+    pub socket: TcpListener,
+    /// How many connections are accepted from it.
+    pub limits: Limits,
+}
+
 /// Serves configuration until the runtime ends.
 ///
 /// `tls` is read for every connection; until it is known, connections are closed. `client` reviews the tokens of data planes.
 /// What they acknowledge is sent to `acknowledged`.
 pub async fn serve(
-    listener: TcpListener,
+    listener: Listener,
     tls: watch::Receiver<Option<Arc<ServerConfig>>>,
     client: Client,
     current: watch::Receiver<Option<Arc<DesiredState>>>,
@@ -68,23 +76,26 @@ pub async fn serve(
     let authenticate = TokenReviewer::new(client, current.clone());
     let tracker = Tracker::new(acknowledged, telemetry);
     let (desired_to, desired) = watch::channel(None);
-    let shared = Arc::new(Shared { authenticate, desired, tracker: Arc::clone(&tracker) });
+    let admission = Admission::new(listener.limits);
+    let shared = Arc::new(Shared { authenticate, admission, desired, tracker: Arc::clone(&tracker) });
     tokio::join!(publish(current, sessions, desired_to, tracker), accept(listener, tls, shared));
 }
 
 async fn accept<A: Authenticate>(
-    listener: TcpListener,
+    Listener { socket, limits }: Listener,
     tls: watch::Receiver<Option<Arc<ServerConfig>>>,
     shared: Arc<Shared<A>>,
 ) {
-    let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
-    let unauthenticated = Arc::new(PendingConnections::default());
+    let unauthenticated = PendingConnections::new(limits.pending);
     // Dropped, and thereby closed, with this loop.
     let mut connections = JoinSet::new();
     loop {
         while connections.try_join_next().is_some() {}
-        let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { return };
-        let Ok((stream, peer)) = listener.accept().await else {
+        // An evicted connection has its descriptor until its task has ended.
+        if connections.len() > limits.pending + limits.authenticated {
+            connections.join_next().await;
+        }
+        let Ok((stream, peer)) = socket.accept().await else {
             // Most likely out of file descriptors: wait until others are closed.
             tokio::time::sleep(Duration::from_millis(100)).await;
             continue;
@@ -101,12 +112,11 @@ async fn accept<A: Authenticate>(
             if let Err(error) = served {
                 tracing::debug!(%error, "connection of a data plane failed");
             }
-            drop(permit);
         });
     }
 }
 
-/// Returns once the connection has to make room for others. Authenticated connections are never evicted.
+/// Returns once the connection has to make room for others without a token. It never returns after authentication.
 async fn is_evicted(mut pending: Pending, mut streams: watch::Receiver<usize>) {
     let is_authenticated = async { streams.wait_for(|count| *count > 0).await.is_ok() };
     tokio::select! {
@@ -134,11 +144,14 @@ async fn connection<A: Authenticate>(
         .max_concurrent_streams(MAX_STREAMS)
         .max_header_list_size(32 * 1024);
     let unused = is_unused(streams.subscribe());
-    let service = ConfigServer::new(Service { shared, streams }).max_decoding_message_size(MAX_MESSAGE_SIZE);
+    let close = Arc::new(Notify::new());
+    let service = Service { shared, streams, admitted: Mutex::default(), close: Arc::clone(&close) };
+    let service = ConfigServer::new(service).max_decoding_message_size(MAX_MESSAGE_SIZE);
     let served = server.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
     tokio::select! {
         served = served => served.map_err(io::Error::other),
         () = unused => Err(io::Error::other("no stream was authenticated")),
+        () = close.notified() => Err(io::Error::other("another connection has taken its place")),
     }
 }
 
@@ -154,6 +167,7 @@ async fn is_unused(mut streams: watch::Receiver<usize>) {
 /// State shared by all connections.
 struct Shared<A> {
     authenticate: A,
+    admission: Arc<Admission>,
     desired: watch::Receiver<DesiredConfigs>,
     tracker: Arc<Tracker>,
 }
@@ -163,6 +177,22 @@ struct Service<A> {
     shared: Arc<Shared<A>>,
     /// The number of open streams on the connection.
     streams: watch::Sender<usize>,
+    /// The place of the connection, from its first authenticated stream until it is closed. A place for each stream would let a
+    /// tenant keep any number of connections whose streams have ended.
+    admitted: Mutex<Option<Admitted>>,
+    /// Closes the connection.
+    close: Arc<Notify>,
+}
+
+impl<A> Service<A> {
+    /// Gives the connection a place, unless it has one. Fails if there is no room.
+    fn admit(&self, namespace: &str, pod: &str) -> Result<(), Full> {
+        let mut admitted = self.admitted.lock().unwrap_or_else(PoisonError::into_inner);
+        if admitted.is_none() {
+            *admitted = Some(self.shared.admission.admit(namespace, pod, Arc::clone(&self.close))?);
+        }
+        Ok(())
+    }
 }
 
 #[tonic::async_trait]
@@ -181,8 +211,11 @@ impl<A: Authenticate> ConfigService for Service<A> {
             status(&denied)
         })?;
         let Identity { gateway, pod, expires } = identity;
-        let too_many = || Status::resource_exhausted("the Gateway has too many streams");
-        let peer = shared.tracker.join(&gateway, &pod).ok_or_else(too_many)?;
+        self.admit(&gateway.namespace, &pod).map_err(|full| {
+            tracing::warn!(%gateway, pod, error = %full, "rejected a data plane");
+            Status::resource_exhausted(full.to_string())
+        })?;
+        let peer = shared.tracker.join(&gateway, &pod);
         tracing::info!(%gateway, pod, "data plane subscribed");
         // At most one message is buffered here.
         let (updates, mut sent) = mpsc::channel(1);
@@ -248,7 +281,12 @@ struct Session {
 
 impl Session {
     async fn run(mut self, mut reports: Streaming<Report>, end: Instant) {
-        if let Err(status) = self.follow(&mut reports, end).await {
+        let replaced = self.peer.replaced();
+        let ended = tokio::select! {
+            ended = self.follow(&mut reports, end) => ended,
+            () = replaced => Err(Status::aborted("a newer stream of this pod has replaced this one")),
+        };
+        if let Err(status) = ended {
             tracing::debug!(gateway = %self.gateway, error = %status, "stream ended");
             let _ = self.updates.send(Err(status)).await;
         }

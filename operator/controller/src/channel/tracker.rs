@@ -9,7 +9,7 @@ use postern_config::{
     BackendKey, Config, Filter, Listener, ListenerName, ObjectKey, ResourceKey, RouteRule, TOO_LARGE,
     Version, VersionedConfig,
 };
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
 use crate::channel::desired::{DesiredConfig, SomeConfigs};
@@ -48,6 +48,8 @@ struct TrackedPeer {
     /// The last version that it had and that is known here. With an unknown one, the data plane most likely follows another
     /// replica, which has translated a change before us.
     last_known: Option<Version>,
+    /// Ends its stream.
+    replaced: Arc<Notify>,
 }
 
 /// A version that is or was desired.
@@ -68,13 +70,12 @@ pub struct Peer {
     tracker: Arc<Tracker>,
     gateway: ObjectKey,
     number: u64,
+    replaced: Arc<Notify>,
 }
 
 /// Maximum number of remembered versions. A data plane with an older one counts as one with an unknown version, unless it has the
 /// generations of the oldest that is remembered.
 const MAX_VERSIONS: usize = 64;
-/// Maximum number of streams of one Gateway.
-const MAX_PEERS: usize = 256;
 
 impl Tracker {
     /// Creates a tracker that sends what data planes acknowledge to `acknowledged`.
@@ -82,20 +83,21 @@ impl Tracker {
         Arc::new(Self { gateways: Mutex::default(), acknowledged, telemetry })
     }
 
-    /// Adds a data plane of a Gateway, replacing an older stream of its pod. Returns `None` if there are too many.
-    pub fn join(self: &Arc<Self>, gateway: &ObjectKey, pod: &str) -> Option<Peer> {
+    /// Adds a data plane of a Gateway, replacing an older stream of its pod.
+    pub fn join(self: &Arc<Self>, gateway: &ObjectKey, pod: &str) -> Peer {
         let mut gateways = self.lock();
         let tracked = gateways.entry(gateway.clone()).or_default();
-        tracked.peers.retain(|_, other| pod.is_empty() || other.pod != pod);
-        if tracked.peers.len() >= MAX_PEERS {
-            return None;
+        for (_, older) in tracked.peers.extract_if(.., |_, other| !pod.is_empty() && other.pod == pod) {
+            older.replaced.notify_one();
         }
         let number = tracked.next;
         tracked.next += 1;
-        tracked.peers.insert(number, TrackedPeer { pod: pod.into(), ..TrackedPeer::default() });
+        let peer = TrackedPeer { pod: pod.into(), ..TrackedPeer::default() };
+        let replaced = Arc::clone(&peer.replaced);
+        tracked.peers.insert(number, peer);
         self.count(&gateways);
         drop(gateways);
-        Some(Peer { tracker: Arc::clone(self), gateway: gateway.clone(), number })
+        Peer { tracker: Arc::clone(self), gateway: gateway.clone(), number, replaced }
     }
 
     /// Sets the desired configurations of some Gateways.
@@ -210,8 +212,9 @@ impl GatewayTracker {
     /// Records which versions of data planes are known.
     fn update_known(&mut self) {
         for peer in self.peers.values_mut() {
+            // This runs for all pods on each report, and most of them have one of the newest versions.
             let is_known =
-                self.versions.iter().any(|known| Some(&known.version) == peer.state.version.as_ref());
+                self.versions.iter().rev().any(|known| Some(&known.version) == peer.state.version.as_ref());
             if is_known && peer.last_known != peer.state.version {
                 peer.last_known.clone_from(&peer.state.version);
             }
@@ -274,7 +277,7 @@ impl GatewayTracker {
     fn oldest_served(&self) -> Option<usize> {
         let serving = self.peers.values().filter(|peer| peer.state.version.is_some());
         let place = |peer: &TrackedPeer| {
-            self.versions.iter().position(|known| Some(&known.version) == peer.last_known.as_ref())
+            self.versions.iter().rposition(|known| Some(&known.version) == peer.last_known.as_ref())
         };
         // One that never had a known version is behind by an unknown number of others: `None` is less than any place.
         serving.map(place).min().flatten()
@@ -318,6 +321,12 @@ fn with_backends<'a>(
 }
 
 impl Peer {
+    /// Completes once a newer stream of the same pod has joined.
+    pub fn replaced(&self) -> impl Future<Output = ()> + use<> {
+        let replaced = Arc::clone(&self.replaced);
+        async move { replaced.notified().await }
+    }
+
     /// Counts an update that was sent.
     pub fn count_update(&self) {
         self.tracker.telemetry.pushes.inc();
@@ -374,7 +383,7 @@ mod tests {
         let first = desired(0, 1);
         let version = Some(first.config.version.clone());
         tracker.set_desired(&vec![(gateway.clone(), Some(Arc::new(first)))]);
-        let peer = tracker.join(&gateway, "web-1").expect("there is room");
+        let peer = tracker.join(&gateway, "web-1");
         peer.report(ClientState { version, ..ClientState::default() });
         for number in 1..3 * MAX_VERSIONS {
             tracker.set_desired(&vec![(gateway.clone(), Some(Arc::new(desired(number, 1))))]);

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use kube::Client;
+use postern_common::file_limit;
 use postern_translate::snapshot::Settings;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use crate::apply::Applier;
-use crate::channel::{self, CaRotator};
+use crate::channel::{self, CaRotator, Limits};
 use crate::leader::Election;
 use crate::status::{Events, StatusWriter, refusals};
 use crate::telemetry::{self, Telemetry};
@@ -102,7 +103,8 @@ impl Operator {
                 (leads, Some(tokio::spawn(election)))
             }
         };
-        let (ca, acknowledged) = data_planes.start(&client, &desired, &leads, telemetry);
+        let limits = Limits::for_files(file_limit(), settings.secrets.as_ref().map_or(0, Vec::len));
+        let (ca, acknowledged) = data_planes.start(limits, &client, &desired, &leads, telemetry);
         if let Some(listener) = admin {
             let desired = desired.clone();
             tokio::spawn(telemetry::serve(listener, telemetry.clone(), move || desired.borrow().is_some()));
@@ -141,6 +143,7 @@ impl DataPlanes {
     /// Returns the CA certificates for workloads, and the acknowledgements of data planes.
     fn start(
         self,
+        limits: Limits,
         client: &Client,
         desired: &Desired,
         leads: &watch::Receiver<bool>,
@@ -156,8 +159,9 @@ impl DataPlanes {
                 let rotator = CaRotator::new(client.clone(), &namespace, &secret, names, leads.clone());
                 tokio::spawn(rotator.run(tls_to, ca_to, sessions_to));
                 let (client, desired, telemetry) = (client.clone(), desired.clone(), telemetry.clone());
+                tracing::info!(?limits, "accepting connections of data planes");
                 tokio::spawn(channel::serve(
-                    listener,
+                    channel::Listener { socket: listener, limits },
                     tls,
                     client,
                     desired,

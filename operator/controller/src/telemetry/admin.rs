@@ -1,13 +1,22 @@
 //! The admin endpoints: metrics, and the probes of liveness and readiness.
 
+use std::time::Duration;
+
 use axum::Router;
 use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
 use axum::routing::get;
+use hyper_util::rt::{TokioExecutor, TokioIo};
+use hyper_util::server::conn::auto;
+use hyper_util::service::TowerToHyperService;
 use tokio::net::TcpListener;
+use tokio::task::JoinSet;
 
 use super::Telemetry;
+use crate::pending::PendingConnections;
 
+/// Maximum number of connections. Anybody in the cluster can open some and hold them, and would use up the file descriptors.
+const MAX_CONNECTIONS: usize = 64;
 /// OpenMetrics 1.0.0, section "Content type".
 const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
@@ -32,6 +41,32 @@ pub async fn serve(
         .route("/healthz", get(|| async { "ok\n" }))
         .route("/readyz", get(readyz))
         .route("/metrics", get(metrics));
-    // It never returns: errors of `accept` are retried.
-    let _ = axum::serve(listener, app).await;
+    accept(listener, app).await;
+}
+
+/// Serves connections. At the limit, the client with the most loses its oldest one to the newcomer.
+async fn accept(listener: TcpListener, app: Router) {
+    let open = PendingConnections::new(MAX_CONNECTIONS);
+    let mut connections = JoinSet::new();
+    loop {
+        while connections.try_join_next().is_some() {}
+        // An evicted connection has its descriptor until its task has ended.
+        if connections.len() > MAX_CONNECTIONS {
+            connections.join_next().await;
+        }
+        let Ok((stream, client)) = listener.accept().await else {
+            // Most likely out of file descriptors: wait until others are closed.
+            tokio::time::sleep(Duration::from_millis(100)).await;
+            continue;
+        };
+        let (mut place, service) = (open.add(client.ip()), TowerToHyperService::new(app.clone()));
+        connections.spawn(async move {
+            let server = auto::Builder::new(TokioExecutor::new());
+            tokio::select! {
+                // A failed request is reported by whoever sent it.
+                _ = server.serve_connection(TokioIo::new(stream), service) => {}
+                () = place.evicted() => {}
+            }
+        });
+    }
 }

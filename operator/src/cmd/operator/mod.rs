@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::net::SocketAddr;
 
 use kube::Client;
-use postern_common::log_filter;
+use postern_common::{log_filter, raise_file_limit, with_ipv4_fallback};
 use postern_config::ObjectKey;
 use postern_controller::{DataPlanes, Leadership, Operator, Options, Telemetry, client};
 use tokio::net::TcpListener;
@@ -19,6 +19,9 @@ use crate::settings::{LogFormat, Settings};
 /// Runs until SIGTERM or SIGINT.
 pub fn run(settings: Settings) -> Result<Verdict, Failure> {
     log(settings.log_format);
+    if let Err(error) = raise_file_limit() {
+        tracing::warn!(%error, "cannot raise the limit on open files");
+    }
     let runtime = Runtime::new().map_err(|error| failed("cannot start a runtime", error))?;
     let ended = runtime.block_on(operate(settings));
     runtime.shutdown_background();
@@ -55,8 +58,8 @@ async fn run_tasks(
     shutdown: impl Future<Output = ()>,
 ) -> Result<(), Failure> {
     let (admin, bound) = bind("--admin", settings.admin).await?;
-    let (channel, _) = bind("--channel-address", settings.channel_address).await?;
-    tracing::info!(admin = %bound, controller = settings.controller_name, "started");
+    let (channel, channel_bound) = bind("--channel-address", settings.channel_address).await?;
+    tracing::info!(admin = %bound, channel = %channel_bound, controller = settings.controller_name, "started");
 
     let always = watch::Sender::new(true);
     let leadership = match settings.leader_election {
@@ -85,6 +88,7 @@ async fn run_tasks(
 
 /// Binds the address of a flag. Returns the listener and its address, in which port 0 is replaced by the real one.
 async fn bind(flag: &str, address: SocketAddr) -> Result<(TcpListener, SocketAddr), Failure> {
+    let address = with_ipv4_fallback(address);
     let bound = TcpListener::bind(address).await.and_then(|listener| Ok((listener.local_addr()?, listener)));
     let (local, listener) =
         bound.map_err(|error| failed(&format!("cannot serve {flag} at {address}"), error))?;

@@ -17,7 +17,7 @@ use http_body_util::{BodyExt, Full};
 use kube::client::Body;
 use postern_config::wire::{self, ClientState, Report, Update};
 use postern_config::{Config, Inventory, ObjectKey, Version};
-use postern_controller::channel::{Authority, serve};
+use postern_controller::channel::{Authority, Limits, Listener, serve};
 use postern_controller::{Acknowledged, Acknowledgements, ClusterState, DesiredState, Telemetry};
 use postern_dataplane::Channel;
 use postern_translate::{Plan, Translation};
@@ -44,7 +44,7 @@ pub async fn within<T>(what: &str, step: impl Future<Output = T>) -> T {
 /// An operator that serves the channel and nothing else.
 pub struct World {
     pub folder: PathBuf,
-    address: SocketAddr,
+    pub address: SocketAddr,
     current: watch::Sender<Option<Arc<DesiredState>>>,
     acknowledged: watch::Receiver<Acknowledgements>,
     operator: JoinHandle<()>,
@@ -53,6 +53,10 @@ pub struct World {
 
 impl World {
     pub async fn start() -> Self {
+        Self::with_limits(Limits::for_files(usize::MAX, 0)).await
+    }
+
+    pub async fn with_limits(limits: Limits) -> Self {
         static NUMBER: AtomicU32 = AtomicU32::new(0);
         let number = NUMBER.fetch_add(1, Ordering::Relaxed);
         let folder = std::env::temp_dir().join(format!("postern-channel-{}-{number}", std::process::id()));
@@ -67,7 +71,7 @@ impl World {
         let (_, sessions) = watch::channel(Some(authority.session_secrets()));
         let telemetry = Telemetry::default();
         let operator = tokio::spawn(serve(
-            listener,
+            Listener { socket: listener, limits },
             tls,
             api_server(),
             seen,
@@ -308,11 +312,12 @@ fn tokens() -> BTreeMap<&'static str, (&'static str, &'static str, &'static str,
     ])
 }
 
-/// Returns the token of this name as a JWT.
+/// Returns the token of this name as a JWT. `NAME@POD` is one that is bound to a pod.
 fn jwt(name: &str) -> String {
+    let (name, pod) = name.split_once('@').map_or((name, None), |(name, pod)| (name, Some(pod)));
     let lives = tokens().get(name).map_or(0, |token| token.3);
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970").as_secs();
-    let claims = json!({ "sub": name, "exp": now.saturating_add_signed(lives) });
+    let claims = json!({ "sub": name, "pod": pod, "exp": now.saturating_add_signed(lives) });
     format!("e30.{}.signature", URL_SAFE_NO_PAD.encode(claims.to_string()))
 }
 
@@ -337,7 +342,10 @@ fn answer(spec: &Value) -> Value {
     let Some((user, uid, audience, lives)) = tokens.get(claims["sub"].as_str().unwrap_or_default()) else {
         return refused;
     };
-    let user = json!({ "username": user, "uid": uid, "groups": ["system:serviceaccounts"] });
+    let mut user = json!({ "username": user, "uid": uid, "groups": ["system:serviceaccounts"] });
+    if let Some(pod) = claims["pod"].as_str() {
+        user["extra"] = json!({ "authentication.kubernetes.io/pod-name": [pod] });
+    }
     if audience.is_empty() {
         return json!({ "authenticated": true, "user": user });
     }

@@ -1,5 +1,5 @@
-//! Limits the connections that have not authenticated yet. When there are too many, the oldest one of the address that has the most
-//! is evicted, so that a flood from one pod keeps no other pod from presenting its token.
+//! Limits connections that have not authenticated. When there are too many, the oldest one of the address that has the most is
+//! evicted, so that a flood from one pod keeps no other pod from presenting its token, and the kubelet's probes are answered.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::net::IpAddr;
@@ -7,12 +7,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::oneshot;
 
-/// Maximum number of pending connections.
-const MAX_PENDING: usize = 1024;
-
 /// All connections that have not authenticated yet.
-#[derive(Debug, Default)]
-pub struct PendingConnections(Mutex<State>);
+#[derive(Debug)]
+pub struct PendingConnections {
+    limit: usize,
+    state: Mutex<State>,
+}
 
 #[derive(Debug, Default)]
 struct State {
@@ -32,10 +32,15 @@ pub struct Pending {
 }
 
 impl PendingConnections {
+    /// Creates a table for at most `limit` connections.
+    pub fn new(limit: usize) -> Arc<Self> {
+        Arc::new(Self { limit, state: Mutex::default() })
+    }
+
     /// Adds a connection. At the limit, this evicts the oldest connection of the address that has the most.
     pub fn add(self: &Arc<Self>, address: IpAddr) -> Pending {
         let mut state = self.lock();
-        if state.count >= MAX_PENDING {
+        if state.count >= self.limit {
             let most = state.of_addresses.iter().max_by_key(|(_, queue)| queue.len());
             if let Some((address, number)) = most.and_then(|(address, all)| Some((*address, all.front()?.0)))
             {
@@ -51,7 +56,7 @@ impl PendingConnections {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -88,9 +93,11 @@ mod tests {
 
     use super::*;
 
+    const MAX_PENDING: usize = 1024;
+
     #[test]
     fn flood_of_connections_from_one_address_keeps_no_other_out() {
-        let connections = Arc::new(PendingConnections::default());
+        let connections = PendingConnections::new(MAX_PENDING);
         let address = |last: u8| IpAddr::from([10, 0, 0, last]);
         let mut others: Vec<Pending> = (1..=5).map(|last| connections.add(address(last))).collect();
         let mut flood: Vec<Pending> = (0..2 * MAX_PENDING).map(|_| connections.add(address(9))).collect();
