@@ -69,6 +69,8 @@ quotas:
   expressions: 10000
   # -- Listeners of Gateways and ListenerSets
   listeners: 5000
+  # -- Bytes of certificates and keys in the Secrets and ConfigMaps that are referred to: 64 MiB
+  secretBytes: 67108864
 
 leaderElection:
   # -- Lets one replica at a time write. Needed for more than one replica

@@ -42,6 +42,9 @@ pub struct Settings {
     /// Serve so many listeners of a namespace at most: those of the oldest Gateways and ListenerSets
     #[arg(long, value_name = "NUMBER", default_value = "5000")]
     pub listeners_per_namespace: NonZeroUsize,
+    /// Of the Secrets and ConfigMaps of a namespace that are referred to, read the oldest that have so many bytes at most
+    #[arg(long, value_name = "BYTES", default_value = "67108864")]
+    pub secret_bytes_per_namespace: NonZeroUsize,
     /// Read only the Secrets of this namespace, or only this Secret; may be repeated. Without a value, read none
     #[arg(long, value_name = "NAMESPACE[/NAME]", num_args = 0..=1, require_equals = true)]
     pub secrets: Option<Vec<snapshot::Scope>>,
@@ -161,6 +164,7 @@ impl Settings {
                 rules: self.rules_per_namespace.get(),
                 expressions: self.expressions_per_namespace.get(),
                 listeners: self.listeners_per_namespace.get(),
+                secret_bytes: self.secret_bytes_per_namespace.get(),
             },
             hosts: snapshot::Hosts {
                 ingresses: self.ingress,

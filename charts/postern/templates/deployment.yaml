@@ -70,7 +70,7 @@ spec:
             - --service-type={{ .Values.dataPlane.serviceType }}
             - --concurrent-rollouts={{ int .Values.dataPlane.concurrentRollouts }}
             {{- range $name, $limit := .Values.quotas }}
-            - --{{ $name }}-per-namespace={{ int $limit }}
+            - --{{ kebabcase $name }}-per-namespace={{ int $limit }}
             {{- end }}
             {{- if ne .Values.rbac.secrets "cluster" }}
             {{- range concat .Values.rbac.secretNamespaces .Values.rbac.secretNames }}

@@ -427,6 +427,7 @@ spec:
             - --listeners-per-namespace=5000
             - --routes-per-namespace=25000
             - --rules-per-namespace=50000
+            - --secret-bytes-per-namespace=67108864
             - --channel-address=[::]:15010
             - --channel-service=postern.postern-system.svc:15010
             - --admin=[::]:15021

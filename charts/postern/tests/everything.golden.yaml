@@ -651,6 +651,7 @@ spec:
             - --listeners-per-namespace=100
             - --routes-per-namespace=1000
             - --rules-per-namespace=2000000
+            - --secret-bytes-per-namespace=67108864
             - --secrets=cafe/web
             - --secrets=cafe/admin
             - --secrets=bakery/web

@@ -436,6 +436,7 @@ spec:
             - --listeners-per-namespace=5000
             - --routes-per-namespace=25000
             - --rules-per-namespace=50000
+            - --secret-bytes-per-namespace=67108864
             - --ingress
             - --host-owners
             - --cross-namespace-paths

@@ -31,7 +31,13 @@ const CHANGES: usize = 40;
 const CALM: Duration = Duration::from_millis(15);
 
 /// All objects are in one namespace.
-const QUOTAS: Quotas = Quotas { routes: 100_000, rules: 100_000, expressions: 10_000, listeners: 10_000 };
+const QUOTAS: Quotas = Quotas {
+    routes: 100_000,
+    rules: 100_000,
+    expressions: 10_000,
+    listeners: 10_000,
+    secret_bytes: usize::MAX,
+};
 
 /// What is done for a change, in this order.
 const STEPS: [&str; 6] = ["read", "translate", "desired", "update", "take", "apply"];

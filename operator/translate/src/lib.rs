@@ -29,6 +29,7 @@ pub use postern_api::{kinds, manifest, types as api};
 pub use crate::conditions::{CONDITION_TYPES, warning_of};
 pub use crate::ingress::live::ingress_of;
 pub use crate::inputs::parents::listener_set_of;
+pub use crate::inputs::referred::Referred;
 pub use crate::notes::{Note, Notes};
 pub use crate::parameters::variables::Variables;
 pub use crate::releases::minor_version;

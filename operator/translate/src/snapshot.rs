@@ -158,12 +158,15 @@ pub struct Quotas {
     pub expressions: usize,
     /// Listeners of Gateways and ListenerSets.
     pub listeners: usize,
+    /// Bytes in the Secrets and ConfigMaps that are referred to. The operator applies this one before translation.
+    pub secret_bytes: usize,
 }
 
 impl Default for Quotas {
     /// No limits: who has files has nobody to share with.
     fn default() -> Self {
-        Self { routes: usize::MAX, rules: usize::MAX, expressions: usize::MAX, listeners: usize::MAX }
+        let all = usize::MAX;
+        Self { routes: all, rules: all, expressions: all, listeners: all, secret_bytes: all }
     }
 }
 

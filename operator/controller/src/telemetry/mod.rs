@@ -39,6 +39,8 @@ pub struct Telemetry {
     pub(crate) translations: Histogram,
     /// The time from a change until all connected data planes of a Gateway have acknowledged it.
     pub(crate) propagation: Histogram,
+    /// Secrets and ConfigMaps that are being fetched.
+    pub(crate) pending_fetches: Gauge,
     /// Connected data planes.
     pub(crate) data_planes: Gauge,
     /// Updates sent to data planes.
@@ -142,6 +144,7 @@ impl Default for Telemetry {
             leads: Gauge::default(),
             translations: Histogram::new(exponential_buckets(0.000_25, 2.0, 14)),
             propagation: Histogram::new(exponential_buckets(0.001, 2.0, 15)),
+            pending_fetches: Gauge::default(),
             data_planes: Gauge::default(),
             pushes: Counter::default(),
             rejects: Counter::default(),
@@ -189,6 +192,11 @@ impl Telemetry {
             "postern_connected_dataplanes",
             "Data planes that are connected to this replica",
             self.data_planes.clone(),
+        );
+        it.register(
+            "postern_pending_fetches",
+            "Secrets and ConfigMaps that are referred to and have not been fetched yet",
+            self.pending_fetches.clone(),
         );
         it.register("postern_config_pushes", "Updates sent to data planes", self.pushes.clone());
         it.register(

@@ -3,6 +3,7 @@
 mod age;
 mod batch;
 mod confirm;
+mod contents;
 mod debounce;
 pub mod discover;
 mod publish;
@@ -17,6 +18,7 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use batch::batched;
+use contents::{Contents, is_content};
 use debounce::Debounce;
 use discover::Discovered;
 use futures::StreamExt;
@@ -81,6 +83,7 @@ pub async fn run(
     let (events_to, mut events) = mpsc::channel(1024);
     let mut discovered = discover::start(client.clone(), settings.hosts.ingresses, telemetry.clone());
     let mut store = Store {
+        contents: Contents::new(client.clone(), settings.quotas.secret_bytes, telemetry.clone()),
         client,
         secrets: settings.secrets,
         events: events_to,
@@ -107,6 +110,7 @@ pub async fn run(
                 (true, true) => debounce.churned(Instant::now()),
                 (false, true) => debounce.changed(Instant::now()),
             },
+            () = store.contents.progress(&mut store.state) => debounce.changed(Instant::now()),
             () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
                 // Events that are queued already belong to this batch.
                 for _ in 0..events.len() {
@@ -114,10 +118,12 @@ pub async fn run(
                 }
                 let arrived = debounce.flush(Instant::now());
                 store.has_started |= store.start_time().is_some_and(|start| start <= Instant::now());
+                store.follow_references();
                 if store.has_started {
                     store.release_batches();
-                    store.state.add_arrival(arrived);
-                    sender.send_replace(Some(Arc::new(store.publishable())));
+                    if let Some(state) = store.contents.publish(&mut store.state, arrived) {
+                        sender.send_replace(Some(Arc::new(store.publishable(state))));
+                    }
                 }
             }
         }
@@ -131,6 +137,7 @@ struct Store {
     events: mpsc::Sender<WatchEvent>,
     watches: BTreeMap<WatchTarget, Watch>,
     state: ClusterState,
+    contents: Contents,
     epoch: u64,
     /// Whether a state has been published.
     has_started: bool,
@@ -199,6 +206,7 @@ impl Store {
             .boxed(),
             None => reflect(None),
         };
+        let stream = self.contents.pace(target, stream, &self.events);
         let events = self.events.clone();
         let task = tokio::spawn(async move {
             let mut stream = pin!(batched(stream, Event::is_churn));
@@ -219,6 +227,9 @@ impl Store {
         let Some(watch) = self.watches.get_mut(&target).filter(|watch| watch.epoch == epoch) else {
             return false;
         };
+        if let Some(has_changed) = self.contents.apply(target, &event, &mut self.state) {
+            return has_changed;
+        }
         match event {
             Event::Init => watch.listed.clear(),
             Event::InitApply(object) => watch.listed.push(object),
@@ -305,10 +316,6 @@ impl Store {
         match object {
             Parsed::Input(object) => {
                 let is_unchanged = self.state.objects.is_unchanged(&object);
-                // Controllers elect their leaders with ConfigMaps, and write them every few seconds.
-                if is_unchanged && matches!(target.kind, "ConfigMap" | "Secret") {
-                    return false;
-                }
                 if !is_unchanged {
                     self.state.revision += 1;
                     self.state.recent.add(target.kind, &object.key());
@@ -346,10 +353,17 @@ impl Store {
     fn clear(&mut self, target: WatchTarget) {
         if target.managed {
             self.state.managed.retain(|(kind, _), _| *kind != target.kind);
-        } else {
+        } else if !is_content(target) {
             self.state.revision += 1;
             self.state.objects.clear(target.kind);
         }
+    }
+
+    /// Tells which Secrets and ConfigMaps are needed.
+    fn follow_references(&mut self) {
+        let unlisted = self.watches.iter().filter(|(_, watch)| !watch.is_synced).map(|(target, _)| *target);
+        let required = Vec::from_iter(unlisted.filter(|target| !self.can_do_without(*target)));
+        self.contents.follow_references(&mut self.state, required.into_iter());
     }
 
     /// Returns whether everything else can be served safely where a kind cannot be read. A kind that has been installed since the

@@ -34,8 +34,7 @@ impl Store {
     }
 
     /// Returns the state without the kinds that are held back.
-    pub(super) fn publishable(&self) -> ClusterState {
-        let mut state = self.state.clone();
+    pub(super) fn publishable(&self, mut state: ClusterState) -> ClusterState {
         for (target, _) in self.watches.iter().filter(|(_, watch)| watch.batch.is_some()) {
             state.objects.clear(target.kind);
             state.resources.remove(&target.kind);

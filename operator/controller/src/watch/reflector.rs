@@ -230,7 +230,7 @@ fn config(target: WatchTarget) -> watcher::Config {
 }
 
 /// Parses an object. A malformed one is logged and left out, and stops no other.
-fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
+pub fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
     trim(target, &mut object);
     let key = key(&object.metadata);
     if target.managed {

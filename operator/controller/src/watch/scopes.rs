@@ -2,23 +2,24 @@
 //!
 //! A part that may not be read holds up no other: whoever owns a namespace can delete its RoleBinding.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use futures::stream::{self, BoxStream, Stream, StreamExt};
 use postern_config::ObjectKey;
 use postern_translate::snapshot::{Absence, Scope};
 
-use super::reflector::{Event, Parsed};
+use super::reflector::Event;
 use crate::telemetry::{KindLabel, Telemetry};
 
-/// Returns the events of all parts: one list, once each part has been listed or refused, and then single changes.
+/// Returns the events of all parts: one list, which ends once each part has been listed or refused, and then single changes.
+///
+/// Objects are passed on as they come, since most are dropped. So an object of the list may be repeated or deleted before its end.
 pub fn join(
     watches: Vec<(Scope, BoxStream<'static, Event>)>,
     telemetry: Telemetry,
 ) -> impl Stream<Item = Event> {
     let (scopes, streams): (Vec<_>, Vec<_>) = watches.into_iter().unzip();
-    let mut whole =
-        Whole { parts: scopes.iter().map(|_| Part::default()).collect(), first_list: Some(BTreeMap::new()) };
+    let mut whole = Whole { parts: scopes.iter().map(|_| Part::default()).collect(), is_listed: false };
     let without_parts = whole.end_first_list();
     let numbered =
         streams.into_iter().enumerate().map(|(index, events)| events.map(move |event| (index, event)));
@@ -39,13 +40,13 @@ pub fn join(
         }
         stream::iter(events)
     });
-    stream::iter(without_parts).chain(events)
+    stream::iter([Event::Init]).chain(stream::iter(without_parts)).chain(events)
 }
 
 struct Whole {
     parts: Vec<Part>,
-    /// What there is so far, until no part is awaited.
-    first_list: Option<BTreeMap<ObjectKey, Parsed>>,
+    /// Whether the first list has ended.
+    is_listed: bool,
 }
 
 #[derive(Default)]
@@ -61,25 +62,19 @@ impl Whole {
     /// Returns what an event of a part means for the whole.
     fn apply(&mut self, index: usize, event: Event) -> Vec<Event> {
         let changes = self.parts[index].apply(event);
-        let Some(list) = &mut self.first_list else { return changes };
-        for change in changes {
-            match change {
-                Event::Apply(object) => _ = list.insert(object.key(), object),
-                Event::Delete(key) => _ = list.remove(&key),
-                failure => return vec![failure],
-            }
+        if self.is_listed {
+            return changes;
         }
-        self.end_first_list()
+        let listed = changes.into_iter().map(|change| match change {
+            Event::Apply(object) => Event::InitApply(object),
+            other => other,
+        });
+        listed.chain(self.end_first_list()).collect()
     }
 
-    fn end_first_list(&mut self) -> Vec<Event> {
-        let is_complete = self.parts.iter().all(|part| part.is_listed || part.is_forbidden);
-        let Some(list) = self.first_list.take_if(|_| is_complete) else { return Vec::new() };
-        [Event::Init]
-            .into_iter()
-            .chain(list.into_values().map(Event::InitApply))
-            .chain([Event::InitDone])
-            .collect()
+    fn end_first_list(&mut self) -> Option<Event> {
+        self.is_listed = self.parts.iter().all(|part| part.is_listed || part.is_forbidden);
+        self.is_listed.then_some(Event::InitDone)
     }
 }
 
@@ -112,6 +107,7 @@ impl Part {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::watch::reflector::Parsed;
 
     fn list(names: &[&str]) -> Vec<Event> {
         let objects =
@@ -121,8 +117,7 @@ mod tests {
 
     #[test]
     fn namespace_whose_secrets_may_not_be_read_holds_up_no_other() {
-        let mut whole =
-            Whole { parts: vec![Part::default(), Part::default()], first_list: Some(BTreeMap::new()) };
+        let mut whole = Whole { parts: vec![Part::default(), Part::default()], is_listed: false };
         let mut tell = |part, events: Vec<Event>| -> String {
             let events = events.into_iter().flat_map(|event| whole.apply(part, event));
             let texts = events.map(|event| match event {
@@ -135,13 +130,13 @@ mod tests {
             });
             texts.collect()
         };
-        assert_eq!(tell(0, list(&["a", "b"])), "");
+        assert_eq!(tell(0, list(&["a", "b"])), "ab", "nothing is buffered");
         assert_eq!(
             tell(1, vec![Event::Init, Event::Unread(Absence::Failing)]),
             "unread",
             "an outage leaves out nothing"
         );
-        assert_eq!(tell(1, vec![Event::Init, Event::Unread(Absence::Forbidden)]), "[ab]");
+        assert_eq!(tell(1, vec![Event::Init, Event::Unread(Absence::Forbidden)]), "]");
         assert_eq!(tell(1, list(&["c"])), "+c");
         assert_eq!(tell(0, list(&["b"])), "+b-a", "a list replaces the objects of its own part");
     }

@@ -9,6 +9,7 @@ pub(crate) mod namespaces;
 pub(crate) mod parents;
 mod parsed;
 mod quotas;
+pub(crate) mod referred;
 mod slices;
 pub(crate) mod targets;
 

@@ -157,6 +157,7 @@ fn quotas(given: &BTreeMap<String, usize>) -> Quotas {
         rules: quota("rules"),
         expressions: quota("expressions"),
         listeners: quota("listeners"),
+        ..Quotas::default()
     }
 }
 

@@ -2,6 +2,7 @@
 //! changes no other one.
 
 mod quotas;
+mod referred;
 mod rivals;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,5 +1,7 @@
 //! The memory of the operator: what others store in their objects is not kept.
 
+mod references;
+
 use postern_controller_support::Cluster;
 use serde_json::json;
 
@@ -26,7 +28,7 @@ async fn large_objects_of_others_cost_no_memory() {
         let owners = json!([{ "apiVersion": "v1", "kind": "Gateway", "name": "web", "uid": "other" }]);
         cluster.change("configmaps", "shop", &name, |map| {
             let metadata = json!({ "labels": labels, "ownerReferences": owners });
-            *map = json!({ "metadata": metadata, "data": { "junk": junk } });
+            *map = json!({ "metadata": metadata, "data": { "junk": junk, "ca.crt": junk } });
         });
         cluster.change("deployments", "shop", &name, |deployment| {
             *deployment = json!({ "metadata": { "labels": labels }, "spec": { "junk": junk } });
@@ -36,11 +38,9 @@ async fn large_objects_of_others_cost_no_memory() {
     running.until("the route is accepted", |it| parents(it).len() == 1).await;
 
     let desired = running.desired.borrow().clone().expect("a translation");
-    let secrets =
-        desired.cluster.objects.secrets.values().map(|it| serde_json::to_vec(it).map(|it| it.len()));
     let managed = desired.cluster.managed.values().map(|it| serde_json::to_vec(it).map(|it| it.len()));
-    let kept: usize = secrets.chain(managed).map(|size| size.expect("an object")).sum();
-    assert_eq!(desired.cluster.objects.secrets.len(), COUNT);
-    // A part of one entry of each Secret is kept, of five that are as large.
-    assert!(kept < COUNT * SIZE * 2 / 5, "{kept} bytes of {}", 5 * COUNT * SIZE);
+    let kept: usize = managed.map(|size| size.expect("an object")).sum();
+    let objects = &desired.cluster.objects;
+    assert_eq!((objects.secrets.len(), objects.config_maps.len()), (0, 0), "nothing refers to them");
+    assert!(kept < COUNT * 1024, "{kept} bytes of {}", 2 * COUNT * SIZE);
 }

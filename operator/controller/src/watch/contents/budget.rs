@@ -1,0 +1,115 @@
+//! The byte budget of each namespace for the Secrets and ConfigMaps that are referred to.
+//!
+//! The oldest objects are within it, up to the first that does not fit. That depends on the objects alone and not on the order of
+//! events, so all replicas agree.
+
+use std::collections::BTreeMap;
+
+use crate::object::ObjectRef;
+
+/// An object with its creation time in seconds, which sorts the oldest first.
+pub type Aged = (i64, ObjectRef);
+
+/// The budgets of all namespaces.
+#[derive(Debug)]
+pub struct Budgets {
+    /// Bytes for each namespace.
+    pub limit: usize,
+    of_namespaces: BTreeMap<String, Budget>,
+}
+
+/// Sizes in bytes. Everything `within` is older than everything `beyond`.
+#[derive(Debug, Default)]
+struct Budget {
+    within: BTreeMap<Aged, usize>,
+    beyond: BTreeMap<Aged, usize>,
+    used: usize,
+}
+
+impl Budgets {
+    /// Creates empty budgets of `limit` bytes each.
+    pub fn new(limit: usize) -> Self {
+        Self { limit, of_namespaces: BTreeMap::new() }
+    }
+
+    /// Returns whether an object is within the budget; `None` if it is not counted.
+    pub fn admits(&self, object: &Aged) -> Option<bool> {
+        let budget = self.of_namespaces.get(&object.1.1.namespace)?;
+        let is_within = budget.within.contains_key(object);
+        (is_within || budget.beyond.contains_key(object)).then_some(is_within)
+    }
+
+    /// Counts an object with this size, or no longer counts it. Returns the objects that may have crossed the limit as a result.
+    pub fn set(&mut self, object: &Aged, size: Option<usize>) -> Vec<ObjectRef> {
+        if size.is_none() && self.admits(object).is_none() {
+            return Vec::new();
+        }
+        let namespace = &object.1.1.namespace;
+        let budget = self.of_namespaces.entry(namespace.clone()).or_default();
+        budget.used -= budget.within.remove(object).unwrap_or(0);
+        budget.beyond.remove(object);
+        match size {
+            Some(size) if budget.within.last_key_value().is_some_and(|(last, _)| object < last) => {
+                budget.used += size;
+                budget.within.insert(object.clone(), size);
+            }
+            Some(size) => _ = budget.beyond.insert(object.clone(), size),
+            None => {}
+        }
+        let moved = budget.move_boundary(self.limit);
+        if budget.within.is_empty() && budget.beyond.is_empty() {
+            self.of_namespaces.remove(namespace);
+        }
+        moved
+    }
+}
+
+impl Budget {
+    fn move_boundary(&mut self, limit: usize) -> Vec<ObjectRef> {
+        let mut moved = Vec::new();
+        while self.used > limit
+            && let Some((object, size)) = self.within.pop_last()
+        {
+            self.used -= size;
+            moved.push(object.1.clone());
+            self.beyond.insert(object, size);
+        }
+        while let Some(oldest) = self.beyond.first_entry().filter(|it| *it.get() <= limit - self.used) {
+            let (object, size) = oldest.remove_entry();
+            self.used += size;
+            moved.push(object.1.clone());
+            self.within.insert(object, size);
+        }
+        moved
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use postern_config::ObjectKey;
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn oldest_objects_are_within_the_budget_whatever_the_order_of_events(
+            events in prop::collection::vec((0..8_i64, prop::option::weighted(0.8, 0..60_usize)), 1..60),
+        ) {
+            let aged = |age: i64| (age, ("Secret", ObjectKey::new("shop", age.to_string())));
+            let (mut budgets, mut sizes) = (Budgets::new(100), [None; 8]);
+            for (age, size) in events {
+                let before = Vec::from_iter((0..8).map(|age| budgets.admits(&aged(age))));
+                let moved = budgets.set(&aged(age), size);
+                sizes[age as usize] = size;
+                let mut sum = 0;
+                for (other, size) in (0..).zip(sizes) {
+                    sum += size.unwrap_or(0);
+                    let admits = budgets.admits(&aged(other));
+                    prop_assert_eq!(admits, size.map(|_| sum <= 100));
+                    prop_assert!(other == age || admits == before[other as usize] || moved.contains(&aged(other).1));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,320 @@
+//! Keeps the contents of the Secrets and ConfigMaps that something refers to, and only the names of all others.
+//!
+//! The watches deliver every object whole, so a change of one that is referred to takes effect like any other change. One that
+//! becomes referred to later is fetched.
+
+mod budget;
+mod fetch;
+mod pause;
+mod publish;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use budget::Budgets;
+use fetch::Fetches;
+use futures::stream::{self, BoxStream, StreamExt};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use kube::Client;
+use postern_translate::Referred;
+use postern_translate::kinds::{AnyObject, Invalid};
+use publish::Publisher;
+use tokio::sync::{mpsc, watch};
+use tokio::time::{Instant, sleep_until};
+
+use super::reflector::{Event, Parsed, WatchEvent};
+use super::{ClusterState, WatchTarget};
+use crate::object::ObjectRef;
+use crate::telemetry::Telemetry;
+
+/// Maximum number of events in the store's queue when another Secret or ConfigMap is added to it. Each may have 256 KiB.
+const MAX_QUEUED: usize = 32;
+
+/// Decides which Secrets and ConfigMaps are in the cluster's state.
+pub struct Contents {
+    /// All Secrets and ConfigMaps.
+    known: BTreeMap<ObjectRef, Known>,
+    /// How many lists of each kind have begun.
+    lists: BTreeMap<&'static str, u64>,
+    referred: Referred,
+    budgets: Budgets,
+    fetches: Fetches,
+    /// Objects that nothing refers to any more, and that are kept while a published state may.
+    unused: BTreeSet<ObjectRef>,
+    publisher: Publisher,
+    may_list: watch::Sender<bool>,
+    telemetry: Telemetry,
+}
+
+/// What is kept of every object.
+struct Known {
+    /// Its resource version; `None` if it is malformed.
+    version: Option<String>,
+    /// When it was created, in seconds since 1970.
+    created: i64,
+    /// The bytes that it takes when it is kept.
+    size: usize,
+    /// The latest list at the time of its last event.
+    list: u64,
+}
+
+/// Returns whether the objects of a watch are managed here.
+pub fn is_content(target: WatchTarget) -> bool {
+    !target.managed && matches!(target.kind, "ConfigMap" | "Secret")
+}
+
+impl Contents {
+    /// Creates an empty set. `budget` is the number of bytes that is kept of each namespace at most.
+    pub fn new(client: Client, budget: usize, telemetry: Telemetry) -> Self {
+        Self {
+            known: BTreeMap::new(),
+            lists: BTreeMap::new(),
+            referred: Referred::default(),
+            budgets: Budgets::new(budget),
+            fetches: Fetches::new(client),
+            unused: BTreeSet::new(),
+            publisher: Publisher::default(),
+            may_list: watch::Sender::new(false),
+            telemetry,
+        }
+    }
+
+    /// Paces a watch of Secrets or ConfigMaps, and returns any other as it is.
+    ///
+    /// It begins once the references are known, so that its first list saves a fetch for each of them. It waits for the store, so
+    /// that objects which will be dropped do not pile up in `queue`.
+    pub fn pace(
+        &self,
+        target: WatchTarget,
+        events: BoxStream<'static, Event>,
+        queue: &mpsc::Sender<WatchEvent>,
+    ) -> BoxStream<'static, Event> {
+        if !is_content(target) {
+            return events;
+        }
+        let state = (events, self.may_list.subscribe(), queue.clone());
+        let paced = stream::unfold(state, |(mut events, mut may_list, queue)| async move {
+            drop(may_list.wait_for(|may_list| *may_list).await.ok()?);
+            let event = events.next().await?;
+            drop(queue.reserve_many(queue.max_capacity().saturating_sub(MAX_QUEUED)).await.ok()?);
+            Some((event, (events, may_list, queue)))
+        });
+        paced.boxed()
+    }
+
+    /// Takes note of an event. Returns whether the state has changed, or `None` if the store has to apply the event as well.
+    pub fn apply(&mut self, target: WatchTarget, event: &Event, state: &mut ClusterState) -> Option<bool> {
+        if !is_content(target) {
+            return None;
+        }
+        let (kind, revision) = (target.kind, state.revision);
+        let list = self.lists.get(kind).copied().unwrap_or_default();
+        match event {
+            Event::InitApply(Parsed::Input(object)) | Event::Apply(Parsed::Input(object)) => {
+                let (name, object, before) =
+                    ((kind, object.key()), slim(object.clone()), state.objects.clone());
+                let ObjectMeta { resource_version, creation_timestamp, .. } = object.metadata();
+                let created = creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
+                let version = Some(resource_version.clone().unwrap_or_default());
+                let known = Known { version, created, size: size(&object), list };
+                self.update(&name, Some(known), Some(object.clone()), state);
+                if matches!(event, Event::Apply(_)) && state.revision > revision {
+                    self.telemetry.traces.changed(kind, &object, &before, state.revision);
+                }
+            }
+            Event::InitApply(malformed) | Event::Apply(malformed) => {
+                let known = Known { version: None, created: 0, size: 0, list };
+                self.update(&(kind, malformed.key()), Some(known), None, state);
+            }
+            Event::Delete(key) => {
+                self.telemetry.traces.deleted(kind, key, &state.objects, revision + 1);
+                self.update(&(kind, key.clone()), None, None, state);
+            }
+            Event::Init => {
+                self.lists.insert(kind, list + 1);
+                return None;
+            }
+            Event::InitDone => {
+                let gone = self.known.iter().filter(|(name, known)| name.0 == kind && known.list != list);
+                for name in Vec::from_iter(gone.map(|(name, _)| name.clone())) {
+                    self.update(&name, None, None, state);
+                }
+                return None;
+            }
+            _ => return None,
+        }
+        Some(state.revision > revision)
+    }
+
+    /// Waits until a fetch has made progress or has taken too long. [`Self::publish`] is due then. It is cancel safe.
+    pub async fn progress(&mut self, state: &mut ClusterState) {
+        let deadline = self.publisher.deadline;
+        tokio::select! {
+            fetched = self.fetches.next() => {
+                let Some((name, object)) = fetched else { return };
+                // The watch may have delivered a newer version meanwhile.
+                if self.known.get(&name).is_some_and(|it| it.version == object.metadata().resource_version) {
+                    self.settle(&name, Some(slim(object)), state);
+                }
+            }
+            () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
+                self.publisher.deadline = None;
+            }
+        }
+    }
+
+    /// Follows the changes of references. `unlisted` are the required kinds that have not been listed yet.
+    pub fn follow_references(
+        &mut self,
+        state: &mut ClusterState,
+        mut unlisted: impl Iterator<Item = WatchTarget>,
+    ) {
+        let changed = self.referred.refresh(&state.objects);
+        // All are counted before any is settled, so that none is dropped for the sake of one that is about to go.
+        let moved: Vec<ObjectRef> = changed.iter().flat_map(|name| self.count(name)).collect();
+        changed.iter().chain(&moved).for_each(|name| self.settle(name, None, state));
+        if !*self.may_list.borrow() && !unlisted.any(|target| Referred::KINDS.contains(&target.kind)) {
+            self.may_list.send_replace(true);
+        }
+    }
+
+    /// Returns the state to publish, with `arrived` as the time of its first change; `None` while it has to wait for fetches.
+    pub fn publish(&mut self, state: &mut ClusterState, arrived: Option<Instant>) -> Option<ClusterState> {
+        self.telemetry.pending_fetches.set(self.fetches.pending.len().try_into().unwrap_or(i64::MAX));
+        let mut objects = self.publisher.decide(state, &self.referred, &mut self.fetches.pending);
+        if let Some(objects) = objects.as_mut().filter(|_| !self.unused.is_empty()) {
+            let still_named = self.publisher.still_named();
+            for (kind, key) in self.unused.extract_if(.., |name| !still_named.contains(name)) {
+                objects.remove(kind, &key);
+                state.objects.remove(kind, &key);
+                state.revision += 1;
+            }
+        }
+        state.add_arrival(arrived);
+        Some(ClusterState { objects: objects?, ..state.clone() })
+    }
+
+    /// Records a new version of an object, or that it is gone.
+    fn update(
+        &mut self,
+        name: &ObjectRef,
+        known: Option<Known>,
+        content: Option<AnyObject>,
+        state: &mut ClusterState,
+    ) {
+        let created = known.as_ref().map(|known| known.created);
+        let before = match known {
+            Some(known) => self.known.insert(name.clone(), known),
+            None => self.known.remove(name),
+        };
+        let mut moved = match before.filter(|before| Some(before.created) != created) {
+            Some(before) => self.budgets.set(&(before.created, name.clone()), None),
+            None => Vec::new(),
+        };
+        moved.extend(self.count(name));
+        self.settle(name, content, state);
+        moved.iter().for_each(|other| self.settle(other, None, state));
+    }
+
+    /// Charges an object to its namespace while it is referred to. Returns the objects that may have crossed the limit.
+    fn count(&mut self, name: &ObjectRef) -> Vec<ObjectRef> {
+        let Some(known) = self.known.get(name) else { return Vec::new() };
+        let size = self.referred.referrers(name).next().map(|_| known.size);
+        self.budgets.set(&(known.created, name.clone()), size)
+    }
+
+    /// Keeps, fetches or drops an object, as references and budget demand. `content` is its latest version, if that is at hand.
+    fn settle(&mut self, name: &ObjectRef, content: Option<AnyObject>, state: &mut ClusterState) {
+        let known = self.known.get(name);
+        let admits = known.and_then(|known| self.budgets.admits(&(known.created, name.clone())));
+        let content = content.or_else(|| state.objects.get(name.0, &name.1));
+        let is_kept = state.objects.get(name.0, &name.1).is_some();
+        let (content, invalid) = match (known.map(|known| &known.version), admits) {
+            (None, _) => (None, None),
+            (Some(None), _) => (None, admits.map(|_| Invalid::InCluster)),
+            (_, None) => (content.filter(|_| is_kept), None),
+            (_, Some(false)) => (None, Some(Invalid::OverBudget(self.budgets.limit))),
+            (_, Some(true)) if content.is_some() => (content, None),
+            (Some(Some(version)), Some(true)) => {
+                self.fetches.start(name, version);
+                (None, Some(Invalid::NotFetched))
+            }
+        };
+        if invalid != Some(Invalid::NotFetched) {
+            self.fetches.pending.remove(name);
+        }
+        match admits.is_none() && content.is_some() {
+            true => self.unused.insert(name.clone()),
+            false => self.unused.remove(name),
+        };
+        // Controllers elect their leaders with ConfigMaps, and write them every few seconds.
+        let is_unchanged = content.as_ref().map_or(!is_kept, |it| state.objects.is_unchanged(it));
+        if is_unchanged && state.objects.invalid.get(name) == invalid.as_ref() {
+            return;
+        }
+        state.objects.remove(name.0, &name.1);
+        content.into_iter().for_each(|object| _ = state.objects.insert(object));
+        state.objects.invalid.set(name, invalid);
+        state.revision += 1;
+        state.recent.add(name.0, &name.1);
+    }
+}
+
+/// Drops the metadata that translation does not read. Owners and finalizers may be as large as the entries.
+fn slim(object: AnyObject) -> AnyObject {
+    let ObjectMeta { name, namespace, uid, resource_version, creation_timestamp, .. } =
+        object.metadata().clone();
+    let kept =
+        ObjectMeta { name, namespace, uid, resource_version, creation_timestamp, ..ObjectMeta::default() };
+    if kept == *object.metadata() { object } else { object.with_metadata(kept) }
+}
+
+/// Returns the bytes in the entries of a trimmed object, and in the type of a Secret, which may be any text.
+fn size(object: &AnyObject) -> usize {
+    match object {
+        AnyObject::Secret(secret) => {
+            let entries: usize = secret.data.iter().flatten().map(|(_, entry)| entry.0.len()).sum();
+            entries + secret.type_.as_ref().map_or(0, String::len)
+        }
+        AnyObject::ConfigMap(map) => map.data.iter().flatten().map(|(_, entry)| entry.len()).sum(),
+        _ => 0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use futures::FutureExt;
+    use k8s_openapi::api::core::v1::Secret;
+    use postern_controller_support::Cluster;
+
+    use super::*;
+
+    const SECRETS: WatchTarget = WatchTarget { kind: "Secret", managed: false };
+
+    #[tokio::test]
+    async fn object_that_nothing_refers_to_is_dropped_before_its_list_ends() {
+        let mut contents = Contents::new(Cluster::default().client(), usize::MAX, Telemetry::default());
+        let (mut state, secret) = (ClusterState::default(), Arc::new(Secret::default()));
+        contents.apply(SECRETS, &Event::Init, &mut state);
+        let event = Event::InitApply(Parsed::Input(AnyObject::Secret(Arc::clone(&secret))));
+        assert_eq!(contents.apply(SECRETS, &event, &mut state), Some(false));
+        drop(event);
+        assert_eq!((Arc::strong_count(&secret), contents.known.len()), (1, 1));
+    }
+
+    #[tokio::test]
+    async fn list_waits_for_references_and_for_thestore() {
+        let mut contents = Contents::new(Cluster::default().client(), usize::MAX, Telemetry::default());
+        let (queue, store) = mpsc::channel(1024);
+        let mut events = contents.pace(SECRETS, stream::repeat_with(|| Event::Init).boxed(), &queue);
+        for (kind, queued) in [("Gateway", 0), ("EndpointSlice", MAX_QUEUED + 1)] {
+            let unlisted = [WatchTarget { kind, managed: false }];
+            contents.follow_references(&mut ClusterState::default(), unlisted.into_iter());
+            while let Some(Some(event)) = tokio::task::unconstrained(events.next()).now_or_never() {
+                assert!(queue.try_send(WatchEvent { target: SECRETS, epoch: 0, event }).is_ok());
+            }
+            assert_eq!(store.len(), queued);
+        }
+    }
+}

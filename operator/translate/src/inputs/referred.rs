@@ -1,0 +1,224 @@
+//! Finds the Secrets and ConfigMaps that objects refer to. Translation reads no others, so the operator need not keep them.
+//!
+//! A new field that names a Secret or a ConfigMap has to be added to `named`.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_api::kinds::ObjectSet;
+use postern_api::types::{AuthorityReference, ClientValidationMode, Listener, SecretObjectReference};
+use postern_config::ObjectKey;
+use serde_json::Value;
+
+use super::grants::{CONFIG_MAP, Grants, Reference, Referrer, SECRET, TargetKind};
+
+/// An object by kind and name.
+type Name = (&'static str, ObjectKey);
+
+/// An index of references to Secrets and ConfigMaps, which follows a changing set of objects.
+///
+/// A reference into another namespace counts only if a ReferenceGrant permits it. Whether the referrer is valid, or meant for
+/// another controller, does not matter.
+#[derive(Debug, Default)]
+pub struct Referred {
+    /// The objects as of the last refresh.
+    objects: ObjectSet,
+    /// What each referrer refers to, and the reverse.
+    targets: BTreeMap<Name, BTreeSet<Name>>,
+    referrers: BTreeMap<Name, BTreeSet<Name>>,
+    /// The referrers that depend on ReferenceGrants.
+    crossing: BTreeSet<Name>,
+}
+
+impl Referred {
+    /// The kinds whose objects decide what is referred to.
+    pub const KINDS: [&str; 7] = [
+        "BackendTLSPolicy",
+        "Gateway",
+        "Ingress",
+        "ListenerSet",
+        "PosternParameters",
+        "ReferenceGrant",
+        "XBackend",
+    ];
+
+    /// Follows the changes since the last call. Returns the Secrets and ConfigMaps that have gained or lost a referrer.
+    pub fn refresh(&mut self, objects: &ObjectSet) -> BTreeSet<Name> {
+        let before = std::mem::replace(&mut self.objects, Self::without_targets(objects));
+        let mut outdated = changed_referrers(&before, objects);
+        if before.reference_grants.changed_keys(&objects.reference_grants).next().is_some() {
+            outdated.extend(self.crossing.iter().cloned());
+        }
+        let grants = LazyCell::new(|| Grants::new(&objects.reference_grants));
+        let mut changed = BTreeSet::new();
+        for referrer in outdated {
+            let from = Referrer { kind: referrer.0, namespace: &referrer.1.namespace };
+            let mut named = named(objects, &referrer);
+            match named.iter().any(|(_, key)| key.namespace != from.namespace) {
+                true => self.crossing.insert(referrer.clone()),
+                false => self.crossing.remove(&referrer),
+            };
+            named.retain(|(kind, key)| {
+                key.namespace == from.namespace || grants.permit(&Reference::new(from, *kind, key))
+            });
+            let targets = named.into_iter().map(|(kind, key)| (kind.kind, key)).collect();
+            self.set_targets(&referrer, targets, &mut changed);
+        }
+        changed
+    }
+
+    fn set_targets(&mut self, referrer: &Name, targets: BTreeSet<Name>, changed: &mut BTreeSet<Name>) {
+        let before = self.targets.remove(referrer).unwrap_or_default();
+        for target in before.symmetric_difference(&targets) {
+            let referrers = self.referrers.entry(target.clone()).or_default();
+            if !referrers.remove(referrer) {
+                referrers.insert(referrer.clone());
+            } else if referrers.is_empty() {
+                self.referrers.remove(target);
+            }
+            changed.insert(target.clone());
+        }
+        if !targets.is_empty() {
+            self.targets.insert(referrer.clone(), targets);
+        }
+    }
+
+    /// Returns the objects that refer to a Secret or ConfigMap.
+    pub fn referrers(&self, target: &Name) -> impl Iterator<Item = &Name> + use<'_> {
+        self.referrers.get(target).into_iter().flatten()
+    }
+
+    /// Returns the Secrets and ConfigMaps that one object names, with or without a ReferenceGrant.
+    pub fn named_by(objects: &ObjectSet, referrer: &Name) -> BTreeSet<Name> {
+        named(objects, referrer).into_iter().map(|(kind, key)| (kind.kind, key)).collect()
+    }
+
+    /// Returns a copy of a set that keeps no Secret or ConfigMap in memory.
+    pub fn without_targets(objects: &ObjectSet) -> ObjectSet {
+        ObjectSet { secrets: Default::default(), config_maps: Default::default(), ..objects.clone() }
+    }
+
+    /// Returns whether an object demands TLS with a backend, or a certificate of clients, where its state `before` does not. To
+    /// keep serving that state would fail open.
+    pub fn adds_guard(before: &ObjectSet, after: &ObjectSet, (kind, key): &Name) -> bool {
+        match *kind {
+            "BackendTLSPolicy" => {
+                let [before, after] = [before, after].map(|objects| {
+                    objects.backend_tls_policies.get(key).map_or(&[][..], |it| &it.spec.target_refs[..])
+                });
+                after.iter().any(|target| !before.contains(target))
+            }
+            "Gateway" => {
+                let Some((before, after)) = before.gateways.get(key).zip(after.gateways.get(key)) else {
+                    return false;
+                };
+                // ListenerSets may have ports that the Gateway has not. Port 0 stands for those without settings of their own.
+                let all = [before, after].map(|gateway| gateway.spec.tls.as_ref());
+                let per_port = all.iter().flatten().flat_map(|tls| &tls.frontend).flat_map(|it| &it.per_port);
+                per_port.map(|it| it.port).chain([0]).any(|port| {
+                    let [before, after] = all.map(|tls| {
+                        let validation = tls.and_then(|tls| tls.client_validation(port));
+                        validation
+                            .is_some_and(|it| it.mode != Some(ClientValidationMode::AllowInsecureFallback))
+                    });
+                    after && !before
+                })
+            }
+            _ => false,
+        }
+    }
+}
+
+fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {
+    let mut changed = BTreeSet::new();
+    let mut add = |kind, keys: &mut dyn Iterator<Item = &ObjectKey>| {
+        changed.extend(keys.map(|key| (kind, key.clone())));
+    };
+    add("BackendTLSPolicy", &mut old.backend_tls_policies.changed_keys(&new.backend_tls_policies));
+    add("Gateway", &mut old.gateways.changed_keys(&new.gateways));
+    add("Ingress", &mut old.ingresses.changed_keys(&new.ingresses));
+    add("ListenerSet", &mut old.listener_sets.changed_keys(&new.listener_sets));
+    add("PosternParameters", &mut old.parameters.changed_keys(&new.parameters));
+    add("XBackend", &mut old.x_backends.changed_keys(&new.x_backends));
+    changed
+}
+
+/// Returns what an object names; nothing if it does not exist.
+fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)> {
+    let mut found = Found { namespace: &key.namespace, all: Vec::new() };
+    match *kind {
+        "BackendTLSPolicy" => {
+            if let Some(policy) = objects.backend_tls_policies.get(key) {
+                found.authorities(&policy.spec.validation.ca_certificate_refs);
+            }
+        }
+        "Gateway" => {
+            let gateway = objects.gateways.get(key);
+            gateway.iter().for_each(|gateway| found.listeners(&gateway.spec.listeners));
+            if let Some(tls) = gateway.and_then(|gateway| gateway.spec.tls.as_ref()) {
+                found.certificates(tls.backend.iter().flat_map(|it| &it.client_certificate_ref));
+                let validations = tls.port_settings().flat_map(|(_, port)| &port.validation);
+                validations.for_each(|it| found.authorities(&it.ca_certificate_refs));
+            }
+        }
+        "Ingress" => {
+            let tls = objects.ingresses.get(key).and_then(|it| it.spec.as_ref()?.tls.as_ref());
+            let names = tls.into_iter().flatten().flat_map(|entry| &entry.secret_name);
+            names.for_each(|name| found.add(SECRET, None, name));
+        }
+        "ListenerSet" => {
+            objects.listener_sets.get(key).iter().for_each(|it| found.listeners(&it.spec.listeners))
+        }
+        "PosternParameters" => objects.parameters.get(key).iter().for_each(|it| found.headers(&it.spec)),
+        "XBackend" => {
+            if let Some(tls) = objects.x_backends.get(key).and_then(|it| it.spec.tls.as_ref()) {
+                found.certificates(&tls.client_certificate_ref);
+                tls.validation.iter().for_each(|it| found.authorities(&it.ca_certificate_refs));
+            }
+        }
+        _ => {}
+    }
+    found.all
+}
+
+/// The references of an object in `namespace`.
+struct Found<'a> {
+    namespace: &'a str,
+    all: Vec<(TargetKind, ObjectKey)>,
+}
+
+impl Found<'_> {
+    fn add(&mut self, kind: TargetKind, namespace: Option<&str>, name: &str) {
+        self.all.push((kind, ObjectKey::new(namespace.unwrap_or(self.namespace), name)));
+    }
+
+    fn listeners(&mut self, listeners: &[Listener]) {
+        self.certificates(listeners.iter().flat_map(|it| &it.tls).flat_map(|tls| &tls.certificate_refs));
+    }
+
+    fn certificates<'r>(&mut self, references: impl IntoIterator<Item = &'r SecretObjectReference>) {
+        for it in references.into_iter().filter(|it| it.group == SECRET.group && it.kind == SECRET.kind) {
+            self.add(SECRET, it.namespace.as_deref(), &it.name);
+        }
+    }
+
+    fn authorities(&mut self, references: &[AuthorityReference]) {
+        for it in references.iter().filter(|it| it.group == CONFIG_MAP.group && it.kind == CONFIG_MAP.kind) {
+            self.add(CONFIG_MAP, it.namespace.as_deref(), &it.name);
+        }
+    }
+
+    /// Adds the Secrets with the headers for collectors. Parameters have no type before they are merged and validated.
+    fn headers(&mut self, value: &Value) {
+        match value {
+            Value::Array(items) => items.iter().for_each(|item| self.headers(item)),
+            Value::Object(fields) => {
+                if let Some(name) = fields.get("headersSecretName").and_then(Value::as_str) {
+                    self.add(SECRET, None, name);
+                }
+                fields.values().for_each(|field| self.headers(field));
+            }
+            _ => {}
+        }
+    }
+}

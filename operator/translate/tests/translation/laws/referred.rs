@@ -1,0 +1,80 @@
+//! Translation reads no Secret or ConfigMap but those that [`Referred`] finds.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use postern_config::ObjectKey;
+use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::snapshot::{Infrastructure, Snapshot};
+use postern_translate::{Referred, translate};
+use postern_translate_support::graphs::graph;
+use proptest::prelude::*;
+use serde_json::Value;
+
+use super::snapshot;
+
+/// Returns the Secrets and ConfigMaps of a set that nothing refers to.
+fn unreferred(referred: &Referred, objects: &ObjectSet) -> BTreeSet<(&'static str, ObjectKey)> {
+    let names = objects.names().into_iter().map(|(info, key)| (info.kind, key));
+    names
+        .filter(|it| ["ConfigMap", "Secret"].contains(&it.0) && referred.referrers(it).next().is_none())
+        .collect()
+}
+
+fn without_unreferred(snapshot: &Snapshot) -> Snapshot {
+    let (mut referred, mut fewer) = (Referred::default(), snapshot.clone());
+    referred.refresh(&snapshot.objects);
+    unreferred(&referred, &snapshot.objects).iter().for_each(|(kind, key)| fewer.objects.remove(kind, key));
+    fewer
+}
+
+#[test]
+fn golden_inputs_translate_the_same_without_what_nothing_refers_to() {
+    let (mut kept, mut dropped) = (0, 0);
+    for entry in Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden").read_dir().expect("a folder") {
+        let path = entry.expect("a file").path();
+        if !path.to_string_lossy().ends_with(".in.yaml") {
+            continue;
+        }
+        let mut whole = Snapshot::default();
+        (whole.settings.infrastructure, whole.settings.hosts.ingresses) =
+            (Some(Infrastructure::default()), true);
+        let text = std::fs::read_to_string(&path).expect("a file");
+        for mut document in serde_saphyr::from_multiple::<Value>(&text).expect("YAML") {
+            let Some(info) = document["kind"].as_str().and_then(KindInfo::find) else { continue };
+            postern_translate_support::pairs::fill(&mut document);
+            if let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &document) {
+                whole.objects.insert(object);
+            }
+        }
+        let fewer = without_unreferred(&whole);
+        assert_eq!(translate(&fewer), translate(&whole), "{}", path.display());
+        kept += fewer.objects.secrets.len();
+        dropped += whole.objects.secrets.len() - fewer.objects.secrets.len();
+    }
+    assert!(kept > 10 && dropped > 0, "{kept} and {dropped}");
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn objects_that_nothing_refers_to_change_nothing(objects in graph()) {
+        let mut whole = snapshot(&objects);
+        whole.settings.hosts.ingresses = true;
+        prop_assert_eq!(translate(&without_unreferred(&whole)), translate(&whole));
+    }
+
+    #[test]
+    fn references_do_not_depend_on_earlier_objects(one in graph(), other in graph()) {
+        let (mut earlier, objects) = (snapshot(&one).objects, snapshot(&other).objects);
+        let (mut followed, mut fresh) = (Referred::default(), Referred::default());
+        followed.refresh(&earlier);
+        // Nothing but the grants changes in the last step.
+        earlier = ObjectSet { reference_grants: earlier.reference_grants, ..objects.clone() };
+        followed.refresh(&earlier);
+        followed.refresh(&objects);
+        fresh.refresh(&objects);
+        prop_assert_eq!(unreferred(&followed, &objects), unreferred(&fresh, &objects));
+    }
+}
