@@ -174,7 +174,8 @@ spec:
                   drainSeconds:
                     description: >-
                       How long open requests may take when a pod stops or a listener's port is
-                      removed, in seconds; 10 by default. The pod itself gets 5 seconds more.
+                      removed, in seconds; 10 by default. For a pod, this time begins after
+                      `shutdownDelaySeconds`.
                     format: int32
                     maximum: 3600
                     minimum: 1
@@ -245,6 +246,15 @@ spec:
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
                     type: object
+                  shutdownDelaySeconds:
+                    description: >-
+                      How long a pod keeps accepting connections after it is told to stop, in
+                      seconds. It has to cover the time that the load balancer needs to drop a pod. The
+                      default is 45 for a Service of type LoadBalancer, and 3 for others.
+                    format: int32
+                    maximum: 600
+                    minimum: 0
+                    type: integer
                   streamsPerConnection:
                     description: >-
                       The maximum number of concurrent streams of an HTTP/2 client connection; 100 by
@@ -345,7 +355,8 @@ spec:
               disruption:
                 description: >-
                   Limits how many pods may be evicted at a time, with a PodDisruptionBudget for
-                  each Gateway.
+                  each Gateway. Without this field the limit is one pod, unless another
+                  PodDisruptionBudget selects the pods.
                 properties:
                   maxUnavailable:
                     description: How many pods may be missing meanwhile; 1 by default.
@@ -448,7 +459,7 @@ spec:
                     type: string
                   resources:
                     description: >-
-                      CPU and memory of the data plane's container. By default it requests cpu 10m
+                      CPU and memory of the data plane's container. By default it requests cpu 50m
                       and memory 32Mi, without limits.
                     properties:
                       limits:
@@ -554,13 +565,50 @@ spec:
                     type: array
                 type: object
               replicas:
-                description: "The number of pods per Gateway. Leave it out if something else scales them: then it is never written."
+                description: "The number of pods per Gateway. Leave it out if something else scales them: then a new Gateway starts with two, and the number is never written again."
                 format: int32
                 maximum: 1000
                 minimum: 1
                 type: integer
+              rollout:
+                description: How pods are replaced. A change restarts no pod.
+                properties:
+                  maxSurge:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: "How many additional pods may run during a RollingUpdate: a number, or a percentage that is rounded up; 25% by default."
+                    minimum: 0
+                    pattern: ^(100|[1-9]?[0-9])%$
+                    x-kubernetes-int-or-string: true
+                  maxUnavailable:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: "How many pods may be missing during a RollingUpdate: a number, or a percentage that is rounded down. The default is 0, and 1 if `maxSurge` is 0."
+                    minimum: 0
+                    pattern: ^(100|[1-9]?[0-9])%$
+                    x-kubernetes-int-or-string: true
+                  minReadySeconds:
+                    description: >-
+                      How long a new pod has to be ready before an old one is stopped, in seconds. It
+                      has to cover the time that the load balancer needs to add a pod. The default is
+                      40 for a Service of type LoadBalancer, and 0 for others.
+                    format: int32
+                    maximum: 600
+                    minimum: 0
+                    type: integer
+                  strategy:
+                    description: "`RollingUpdate`, the default, replaces a few pods at a time. `Recreate` stops all pods before it starts new ones, so the Gateway is down in between."
+                    enum:
+                    - RollingUpdate
+                    - Recreate
+                    type: string
+                type: object
               service:
-                description: The Service through which a Gateway is reached. A change restarts no pod.
+                description: >-
+                  The Service through which a Gateway is reached. A change restarts no pod,
+                  unless a new type changes the default of `dataPlane.shutdownDelaySeconds`.
                 properties:
                   annotations:
                     additionalProperties:

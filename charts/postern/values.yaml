@@ -27,7 +27,7 @@ gatewayClass:
   name: postern
   labels: {}
   annotations: {}
-  # -- The spec of a PosternParameters with defaults for all Gateways of the class, such as replicas: 2. Needs the chart postern-crds
+  # -- The spec of a PosternParameters with defaults for all Gateways of the class, such as replicas: 3. Needs the chart postern-crds
   parameters: {}
   # -- Or a reference to an existing one: group, kind, name and namespace
   parametersRef: {}
@@ -54,7 +54,7 @@ hosts:
 dataPlane:
   # -- How Gateways are reached: LoadBalancer, ClusterIP, NodePort or Headless
   serviceType: LoadBalancer
-  # -- How many Gateways get new pods at a time after an upgrade, or after a change of their class. None follows after a failure
+  # -- How many Gateways get new pods at a time after an upgrade, or after a change of their class. A failure stops its namespace
   concurrentRollouts: 5
   # -- Names of Secrets to pull the image with. They must exist in each Gateway's namespace
   imagePullSecrets: []

@@ -85,7 +85,7 @@ async fn run(arguments: Arguments, log: LogHandle) -> std::io::Result<()> {
     let (readiness, ready) = watch::channel(Readiness::Starting);
     serve_admin(arguments.admin, Arc::downgrade(&plane), ready).await?;
     let mut subscriber = Subscriber::new(Arc::clone(&plane)).with_log(log);
-    let mut state = subscriber.state();
+    let (mut state, gone) = (subscriber.state(), subscriber.gone());
     let channel = Channel { address: arguments.channel, ca: arguments.ca, token: arguments.token };
     let follow = async {
         if let Some(file) = arguments.state {
@@ -109,12 +109,13 @@ async fn run(arguments: Arguments, log: LogHandle) -> std::io::Result<()> {
     let end = async {
         signals.next().await;
         tracing::info!("shutting down");
-        readiness.send_replace(Readiness::Leaving);
+        let delay = Duration::from_secs(arguments.leave);
         // Keep following configuration changes meanwhile: backends may be shutting down, too.
         tokio::select! {
-            () = leave(&plane, Duration::from_secs(arguments.leave)) => {}
+            () = admin::delay_shutdown(delay, &readiness, gone, || plane.leave()) => {}
             () = signals.next() => {}
         }
+        readiness.send_replace(Readiness::Leaving);
     };
     tokio::select! {
         () = follow => {}
@@ -149,15 +150,6 @@ impl Signals {
             _ = self.interrupt.recv() => {}
         }
     }
-}
-
-/// Keeps serving until load balancers have learned that this replica is shutting down. Clients that were told
-/// to reconnect in the first half would come back here; in the second half, busy clients get `Connection:
-/// close` and lose no request to a closing connection.
-async fn leave(plane: &Plane, time: Duration) {
-    tokio::time::sleep(time / 2).await;
-    plane.leave();
-    tokio::time::sleep(time / 2).await;
 }
 
 /// Serves the admin endpoints on a thread of their own, because this one may be busy compiling a large

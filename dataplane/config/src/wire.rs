@@ -31,6 +31,9 @@ const MAX_KEY_SIZE: usize = 1024;
 const MAX_REFUSALS: usize = 100;
 const MAX_REFUSAL_SIZE: usize = 500;
 
+/// The message of the status `PermissionDenied` that ends the streams of a deleted Gateway. Data planes recognize it.
+pub const GATEWAY_GONE: &str = "the Gateway is gone";
+
 /// The release of this program. Data planes report it, and statuses name it where they refuse a resource.
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 

@@ -2,6 +2,7 @@
 
 mod debug;
 mod scrapes;
+mod shutdown;
 
 use std::convert::Infallible;
 use std::io;
@@ -20,6 +21,7 @@ use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 use self::scrapes::Scrapes;
+pub use self::shutdown::delay_shutdown;
 use crate::control::Plane;
 use crate::telemetry::metrics::Format;
 
@@ -30,11 +32,17 @@ pub enum Readiness {
     Starting,
     /// Ready.
     Ready,
+    /// Told to stop, and still serving. Load balancers should drop it, but nodes should forward what they still get for it.
+    Delaying,
     /// Not ready: shutting down.
     Leaving,
 }
 
 const READY: &str = "/healthz/ready";
+/// The query of the kubelet's readiness probe, which succeeds during the shutdown delay, too. Kubernetes takes a terminating pod
+/// out of its Service anyway. But with `externalTrafficPolicy: Local`, a node drops what a load balancer still sends to it as soon
+/// as the probe of its last pod fails.
+const SERVING: &str = "serving";
 /// Concurrent connections. Probes and scrapers need few.
 const MAX_CONNECTIONS: usize = 64;
 /// Time for a request head to arrive, and the lifetime of a connection.
@@ -145,7 +153,10 @@ async fn respond(
             Readiness::Starting => {
                 text(StatusCode::SERVICE_UNAVAILABLE, "no configuration yet: waiting for the operator\n")
             }
-            Readiness::Leaving => text(StatusCode::SERVICE_UNAVAILABLE, "ending\n"),
+            Readiness::Delaying if request.uri().query() == Some(SERVING) => {
+                text(StatusCode::OK, "serving\n")
+            }
+            Readiness::Delaying | Readiness::Leaving => text(StatusCode::SERVICE_UNAVAILABLE, "ending\n"),
         },
         (true, "/healthz/live") => text(StatusCode::OK, "live\n"),
         (true, "/metrics") => {
@@ -197,8 +208,12 @@ mod tests {
         assert!(!probe.is_finished());
         readiness.send_replace(Readiness::Ready);
         assert!(probe.await.expect("a probe").starts_with("HTTP/1.1 200 "));
+        readiness.send_replace(Readiness::Delaying);
+        assert!(get(address, READY).await.starts_with("HTTP/1.1 503 "));
+        assert!(get(address, "/healthz/ready?serving").await.starts_with("HTTP/1.1 200 "));
         readiness.send_replace(Readiness::Leaving);
         assert!(get(address, READY).await.starts_with("HTTP/1.1 503 "));
+        assert!(get(address, "/healthz/ready?serving").await.starts_with("HTTP/1.1 503 "));
     }
 
     #[tokio::test]

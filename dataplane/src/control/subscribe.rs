@@ -16,7 +16,7 @@ use postern_config::{Config, Digest, Port, Resource, ResourceKey, VersionedConfi
 use tokio::sync::{mpsc, watch};
 use tokio::task::AbortHandle;
 use tokio::time::Instant;
-use tonic::Request;
+use tonic::{Code, Request};
 
 use super::channel::{Channel, ChannelError, Client};
 use super::last_good;
@@ -31,6 +31,7 @@ pub struct Subscriber {
     held: VersionedConfig,
     state: watch::Sender<ClientState>,
     to_save: watch::Sender<Option<Saved>>,
+    gone: watch::Sender<Option<Instant>>,
 }
 
 /// A configuration, and the resources of it that are refused.
@@ -60,6 +61,7 @@ impl Subscriber {
                 ..ClientState::default()
             }),
             to_save: watch::Sender::default(),
+            gone: watch::Sender::default(),
         }
     }
 
@@ -71,6 +73,11 @@ impl Subscriber {
     /// Returns what is served, as it changes. There is no version before the first configuration.
     pub fn state(&self) -> watch::Receiver<ClientState> {
         self.state.subscribe()
+    }
+
+    /// Returns when the operator said that the Gateway is gone, unless it has accepted a subscription since.
+    pub fn gone(&self) -> watch::Receiver<Option<Instant>> {
+        self.gone.subscribe()
     }
 
     /// Serves the configuration in this file, if it is usable, and saves every later one to it.
@@ -109,6 +116,11 @@ impl Subscriber {
                 Err(error) => Err(error),
             };
             followed.send_replace(None);
+            if let Err(ChannelError::Refused(status)) = &ended
+                && (status.code(), status.message()) == (Code::PermissionDenied, wire::GATEWAY_GONE)
+            {
+                self.gone.send_replace(Some(Instant::now()));
+            }
             let healthy = ended.is_ok() || began.elapsed() >= HEALTHY_AFTER;
             failures = if healthy { 0 } else { failures + 1 };
             match ended {
@@ -136,6 +148,7 @@ impl Subscriber {
         request.metadata_mut().insert("authorization", credential);
         let mut updates = client.subscribe(request).await?.into_inner();
         followed.send_replace(Some(address));
+        self.gone.send_replace(None);
         tracing::info!(%address, "following the operator");
         let mut incoming = IncomingUpdate::default();
         let mut retry = tokio::time::interval(PORT_RETRY_INTERVAL);

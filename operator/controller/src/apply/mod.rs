@@ -1,5 +1,6 @@
 //! Applies workloads: server-side apply of objects that drifted, by the leader only. Objects of others are never touched.
 
+mod budgets;
 mod drift;
 mod finalizer;
 mod jobs;
@@ -9,11 +10,13 @@ mod record;
 mod replicas;
 mod rollout;
 mod settled;
+mod stopwatches;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use budgets::Budgets;
 use futures::FutureExt;
 use jobs::Jobs;
 use kube::api::{DeleteParams, DynamicObject, Preconditions};
@@ -27,6 +30,7 @@ use record::ApplyRecord;
 use rollout::Queue;
 use serde_json::json;
 use settled::Settled;
+use stopwatches::Stopwatches;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout};
 
@@ -52,6 +56,8 @@ pub struct Applier {
     records: Arc<BTreeMap<ObjectRef, ApplyRecord>>,
     /// The Deployment whose rollout keeps others waiting.
     failed_rollout: Option<ObjectKey>,
+    /// The default PodDisruptionBudgets that have to be deleted.
+    withdrawn_budgets: Arc<BTreeSet<ObjectKey>>,
 }
 
 /// The objects of one owner with what came of each.
@@ -65,6 +71,9 @@ struct Work {
     prunes: Prunes,
     /// The workloads that need nothing.
     settled: Settled,
+    budgets: Budgets,
+    /// The Deployments that are being rolled out.
+    turns: Stopwatches,
 }
 
 impl Applier {
@@ -77,6 +86,7 @@ impl Applier {
             telemetry,
             records: Arc::default(),
             failed_rollout: None,
+            withdrawn_budgets: Arc::default(),
         }
     }
 
@@ -100,6 +110,8 @@ impl Applier {
                 () = sleep_until(retry_at.unwrap_or_else(Instant::now)), if retry_at.is_some() => {}
                 () = work.applies.ended_late() => retry_at = Some(Instant::now()),
                 () = work.prunes.jobs.ended_late() => retry_at = Some(Instant::now()),
+                () = work.budgets.shortages.next_deadline() => retry_at = Some(Instant::now()),
+                () = work.turns.next_deadline() => retry_at = Some(Instant::now()),
             }
             let newest = desired.borrow_and_update().clone();
             let Some(newest) = newest.filter(|_| *leads.borrow_and_update()) else {
@@ -141,12 +153,13 @@ impl Applier {
         leads: &watch::Receiver<bool>,
         errors: &mut WorkloadErrors,
     ) -> bool {
+        self.withdrawn_budgets = Arc::new(work.budgets.follow(desired));
         let (pruned, mut retry) = self.prune(desired, &mut work.prunes, leads).await;
         for name in pruned {
             // When it is needed again, nobody has undone our last apply of it.
             Arc::make_mut(&mut self.records).remove(&name);
         }
-        let rollouts = Queue::new(desired, &self.records, errors, self.concurrent_rollouts);
+        let rollouts = Queue::new(desired, &self.records, errors, self.concurrent_rollouts, &mut work.turns);
         self.report(&rollouts);
         self.enqueue(desired, ca, &rollouts, work, leads);
         errors.retain(|owner, _| work.applies.queue.contains(owner));
@@ -194,6 +207,10 @@ impl Applier {
             objects.retain(|it| !POD_KINDS.contains(&it.kind) || !rollouts.waiting.contains(&it.key));
             work.applies.queue.push(owner, apply(objects));
         }
+        for budget in work.budgets.due(desired, |it| self.is_in_sync(&desired.cluster, it)) {
+            // As its own owner, so that no error of it reaches the status of the Gateway.
+            work.applies.queue.push((budgets::KIND, budget.key.clone()), apply(vec![budget]));
+        }
         for (key, service) in &desired.translation.pod_selectors {
             let service = desired_object("Service", "v1", json!(service));
             work.applies.queue.push((XBackendSpec::KIND, key.clone()), apply(vec![service]));
@@ -230,6 +247,9 @@ impl Applier {
             };
             found.extend(message.map(|message| (name, message)));
         }
+        if let Some(error) = found.get(owner).filter(|_| errors.get(owner) != Some(&found)) {
+            tracing::warn!(error, "a Gateway runs without its default PodDisruptionBudget");
+        }
         errors.set(owner, Some(found).filter(|found| !found.is_empty()));
         retry
     }
@@ -244,7 +264,7 @@ impl Applier {
             tracing::warn!(
                 deployment = %failed,
                 waiting,
-                "a rollout has failed, and others wait until it succeeds or something else is to be rolled out"
+                "a rollout has failed or is stuck, and others wait until it succeeds or something else is to be rolled out"
             );
         }
         self.failed_rollout.clone_from(&rollouts.failed);

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::drift::{Drift, drift};
 use super::record::ApplyRecord;
-use super::{Applier, delete_params, rollout};
+use super::{Applier, delete_params, replicas, rollout};
 use crate::object::MANAGER;
 use crate::watch::ClusterState;
 
@@ -126,9 +126,13 @@ impl Applier {
         if let Some(present) = present.filter(|_| desired.kind == "DaemonSet") {
             rollout::mark(present, &drifted, &mut value);
         }
+        // After an update to the same state, the number of replicas has been handed over already.
+        let is_repair = present.is_some() && record.is_some_and(|it| it.has_updated_to(&desired.hash));
+        if desired.kind == "Deployment" && !is_repair {
+            let prepared = replicas::prepare(&api, present.map(AsRef::as_ref), &mut value).await;
+            prepared.map_err(|error| transient(desired, &error))?;
+        }
         if let Some(present) = present.filter(|_| desired.kind == "Deployment") {
-            let kept = self.keep_replicas(&api, present, &value).await;
-            kept.map_err(|error| transient(desired, &error))?;
             rollout::mark(present, &drifted, &mut value);
         }
         let params = PatchParams::apply(MANAGER).force();

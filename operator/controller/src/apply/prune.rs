@@ -17,7 +17,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use super::jobs::Jobs;
-use super::{Applier, TIMEOUT, delete_params};
+use super::{Applier, TIMEOUT, budgets, delete_params};
 use crate::object::{ObjectRef, gateway_api_owner};
 use crate::queue::RETRY_BACKOFF;
 use crate::translate::DesiredState;
@@ -154,6 +154,9 @@ impl Applier {
         let Some(owner) = owner.filter(|_| is_ours && metadata.deletion_timestamp.is_none()) else {
             return Verdict::Keep;
         };
+        if kind == budgets::KIND && self.withdrawn_budgets.contains(key) {
+            return Verdict::Prune;
+        }
         if owner.kind == XBackendSpec::KIND {
             return judge_pod_selector(desired, key, metadata, owner);
         }

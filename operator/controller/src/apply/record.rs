@@ -70,6 +70,11 @@ impl ApplyRecord {
         self.hash == hash && self.rewritten == drift
     }
 
+    /// Returns whether it applied this state to an object that existed.
+    pub fn has_updated_to(&self, hash: &str) -> bool {
+        self.base.is_some() && self.hash == hash
+    }
+
     /// Returns whether applying the same state again has to wait, since another writer keeps undoing it.
     fn is_backing_off(&self, hash: &str) -> bool {
         self.hash == hash && self.at.elapsed() < self.backoff()

@@ -1,37 +1,55 @@
-//! Keeps the number of pods when parameters no longer set it, until an autoscaler or somebody else changes it.
+//! The number of pods where parameters do not set it: a new Deployment starts with two, and an existing one keeps its number
+//! until an autoscaler or somebody else changes it.
 
 use kube::Api;
 use kube::api::{DynamicObject, Patch, PatchParams};
 use serde_json::{Value, json};
 
-use super::Applier;
-
 /// The field manager that holds the number which we no longer set. Whoever scales the Deployment takes it over.
 const HOLDER: &str = "postern-replicas";
+/// The pods of a new Deployment. With two, one keeps serving while the node of the other is drained.
+const INITIAL: i32 = 2;
 
-impl Applier {
-    /// Hands over the number of replicas of a Deployment, if `desired` does not have one. The API server removes a field with the last
-    /// manager that has set it, and one pod would be left.
-    pub(super) async fn keep_replicas(
-        &self,
-        api: &Api<DynamicObject>,
-        present: &DynamicObject,
-        desired: &Value,
-    ) -> kube::Result<()> {
-        let replicas = &present.data["spec"]["replicas"];
-        // Without the field, there is one.
-        if !desired["spec"]["replicas"].is_null() || matches!(replicas.as_i64(), None | Some(1)) {
-            return Ok(());
-        }
-        let name = present.metadata.name.as_deref().unwrap_or_default();
-        // With the version, a number that somebody sets in the meantime is not overwritten: the API server answers 409.
-        let held = json!({
-            "apiVersion": "apps/v1",
-            "kind": "Deployment",
-            "metadata": { "name": name, "resourceVersion": present.metadata.resource_version },
-            "spec": { "replicas": replicas },
-        });
-        api.patch(name, &PatchParams::apply(HOLDER).force(), &Patch::Apply(&held)).await?;
-        Ok(())
+/// Prepares the apply of a Deployment. `watched` is the Deployment as the watch shows it, and `desired` has a uid if it exists.
+///
+/// Fails if the API server does not answer, or if the Deployment has changed meanwhile.
+pub(super) async fn prepare(
+    api: &Api<DynamicObject>,
+    watched: Option<&DynamicObject>,
+    desired: &mut Value,
+) -> kube::Result<()> {
+    if !desired["spec"]["replicas"].is_null() {
+        return Ok(());
     }
+    if desired["metadata"]["uid"].is_null() {
+        desired["spec"]["replicas"] = INITIAL.into();
+        return Ok(());
+    }
+    match watched {
+        Some(present) => hand_over(api, present).await,
+        // The watch lags, or somebody has removed our label.
+        None => {
+            hand_over(api, &api.get(desired["metadata"]["name"].as_str().unwrap_or_default()).await?).await
+        }
+    }
+}
+
+/// Lets another field manager hold the number of replicas. The API server removes a field with the last manager that has set it, and
+/// one pod would be left.
+async fn hand_over(api: &Api<DynamicObject>, present: &DynamicObject) -> kube::Result<()> {
+    let replicas = &present.data["spec"]["replicas"];
+    // Without the field, there is one.
+    if matches!(replicas.as_i64(), None | Some(1)) {
+        return Ok(());
+    }
+    let name = present.metadata.name.as_deref().unwrap_or_default();
+    // With the version, a number that somebody sets in the meantime is not overwritten: the API server answers 409.
+    let held = json!({
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "metadata": { "name": name, "resourceVersion": present.metadata.resource_version },
+        "spec": { "replicas": replicas },
+    });
+    api.patch(name, &PatchParams::apply(HOLDER).force(), &Patch::Apply(&held)).await?;
+    Ok(())
 }

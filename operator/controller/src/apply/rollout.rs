@@ -1,7 +1,11 @@
-//! Rollouts of what is decided for many Gateways at once, such as a new release: a few Deployments at a time, and no further one
-//! once a rollout has failed. What concerns a single Gateway waits for nobody.
+//! Rollouts of what is decided for many Gateways at once, such as a new release: a few Deployments at a time. What concerns a
+//! single Gateway waits for nobody.
+//!
+//! A team can make its own rollouts fail or hang, so that stops further ones in its namespace only. A revision is stopped for
+//! everybody when it has failed in several namespaces and works in none.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::api::DynamicObject;
@@ -12,6 +16,7 @@ use serde_json::Value;
 
 use super::drift::Drift;
 use super::record::ApplyRecord;
+use super::stopwatches::Stopwatches;
 use crate::object::ObjectRef;
 use crate::translate::DesiredState;
 use crate::translate::observe::WorkloadErrors;
@@ -19,13 +24,18 @@ use crate::translate::observe::WorkloadErrors;
 /// The annotation of a Deployment that was complete when it got its revision: if its rollout fails, the revision is to blame. An
 /// apply that changes the pods for another reason removes it.
 const WATCHED: &str = "postern.dev/watched";
+/// How long a rollout may keep its turn. Whoever edits a Deployment can postpone the deadline of Kubernetes without limit, and a
+/// DaemonSet has none.
+const MAX_TURN: Duration = Duration::from_secs(15 * 60);
+/// The least number of namespaces in which a revision has to fail before it is stopped for everybody.
+const MIN_FAILURES: usize = 2;
 
 /// Which Deployments may get a new revision.
 #[derive(Debug, Default, PartialEq)]
 pub struct Queue {
     /// Those whose turn has not come. Nothing of them is applied.
     pub waiting: BTreeSet<ObjectKey>,
-    /// The one whose rollout has failed. While it is there, all others wait.
+    /// One whose rollout has failed or is overdue, and keeps others waiting.
     pub failed: Option<ObjectKey>,
 }
 
@@ -38,47 +48,121 @@ enum Progress {
     Failed,
 }
 
+/// A Deployment that does not have its revision yet.
+struct Due<'a> {
+    key: ObjectKey,
+    revision: Option<&'a str>,
+    is_complete: bool,
+}
+
+/// What the rollouts so far have shown about a revision.
+#[derive(Default)]
+struct Evidence {
+    /// Whether the pods of any Deployment are available with it.
+    works: bool,
+    /// A Deployment of each namespace in which it has failed.
+    failures: BTreeMap<String, ObjectKey>,
+    under_way: usize,
+}
+
+/// The rollouts that have begun.
+#[derive(Default)]
+struct Begun<'a> {
+    revisions: BTreeMap<Option<&'a str>, Evidence>,
+    /// How many turns each namespace holds.
+    turns: BTreeMap<String, usize>,
+    /// The namespaces in which no further rollout begins, each with the Deployment that is the cause.
+    stopped: BTreeMap<String, ObjectKey>,
+}
+
 impl Queue {
-    /// Lets as many Deployments have their new revision as fill up `limit`. Those that are not complete come last: their pods would
-    /// prove nothing about the revision.
+    /// Lets as many Deployments have their new revision as fill up `limit`. The namespace with the fewest rollouts under way is
+    /// next. Deployments that are not complete come last: their pods would prove nothing about the revision.
     pub fn new(
         desired: &DesiredState,
         records: &BTreeMap<ObjectRef, ApplyRecord>,
         errors: &WorkloadErrors,
         limit: usize,
+        turns: &mut Stopwatches,
     ) -> Self {
         let rejected: BTreeSet<&ObjectRef> = errors.values().flat_map(BTreeMap::keys).collect();
-        let (mut under_way, mut failed, mut due, mut paused) = (0, None, Vec::new(), Vec::new());
+        let (mut begun, mut under_way, mut due, mut paused) =
+            (Begun::default(), Vec::new(), Vec::new(), Vec::new());
         for workload in desired.translation.plans.values().filter_map(|plan| plan.workload.as_ref()) {
             let (kind, wanted) = workload.pods();
             let name = (kind, key(wanted));
             // One that is created replaces no pods, and one that cannot be applied must not keep others waiting.
             let present = desired.cluster.managed.get(&name).filter(|_| !rejected.contains(&name));
             let Some(present) = present else { continue };
-            let progress = Progress::of(present);
-            let has_revision =
-                annotation(&present.metadata, REVISION_ANNOTATION) == annotation(wanted, REVISION_ANNOTATION);
+            let (progress, revision) = (Progress::of(present), annotation(wanted, REVISION_ANNOTATION));
+            let has_revision = annotation(&present.metadata, REVISION_ANNOTATION) == revision;
+            let is_complete = progress == Progress::Complete;
             if present.data["spec"]["paused"] == true {
-                // It replaces no pods and has no deadline, so it would keep its turn for ever.
-                paused.extend((!has_revision).then_some(name.1));
+                // It replaces no pods and has no deadline, so it needs no turn.
+                paused.extend((!has_revision).then_some(Due { key: name.1, revision, is_complete }));
             } else if has_revision {
                 match progress {
+                    Progress::Complete => {
+                        begun.revisions.entry(revision).or_default().works |=
+                            present.data["spec"]["replicas"] != 0
+                    }
                     _ if annotation(&present.metadata, WATCHED).is_none() => {}
-                    Progress::Complete => {}
-                    Progress::UnderWay => under_way += 1,
-                    Progress::Failed => failed = failed.or(Some(name.1)),
+                    Progress::UnderWay => under_way.push((name.1, revision)),
+                    Progress::Failed => begun.fail(name.1, revision),
                 }
             } else if records.get(&name).is_some_and(|it| it.is_awaited(&present.metadata)) {
-                under_way += 1;
+                under_way.push((name.1, revision));
             } else {
-                due.push((progress != Progress::Complete, name.1));
+                due.push(Due { key: name.1, revision, is_complete });
             }
         }
-        due.sort();
-        let free = if failed.is_some() { 0 } else { limit.saturating_sub(under_way) };
-        let mut waiting: BTreeSet<ObjectKey> = due.into_iter().skip(free).map(|(_, key)| key).collect();
-        waiting.extend(paused.into_iter().filter(|_| failed.is_some()));
-        Self { failed: failed.filter(|_| !waiting.is_empty()), waiting }
+        turns.follow(under_way.iter().map(|(key, _)| key.clone()), MAX_TURN);
+        for (key, revision) in under_way {
+            match turns.is_overdue(&key) {
+                true => begun.fail(key, revision),
+                false => begun.add(&key, revision),
+            }
+        }
+        for _ in begun.turns.values().sum::<usize>()..limit {
+            let Some(next) = begun.next(&due, limit) else { break };
+            let Due { key, revision, .. } = due.swap_remove(next);
+            begun.add(&key, revision);
+        }
+        due.extend(paused.into_iter().filter(|it| begun.obstacle(it, limit).is_some()));
+        let failed = due.iter().filter_map(|it| begun.obstacle(it, limit)).min().cloned();
+        Self { failed, waiting: due.into_iter().map(|it| it.key).collect() }
+    }
+}
+
+impl<'a> Begun<'a> {
+    /// Gives a Deployment a turn.
+    fn add(&mut self, key: &ObjectKey, revision: Option<&'a str>) {
+        *self.turns.entry(key.namespace.clone()).or_default() += 1;
+        self.revisions.entry(revision).or_default().under_way += 1;
+    }
+
+    /// Notes a rollout that has failed or is overdue.
+    fn fail(&mut self, key: ObjectKey, revision: Option<&'a str>) {
+        self.revisions.entry(revision).or_default().failures.insert(key.namespace.clone(), key.clone());
+        self.stopped.insert(key.namespace.clone(), key);
+    }
+
+    /// Returns the index of the Deployment that gets the next turn, if any may.
+    fn next(&self, due: &[Due<'a>], limit: usize) -> Option<usize> {
+        let allowed = due.iter().enumerate().filter(|(_, it)| self.obstacle(it, limit).is_none());
+        let turns = |key: &ObjectKey| self.turns.get(&key.namespace).copied();
+        allowed.min_by_key(|(_, it)| (!it.is_complete, turns(&it.key), &it.key)).map(|(index, _)| index)
+    }
+
+    /// Returns the Deployment whose rollout keeps this one from beginning.
+    ///
+    /// Until a revision works somewhere, its failures keep their turns. So a broken release reaches no more namespaces than the
+    /// first rollouts did.
+    fn obstacle(&self, due: &Due<'a>, limit: usize) -> Option<&ObjectKey> {
+        let is_used_up =
+            |it: &&Evidence| !it.works && it.failures.len() + it.under_way >= limit.max(MIN_FAILURES);
+        let of_revision = || self.revisions.get(&due.revision).filter(is_used_up)?.failures.values().next();
+        self.stopped.get(&due.key.namespace).or_else(of_revision)
     }
 }
 

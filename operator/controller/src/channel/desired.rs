@@ -111,7 +111,14 @@ impl Changed {
         let edited =
             gateways.filter(|change| change.differs_in(|it| it.metadata.generation)).map(|it| it.key);
         let planned = before.translation.plans.changed_keys(&now.translation.plans);
-        Self { gateways: planned.chain(edited).chain(&by_listener_sets).cloned().collect(), by_listener_sets }
+        let namespaces = old.namespaces.changes(&new.namespaces);
+        let deleted = namespaces.filter(|it| it.differs_in(|it| it.metadata.deletion_timestamp.is_some()));
+        let of_deleted = deleted.flat_map(|namespace| {
+            let from_first = now.translation.plans.range(ObjectKey::new(namespace.key.name.as_str(), "")..);
+            from_first.map(|(key, _)| key).take_while(move |key| key.namespace == namespace.key.name)
+        });
+        let gateways = planned.chain(edited).chain(of_deleted).chain(&by_listener_sets).cloned().collect();
+        Self { gateways, by_listener_sets }
     }
 
     /// Returns their configurations. `since` is when the first change that is new in `state` was observed.
@@ -125,7 +132,10 @@ impl Changed {
         let objects = &state.cluster.objects;
         let sets = LazyCell::new(|| listener_sets(objects, |set| set.metadata.generation));
         let config = |key: &ObjectKey| {
-            let plan = state.translation.plans.get(key)?;
+            // Kubernetes may delete the pods of a namespace before its Gateways. They have to know that no delay is needed.
+            let namespace = objects.namespaces.get(&ObjectKey::new("", key.namespace.as_str()));
+            let is_deleted = namespace.is_some_and(|it| it.metadata.deletion_timestamp.is_some());
+            let plan = state.translation.plans.get(key).filter(|_| !is_deleted)?;
             let old = before.as_ref().and_then(|all| Some(all.get(key)?.borrow().clone()));
             let listener_sets = match &old {
                 Some(old) if !self.by_listener_sets.contains(key) => old.listener_sets.clone(),

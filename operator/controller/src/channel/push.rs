@@ -341,8 +341,7 @@ impl Session {
     fn desired(&mut self) -> Result<Option<Arc<DesiredConfig>>, Status> {
         let desired = self.desired.borrow_and_update();
         let Some(desired) = desired.as_ref() else { return Ok(None) };
-        let own =
-            desired.get(&self.gateway).ok_or_else(|| Status::permission_denied("the Gateway is gone"))?;
+        let own = desired.get(&self.gateway).ok_or_else(|| Status::permission_denied(wire::GATEWAY_GONE))?;
         Ok(Some(self.own.insert(own.subscribe()).borrow_and_update().clone()))
     }
 

@@ -50,7 +50,7 @@ pub struct ManagedKind {
 }
 
 /// The kinds that workloads consist of; only objects with our label are watched. Of Pods, only those of DaemonSets are watched, and
-/// none is written.
+/// none is written. PodDisruptionBudgets are watched whatever their labels.
 pub const MANAGED_KINDS: [ManagedKind; 9] = [
     ManagedKind { group: "apps", version: "v1", kind: "Deployment", is_optional: false },
     ManagedKind { group: "", version: "v1", kind: "ConfigMap", is_optional: false },

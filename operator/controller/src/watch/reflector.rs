@@ -217,7 +217,8 @@ fn backoff(failures: u32) -> Duration {
 /// Returns the selectors and the time limit that the API server applies for us.
 fn config(target: WatchTarget) -> watcher::Config {
     let config = watcher::Config::default().timeout(WATCH_SECONDS);
-    if target.managed {
+    // The budgets of users decide whether a Gateway gets a default one.
+    if target.managed && target.kind != "PodDisruptionBudget" {
         // Kubernetes gives this label to the pods of DaemonSets, and not to those of Deployments.
         let of_daemon_sets = if target.kind == "Pod" { ",controller-revision-hash" } else { "" };
         return config.labels(&format!("{}={}{of_daemon_sets}", MANAGED_BY.0, MANAGED_BY.1));

@@ -32,6 +32,10 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
             data.get_mut("status").into_iter().for_each(|it| keep(it, &["conditions", "hostIP", "hostIPs"]));
             (metadata.annotations, metadata.labels) = (None, None);
         }
+        (true, "PodDisruptionBudget") if gateway_api_owner(metadata).is_none() => {
+            *data = selector_of_budget(data);
+            (metadata.annotations, metadata.labels) = (None, None);
+        }
         // Anybody may set our label. Without such an owner the object is not ours, and nothing else of it matters.
         (true, _) if gateway_api_owner(metadata).is_none() => {
             *data = Value::Object(Map::new());
@@ -62,6 +66,14 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     if let Some(annotations) = &mut metadata.annotations {
         annotations.remove(LAST_APPLIED);
     }
+}
+
+/// Returns a user's PodDisruptionBudget with nothing but its selector. A selector of more than a kibibyte is replaced by one that
+/// selects all pods, so that no default budget can collide with it.
+fn selector_of_budget(data: &Value) -> Value {
+    let selector = &data["spec"]["selector"];
+    let all = Value::Object(Map::new());
+    serde_json::json!({ "spec": { "selector": if selector.to_string().len() > 1024 { &all } else { selector } } })
 }
 
 /// Keeps who wrote the status, and when. In that of a ListenerSet or an Ingress, nothing else tells whose it is.

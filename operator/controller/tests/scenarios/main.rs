@@ -2,6 +2,7 @@
 
 mod addresses;
 mod api_server;
+mod availability;
 mod bundles;
 mod channel;
 mod classes;

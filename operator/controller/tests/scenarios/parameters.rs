@@ -36,12 +36,12 @@ async fn parameters_ref_needs_the_crd_and_takes_effect_once_it_is_installed() {
     assert!(cluster.get("deployments", "shop", "web-postern").is_null(), "it runs without its parameters");
 
     cluster.uninstall("posternparameters", false);
-    parameters(&cluster, "{replicas: 2}");
+    parameters(&cluster, "{replicas: 4}");
     sleep(Duration::from_secs(25)).await;
     running.until("it is accepted", |it| gateway_is(it, "Accepted", "True/Accepted")).await;
     running
         .until("it has its replicas", |it| {
-            it.get("deployments", "shop", "web-postern")["spec"]["replicas"] == 2
+            it.get("deployments", "shop", "web-postern")["spec"]["replicas"] == 4
         })
         .await;
 }
@@ -135,10 +135,10 @@ async fn autoscaler_and_disruption_budget_come_and_go_with_their_parameters() {
     running.until("it has its replicas", |it| spec(it, "deployments")["replicas"] == 3).await;
     running.at_rest().await;
 
-    parameters(&cluster, "{autoscaling: {minReplicas: 2, cpu: \"0.8\"}, disruption: {}}");
+    parameters(&cluster, "{autoscaling: {minReplicas: 2, cpu: \"0.8\"}, disruption: {maxUnavailable: 2}}");
     let maximum = |it: &Cluster| spec(it, "horizontalpodautoscalers")["maxReplicas"].clone();
     running.until("it is scaled", |it| maximum(it) == 10).await;
-    running.until("it has a budget", |it| spec(it, "poddisruptionbudgets")["maxUnavailable"] == 1).await;
+    running.until("it has a budget", |it| spec(it, "poddisruptionbudgets")["maxUnavailable"] == 2).await;
     running.at_rest().await;
     assert_eq!(spec(&cluster, "deployments")["replicas"], 3, "the pods that run stay");
     let mut desired = running.desired.clone();
@@ -152,7 +152,9 @@ async fn autoscaler_and_disruption_budget_come_and_go_with_their_parameters() {
     parameters(&cluster, "{}");
     let is_gone = |it: &Cluster, plural: &str| it.get(plural, "shop", "web-postern").is_null();
     running.until("the autoscaler is gone", |it| is_gone(it, "horizontalpodautoscalers")).await;
-    running.until("the budget is gone", |it| is_gone(it, "poddisruptionbudgets")).await;
+    running
+        .until("the budget is the default", |it| spec(it, "poddisruptionbudgets")["maxUnavailable"] == 1)
+        .await;
     assert!(has_workload(&cluster));
 }
 

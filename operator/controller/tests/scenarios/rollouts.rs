@@ -1,4 +1,4 @@
-//! Rollouts: a new release reaches a few Gateways at a time, and no further one after a failure.
+//! Rollouts: a new release reaches a few Gateways at a time, and no further one of a namespace after a failure there.
 
 use postern_controller_support::Cluster;
 use serde_json::{Value, json};
@@ -21,7 +21,9 @@ fn set_status(cluster: &Cluster, gateway: &str, status: &Value) {
 
 /// Ends the rollout of a Deployment, as its controller does when the new pod is available.
 fn complete(cluster: &Cluster, gateway: &str) {
-    let status = json!({ "replicas": 1, "updatedReplicas": 1, "availableReplicas": 1, "readyReplicas": 1 });
+    let all = deployment(cluster, gateway)["spec"]["replicas"].as_i64().unwrap_or(1);
+    let status =
+        json!({ "replicas": all, "updatedReplicas": all, "availableReplicas": all, "readyReplicas": all });
     set_status(cluster, gateway, &status);
 }
 

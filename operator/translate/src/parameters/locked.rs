@@ -35,6 +35,7 @@ fn counterpart(field: &str) -> Option<&'static str> {
         Some("autoscaling") => Some("replicas"),
         _ => match field {
             "telemetry.tracing.samplingRate" => Some("telemetry.tracing.routes"),
+            "rollout.maxUnavailable" => Some("rollout.strategy"),
             // These would let in, or believe, those whom the class keeps out.
             "dataPlane.proxyProtocol.ports" => Some("dataPlane.proxyProtocol.optional"),
             "dataPlane.trustedProxies" => Some("dataPlane.clientAddress.hops"),

@@ -2,6 +2,7 @@
 
 mod data_plane;
 mod locked;
+pub(crate) mod rollout;
 pub(crate) mod variables;
 pub(crate) mod without_cluster;
 
@@ -140,6 +141,7 @@ pub(crate) fn merged(
         merged.telemetry.get_or_insert_default().log_level = Some(level);
     }
     merged.data_plane.as_ref().map_or(Ok(()), data_plane::check_merged).map_err(refuse)?;
+    merged.rollout.as_ref().map_or(Ok(()), rollout::check).map_err(refuse)?;
     if merged.autoscaling.as_ref().is_some_and(|it| it.min() > it.max()) {
         return Err(refuse(format!(
             "`spec.autoscaling` of {KIND} has a greater `minReplicas` than `maxReplicas`: change one of them"

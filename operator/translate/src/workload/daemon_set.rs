@@ -33,7 +33,13 @@ pub(super) fn on_nodes(workload: Workload, requests: &[GatewayAddress], config: 
     });
     let daemon_set = typed(json!({ "metadata": workload.deployment.metadata, "spec": spec }));
     // Both need an object that can be scaled, and a drain leaves the pods of DaemonSets alone.
-    Workload { daemon_set: Some(daemon_set), autoscaler: None, disruption_budget: None, ..workload }
+    Workload {
+        daemon_set: Some(daemon_set),
+        autoscaler: None,
+        disruption_budget: None,
+        default_budget: None,
+        ..workload
+    }
 }
 
 fn host_port(Port { number, transport }: Port) -> Value {

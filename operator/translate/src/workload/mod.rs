@@ -7,6 +7,7 @@ mod network_policy;
 pub(crate) mod patches;
 mod pod;
 mod pod_selector;
+mod rollout;
 mod scaling;
 mod service;
 
@@ -43,6 +44,8 @@ pub const CONTROLLER_ANNOTATION: &str = "postern.dev/controller";
 /// The annotation of a Deployment with the hash of all that is decided for many Gateways at once and shapes their pods: the release
 /// of the data planes, and the parameters of the class.
 pub const REVISION_ANNOTATION: &str = "postern.dev/revision";
+/// The annotation of a PodDisruptionBudget that no parameters have asked for.
+pub const DEFAULT_BUDGET_ANNOTATION: &str = "postern.dev/default-budget";
 /// The key of the CA bundle in its ConfigMap.
 pub const CA_KEY: &str = "ca.crt";
 /// The audience of the tokens that data planes show to the operator.
@@ -63,6 +66,9 @@ pub struct Workload {
     pub autoscaler: Option<HorizontalPodAutoscaler>,
     /// What keeps their pods from being evicted all at once, if parameters ask for it.
     pub disruption_budget: Option<PodDisruptionBudget>,
+    /// The budget for when parameters ask for none. The Gateway does not depend on it, and the operator leaves it out where it
+    /// would block evictions.
+    pub default_budget: Option<PodDisruptionBudget>,
     /// Who may connect to them, if the infrastructure has policies for that.
     pub network_policy: Option<NetworkPolicy>,
     /// The way to them. `None` while no listener has a port: one that is there keeps its address.
@@ -85,7 +91,9 @@ impl Workload {
         match kind {
             "DaemonSet" | "Deployment" => is_own && kind == self.pods().0,
             "HorizontalPodAutoscaler" => is_own && self.autoscaler.is_some(),
-            "PodDisruptionBudget" => is_own && self.disruption_budget.is_some(),
+            "PodDisruptionBudget" => {
+                is_own && (self.disruption_budget.is_some() || self.default_budget.is_some())
+            }
             "NetworkPolicy" => is_own && self.network_policy.is_some(),
             _ => is_own || self.other_services.contains_key(name),
         }
@@ -121,6 +129,7 @@ pub(crate) fn of(
         let (kind, parameters) = (ServiceType::ClusterIp, ServiceParameters::default());
         (other, service::service(name, kind, address.as_deref(), &parameters, config, metadata))
     };
+    let parameters = &rollout::with_defaults(parameters, kind);
     let metrics_from = infrastructure.metrics_from.as_ref();
     let PosternParametersSpec { autoscaling, disruption, .. } = parameters;
     let (autoscaling, disruption) = (autoscaling.as_ref(), disruption.as_ref());
@@ -139,6 +148,7 @@ pub(crate) fn of(
         daemon_set: None,
         autoscaler: autoscaling.map(|it| scaling::autoscaler(it, own("scaling"))),
         disruption_budget: disruption.map(|it| scaling::disruption_budget(it, own("disruption"))),
+        default_budget: disruption.is_none().then(|| scaling::default_budget(own("disruption"))),
         network_policy: metrics_from.map(|it| network_policy::network_policy(it, admin_port, own("network"))),
         service: service::service(name, kind, balanced.as_deref(), &of_service, config, own("address")),
         other_services: others.into_iter().map(other).collect(),
@@ -162,8 +172,14 @@ const LONGEST: usize = 63;
 /// Returns the hash of what the infrastructure and the parameters of a class say about pods.
 fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     /// Parameters that replace no pod.
-    const OTHERS: [&str; 6] = ["autoscaling", "disruption", "locked", "replicas", "service", "telemetry"];
+    const OTHERS: [&str; 7] =
+        ["autoscaling", "disruption", "locked", "replicas", "rollout", "service", "telemetry"];
     let Infrastructure { image, image_pull_policy, image_pull_secrets, channel, .. } = infrastructure;
+    // The default of the shutdown delay depends on this.
+    let is_balanced = match class.and_then(|class| class.pointer("/service/type")?.as_str()) {
+        Some(kind) => kind == "LoadBalancer",
+        None => infrastructure.service_type == ServiceType::LoadBalancer,
+    };
     let class = class.and_then(Value::as_object).into_iter().flatten();
     let of_pods = class.filter(|(field, _)| !OTHERS.contains(&field.as_str()));
     let mut of_pods: BTreeMap<_, _> = of_pods.map(|(field, value)| (field.as_str(), value.clone())).collect();
@@ -179,7 +195,7 @@ fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     {
         of_pods.insert("patches", patch);
     }
-    let all = json!([image, image_pull_policy, image_pull_secrets, channel, of_pods]);
+    let all = json!([image, image_pull_policy, image_pull_secrets, channel, of_pods, is_balanced]);
     format!("{:016x}", hash(&all.to_string()))
 }
 
@@ -309,8 +325,12 @@ mod tests {
         let before = revision("a:1", json!({ "pod": { "labels": { "tier": "edge" } } }));
         assert_ne!(revision("a:2", json!({ "pod": { "labels": { "tier": "edge" } } })), before);
         assert_ne!(revision("a:1", json!({ "pod": { "labels": { "tier": "core" } } })), before);
-        let scaled = json!({ "replicas": 2, "pod": { "labels": { "tier": "edge" } }, "service": { "type": "NodePort" } });
+        let scaled = json!({ "replicas": 2, "pod": { "labels": { "tier": "edge" } }, "service": { "type": "LoadBalancer" },
+            "rollout": { "maxSurge": 2 } });
         assert_eq!(revision("a:1", scaled), before);
+        let of_type = |kind: &str| revision("a:1", json!({ "service": { "type": kind } }));
+        assert_eq!(of_type("NodePort"), of_type("ClusterIP"));
+        assert_ne!(of_type("NodePort"), of_type("LoadBalancer"));
         let traced = json!({ "pod": { "labels": { "tier": "edge" } }, "telemetry": { "tracing": {} } });
         assert_eq!(revision("a:1", traced), before);
         let patched = |patches: Value| revision("a:1", json!({ "patches": patches }));

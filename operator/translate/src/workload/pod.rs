@@ -9,7 +9,7 @@ use postern_api::types::{
 };
 use serde_json::{Value, json};
 
-use super::{AUDIENCE, CA_KEY, laid_under, selector, typed};
+use super::{AUDIENCE, CA_KEY, laid_under, rollout, selector, typed};
 use crate::parameters::variables::{self, Variables};
 use crate::snapshot::Infrastructure;
 
@@ -17,12 +17,6 @@ use crate::snapshot::Infrastructure;
 const ADMIN_PORT: u16 = 15_021;
 /// The label, or formerly the annotation, that turns Istio's sidecar on or off for a pod.
 const ISTIO_INJECTION: &str = "sidecar.istio.io/inject";
-/// How long a pod serves on after it is told to end, so that nobody sends new connections to it, in seconds.
-const LEAVE: i32 = 3;
-/// How long connections may take to end after that, unless parameters say otherwise, in seconds.
-const DRAIN: i32 = 10;
-/// How much longer a pod may take, in seconds. A namespace that is deleted waits for all of it.
-const SPARE: i32 = 2;
 
 /// Returns the port for readiness and metrics of the data planes.
 pub(crate) fn admin_port(parameters: &PosternParametersSpec) -> u16 {
@@ -63,7 +57,6 @@ pub(super) fn deployment(
     }
     let mut spec = json!({
         "selector": { "matchLabels": selector(&name) },
-        "strategy": { "type": "RollingUpdate", "rollingUpdate": { "maxSurge": 1, "maxUnavailable": 0 } },
         "template": {
             "metadata": {
                 "labels": labels,
@@ -72,7 +65,8 @@ pub(super) fn deployment(
             "spec": pod(infrastructure, parameters, of_pod, &name),
         },
     });
-    // Otherwise it is left to who scales them; the API's default is one.
+    rollout::add_to(&mut spec, parameters);
+    // Otherwise it is left to who scales them. The operator sets a number only when it creates the Deployment.
     if let Some(replicas) = parameters.replicas {
         spec["replicas"] = replicas.into();
     }
@@ -85,12 +79,11 @@ fn pod(
     of_pod: &PodParameters,
     name: &str,
 ) -> Value {
-    let drain = parameters.data_plane.as_ref().and_then(|it| it.drain_seconds).unwrap_or(DRAIN);
     let mut pod = json!({
         "serviceAccountName": name,
         "automountServiceAccountToken": false,
         "enableServiceLinks": false,
-        "terminationGracePeriodSeconds": drain.saturating_add(LEAVE + SPARE),
+        "terminationGracePeriodSeconds": rollout::grace_period(parameters),
         // No user or group: OpenShift admits only those that it assigns, and elsewhere the image's apply. Without `fsGroup`,
         // kubelet makes the token and the CA readable, and the state folder writable, for any user of the pod.
         "securityContext": {
@@ -167,10 +160,10 @@ fn container(
         // No startupProbe: kubelet asks as soon as the container runs, and the data plane answers as soon as it has its
         // configuration. One that waits long for the operator must wait, and not be started anew.
         "readinessProbe": {
-            "httpGet": { "path": "/healthz/ready", "port": "admin", "scheme": "HTTP" },
+            "httpGet": { "path": "/healthz/ready?serving", "port": "admin", "scheme": "HTTP" },
             "periodSeconds": 1, "failureThreshold": 3,
         },
-        "resources": resources.map_or_else(|| json!({ "requests": { "cpu": "10m", "memory": "32Mi" } }), amounts),
+        "resources": resources.map_or_else(|| json!({ "requests": { "cpu": "50m", "memory": "32Mi" } }), amounts),
         "securityContext": {
             "allowPrivilegeEscalation": false,
             "readOnlyRootFilesystem": true,
@@ -199,7 +192,8 @@ fn environment(infrastructure: &Infrastructure, parameters: &PosternParametersSp
     let chosen = variables::of(parameters).into_iter().filter(|(name, _)| *name != variables::CPU_LIMIT);
     // Another order would replace all pods.
     let (workers, others): (Variables, Variables) = chosen.partition(|(name, _)| *name == variables::WORKERS);
-    let all = own.into_iter().chain(workers).chain([("POSTERN_LEAVE", LEAVE.to_string())]).chain(others);
+    let delay = ("POSTERN_LEAVE", rollout::shutdown_delay(parameters).to_string());
+    let all = own.into_iter().chain(workers).chain([delay]).chain(others);
     let admin = Some(admin_port(parameters)).filter(|port| *port != ADMIN_PORT);
     all.chain(admin.map(|port| ("POSTERN_ADMIN", format!("[::]:{port}"))))
         .filter(|(_, value)| !value.is_empty())

@@ -6,7 +6,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{AutoscalingParameters, DisruptionParameters};
 use serde_json::json;
 
-use super::{selector, typed};
+use super::{DEFAULT_BUDGET_ANNOTATION, selector, typed};
 
 /// The CPU that a pod uses on average when their number is right, unless parameters say otherwise.
 const CPU: &str = "500m";
@@ -26,6 +26,12 @@ pub(super) fn autoscaler(
         "metrics": [{ "type": "Resource", "resource": { "name": "cpu", "target": target } }],
     });
     HorizontalPodAutoscaler { metadata, spec: Some(typed(spec)), status: None }
+}
+
+/// Returns the budget for a Gateway whose parameters ask for none.
+pub(super) fn default_budget(mut metadata: ObjectMeta) -> PodDisruptionBudget {
+    metadata.annotations.get_or_insert_default().insert(DEFAULT_BUDGET_ANNOTATION.into(), "true".into());
+    disruption_budget(&DisruptionParameters::default(), metadata)
 }
 
 /// Returns the budget for the pods of the Deployment of the same name.

@@ -74,6 +74,13 @@ workloads:
           kind: Gateway
           name: plain
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: plain-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
@@ -82,7 +89,7 @@ workloads:
           container.apparmor.security.beta.kubernetes.io/postern: unconfined
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 75470d2b660e40f6
+          postern.dev/revision: 5bd380e028a76774
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: plain-postern
@@ -101,6 +108,7 @@ workloads:
           name: plain
           uid: ""
       spec:
+        minReadySeconds: 40
         replicas: 2
         selector:
           matchLabels:
@@ -108,7 +116,7 @@ workloads:
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -148,7 +156,7 @@ workloads:
               - name: POSTERN_WORKERS
                 value: "2"
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               - name: POSTERN_TRUSTED_PROXIES
                 value: 10.0.0.0/8
               - name: POSTERN_PROXY_PROTOCOL
@@ -164,7 +172,7 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
@@ -199,7 +207,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: plain-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             tolerations:
             - key: edge
               operator: Exists
@@ -324,13 +332,20 @@ workloads:
           kind: Gateway
           name: special
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: special-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 75470d2b660e40f6
+          postern.dev/revision: 5bd380e028a76774
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: special-postern
@@ -355,7 +370,7 @@ workloads:
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -414,7 +429,7 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1

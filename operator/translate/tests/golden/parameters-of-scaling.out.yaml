@@ -96,7 +96,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 9b70a27204dd8e1c
+          postern.dev/revision: 0ab03cb563f3390a
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: fixed-postern
@@ -114,6 +114,7 @@ workloads:
           name: fixed
           uid: ""
       spec:
+        minReadySeconds: 40
         replicas: 2
         selector:
           matchLabels:
@@ -121,7 +122,7 @@ workloads:
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -152,7 +153,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               image: example.com/postern:1
               name: postern
               ports:
@@ -162,13 +163,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -194,7 +195,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: fixed-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -419,7 +420,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 9b70a27204dd8e1c
+          postern.dev/revision: 0ab03cb563f3390a
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: scaled-postern
@@ -437,13 +438,14 @@ workloads:
           name: scaled
           uid: ""
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: scaled-postern
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -474,7 +476,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               image: example.com/postern:1
               name: postern
               ports:
@@ -484,13 +486,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -516,7 +518,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: scaled-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

@@ -48,13 +48,20 @@ workloads:
           kind: Gateway
           name: web
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 025e8f9e4c05f62e
+          postern.dev/revision: 54563375f6a4e68c
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -72,13 +79,14 @@ workloads:
           name: web
           uid: ""
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: web-postern
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -109,7 +117,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               - name: POSTERN_TRUSTED_PROXIES
                 value: 10.0.0.0/8
               - name: POSTERN_PROXY_PROTOCOL
@@ -157,7 +165,7 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
@@ -190,7 +198,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

@@ -43,13 +43,20 @@ workloads:
           kind: Gateway
           name: without
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: without-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 0eadcb0ba00b0b11
+          postern.dev/revision: b404144443fc6a6d
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: without-postern
@@ -67,13 +74,14 @@ workloads:
           name: without
           uid: ""
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: without-postern
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -104,7 +112,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               image: example.com/postern:1
               name: postern
               ports:
@@ -114,13 +122,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -146,7 +154,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: without-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

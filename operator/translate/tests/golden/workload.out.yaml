@@ -112,6 +112,13 @@ workloads:
           kind: Gateway
           name: web
           uid: 7c9a0a5e-0000-4000-8000-000000000001
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
@@ -119,7 +126,7 @@ workloads:
         annotations:
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 9b70a27204dd8e1c
+          postern.dev/revision: 0ab03cb563f3390a
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -138,13 +145,14 @@ workloads:
           name: web
           uid: 7c9a0a5e-0000-4000-8000-000000000001
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: web-postern
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -177,7 +185,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               image: example.com/postern:1
               name: postern
               ports:
@@ -187,13 +195,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -219,7 +227,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -335,13 +343,20 @@ workloads:
           kind: Gateway
           name: without.ports
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: without-ports-postern-38f9ec9e
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 9b70a27204dd8e1c
+          postern.dev/revision: 0ab03cb563f3390a
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: without-ports-postern-38f9ec9e
@@ -359,13 +374,14 @@ workloads:
           name: without.ports
           uid: ""
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: without-ports-postern-38f9ec9e
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -396,7 +412,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               image: example.com/postern:1
               name: postern
               ports:
@@ -406,13 +422,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -438,7 +454,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: without-ports-postern-38f9ec9e
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

@@ -175,13 +175,20 @@ workloads:
           kind: Gateway
           name: web
           uid: "1"
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 9b70a27204dd8e1c
+          postern.dev/revision: 0ab03cb563f3390a
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -199,13 +206,14 @@ workloads:
           name: web
           uid: "1"
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: web-postern
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -236,7 +244,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               image: example.com/postern:1
               name: postern
               ports:
@@ -246,13 +254,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -278,7 +286,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

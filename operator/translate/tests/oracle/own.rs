@@ -49,6 +49,8 @@ fn what_cannot_work_is_refused() {
         (json!({ "replicas": 2, "autoscaling": {} }), "spec"),
         (json!({ "autoscaling": { "minReplicas": 3, "maxReplicas": 2 } }), "spec.autoscaling"),
         (json!({ "disruption": { "maxUnavailable": 0 } }), "spec.disruption.maxUnavailable"),
+        (json!({ "rollout": { "maxSurge": "101%" } }), "spec.rollout.maxSurge"),
+        (json!({ "rollout": { "minReadySeconds": 601 } }), "spec.rollout.minReadySeconds"),
         (json!({ "locked": ["service type"] }), "spec.locked[0]"),
         (json!({ "pod": { "securityContext": {} } }), "spec.pod.securityContext"),
         (json!({ "pod": { "hostNetwork": true } }), "spec.pod.hostNetwork"),
@@ -135,6 +137,7 @@ fn everything() -> Value {
     json!({
         "autoscaling": { "minReplicas": 2, "maxReplicas": 20, "cpu": "800m" },
         "disruption": { "maxUnavailable": 2 },
+        "rollout": { "strategy": "RollingUpdate", "maxSurge": "50%", "maxUnavailable": 1, "minReadySeconds": 60 },
         "locked": ["replicas", "service.type"],
         "pod": {
             "labels": { "team": "a", "example.com/team": "" },
@@ -164,6 +167,7 @@ fn everything() -> Value {
             "workers": 2,
             "accessLog": "None",
             "logLevel": "Warn",
+            "shutdownDelaySeconds": 120,
             "drainSeconds": 30,
             "connections": 1000,
             "connectionsPerClient": 100,

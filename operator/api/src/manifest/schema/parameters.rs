@@ -6,7 +6,7 @@ use postern_config::ACCESS_LOG_FIELDS;
 use super::super::tree::Node;
 use super::pattern::{
     AMOUNT, DNS_SUBDOMAIN, DURATION, FIELD, HEADER_NAME, LABEL_KEY, LABEL_VALUE, LOGGED_HEADER, NETWORK,
-    ROUTE_NAME, STATUS,
+    PERCENTAGE, ROUTE_NAME, STATUS,
 };
 use super::references::{backend, fraction};
 use super::rules::{WithinField, violated, violating_items, violating_keys};
@@ -26,6 +26,7 @@ pub(super) fn spec() -> Schema {
             "patches",
             object([optional("deployment", open_object()), optional("service", open_object())]),
         ),
+        optional("rollout", rollout()),
         optional("pod", pod()),
         optional("service", service()),
         optional("dataPlane", data_plane()),
@@ -53,6 +54,15 @@ fn daemon_set() -> Schema {
     object([
         optional("ports", list(int32().min(1).max(65_535)).min(1).max(256)),
         optional("namespaces", list(string().min(1).max(63)).max(256)),
+    ])
+}
+
+fn rollout() -> Schema {
+    object([
+        optional("strategy", string_enum(&["RollingUpdate", "Recreate"])),
+        optional("maxSurge", amount(&PERCENTAGE)),
+        optional("maxUnavailable", amount(&PERCENTAGE)),
+        optional("minReadySeconds", int32().min(0).max(600)),
     ])
 }
 
@@ -136,6 +146,7 @@ fn data_plane() -> Schema {
         optional("adminPort", int32().min(1).max(65_535)),
         optional("accessLog", string_enum(&["JSON", "None"])),
         optional("logLevel", log_level()),
+        optional("shutdownDelaySeconds", int32().min(0).max(600)),
         optional("drainSeconds", int32().min(1).max(3600)),
         optional("connections", int32().min(1)),
         optional("connectionsPerClient", int32().min(1)),

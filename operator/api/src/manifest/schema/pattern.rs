@@ -75,6 +75,7 @@ patterns! {
         "a name of at most 63 letters, digits, '-', '_' and '.', with an optional domain and '/' in front";
     AMOUNT = r"^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$",
         "an amount such as 2, 500m or 256Mi";
+    PERCENTAGE = r"^(100|[1-9]?[0-9])%$", "a percentage such as 25%, or a number without quotes";
     /// A field of PosternParameters.
     FIELD = r"^[A-Za-z]+(\.[A-Za-z]+)*$", "a field such as replicas or service.type";
     NETWORK = r"^[0-9A-Fa-f:.]+/[0-9]{1,3}$", "a network such as 10.0.0.0/8";

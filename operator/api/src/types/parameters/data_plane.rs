@@ -26,8 +26,13 @@ pub struct DataPlaneParameters {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::log_level")]
     pub log_level: Option<LogLevel>,
+    /// How long a pod keeps accepting connections after it is told to stop, in seconds. It has to cover the time that the load
+    /// balancer needs to drop a pod. The default is 45 for a Service of type LoadBalancer, and 3 for others.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 600))]
+    pub shutdown_delay_seconds: Option<i32>,
     /// How long open requests may take when a pod stops or a listener's port is removed, in seconds; 10 by
-    /// default. The pod itself gets 5 seconds more.
+    /// default. For a pod, this time begins after `shutdownDelaySeconds`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 3600))]
     pub drain_seconds: Option<i32>,

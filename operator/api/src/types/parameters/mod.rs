@@ -4,6 +4,7 @@
 mod checks;
 mod data_plane;
 mod quantity;
+mod rollout;
 mod scaling;
 mod schema;
 mod service;
@@ -20,6 +21,7 @@ pub use data_plane::{
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube_derive::CustomResource;
 pub use quantity::{Quantity, billionths};
+pub use rollout::{RolloutParameters, RolloutStrategy};
 pub use scaling::{AutoscalingParameters, DisruptionParameters};
 pub use schema::{crd, has_field};
 use schemars::JsonSchema;
@@ -72,7 +74,8 @@ pub struct Parameters {
     { "rule": "!has(self.replicas) || !has(self.autoscaling)", "message": "replicas cannot be set together with autoscaling" },
 ]))]
 pub struct PosternParametersSpec {
-    /// The number of pods per Gateway. Leave it out if something else scales them: then it is never written.
+    /// The number of pods per Gateway. Leave it out if something else scales them: then a new Gateway starts with
+    /// two, and the number is never written again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000))]
     pub replicas: Option<i32>,
@@ -80,7 +83,8 @@ pub struct PosternParametersSpec {
     /// GatewayClass's parameters, as `replicas` replaces this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub autoscaling: Option<AutoscalingParameters>,
-    /// Limits how many pods may be evicted at a time, with a PodDisruptionBudget for each Gateway.
+    /// Limits how many pods may be evicted at a time, with a PodDisruptionBudget for each Gateway. Without this field
+    /// the limit is one pod, unless another PodDisruptionBudget selects the pods.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disruption: Option<DisruptionParameters>,
     /// Runs each Gateway as a DaemonSet with host ports instead of a Deployment, if it is present. `replicas`, `autoscaling` and
@@ -90,10 +94,14 @@ pub struct PosternParametersSpec {
     /// Patches for the generated objects, for what no other field sets. Only the parameters of a GatewayClass may set them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub patches: Option<PatchParameters>,
+    /// How pods are replaced. A change restarts no pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rollout: Option<RolloutParameters>,
     /// The pods and their scheduling. A change replaces them one by one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<PodParameters>,
-    /// The Service through which a Gateway is reached. A change restarts no pod.
+    /// The Service through which a Gateway is reached. A change restarts no pod, unless a new type changes the
+    /// default of `dataPlane.shutdownDelaySeconds`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service: Option<ServiceParameters>,
     /// The data plane in the pods. A change replaces them one by one.
@@ -122,7 +130,7 @@ pub struct PodParameters {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(schema_with = "schema::pod_annotations")]
     pub annotations: BTreeMap<String, String>,
-    /// CPU and memory of the data plane's container. By default it requests cpu 10m and memory 32Mi, without
+    /// CPU and memory of the data plane's container. By default it requests cpu 50m and memory 32Mi, without
     /// limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<Resources>,

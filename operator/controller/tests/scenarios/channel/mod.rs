@@ -1,5 +1,6 @@
 //! Tests of the channel between an operator and data planes, over real sockets, with an API server that reviews tokens.
 
+mod deletion;
 mod limits;
 mod log_level;
 pub mod world;

@@ -120,6 +120,17 @@ impl World {
         self.current.send_replace(Some(Arc::new(current)));
     }
 
+    /// Marks a namespace as being deleted. Its Gateway is still there.
+    pub fn begin_to_delete_namespace(&self, name: &str) {
+        let last = self.current.borrow().clone().expect("a published state");
+        let namespace = json!({ "metadata": { "name": name, "deletionTimestamp": "2026-01-01T00:00:00Z" } });
+        let namespace = serde_json::from_value(namespace).expect("a Namespace");
+        let mut cluster = ClusterState::clone(&last.cluster);
+        cluster.objects.namespaces.insert(ObjectKey::new("", name), Arc::new(namespace));
+        let current = DesiredState { cluster: Arc::new(cluster), translation: last.translation.clone() };
+        self.current.send_replace(Some(Arc::new(current)));
+    }
+
     /// Removes both Gateways.
     pub fn remove_all(&self) {
         let current = DesiredState { cluster: Arc::default(), translation: Arc::default() };

@@ -114,6 +114,9 @@ fn workload(workload: &Workload) -> Value {
     if let Some(budget) = &workload.disruption_budget {
         value["disruptionBudget"] = json!(budget);
     }
+    if let Some(budget) = &workload.default_budget {
+        value["defaultBudget"] = json!(budget.spec);
+    }
     if let Some(policy) = &workload.network_policy {
         value["networkPolicy"] = json!(policy);
     }

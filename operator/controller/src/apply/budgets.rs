@@ -1,0 +1,127 @@
+//! The PodDisruptionBudgets of Gateways whose parameters ask for none. Nobody has asked for them, so they must do no harm:
+//!
+//! - The API server refuses to evict a pod that two budgets select, so ours gives way to any other.
+//! - A budget blocks a drain for as long as an evicted pod cannot be replaced, so ours is deleted when that takes too long. It is
+//!   created only while all pods are ready.
+//! - A failure to apply one is logged, and does not appear in the status of the Gateway.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
+use kube::api::DynamicObject;
+use kube::core::{Selector, SelectorExt};
+use postern_config::ObjectKey;
+use postern_translate::kinds::key;
+use postern_translate::workload::{CONTROLLER_ANNOTATION, DEFAULT_BUDGET_ANNOTATION};
+use serde::Deserialize;
+use serde_json::json;
+
+use super::object::{DesiredObject, desired_object};
+use super::settled::Settled;
+use super::stopwatches::Stopwatches;
+use crate::translate::DesiredState;
+use crate::watch::ClusterState;
+
+/// As in `kind:`
+pub const KIND: &str = "PodDisruptionBudget";
+/// How long a Gateway may lack a pod before its default budget is deleted. That is enough to start a new node.
+const MAX_SHORTAGE: Duration = Duration::from_secs(600);
+
+/// Decides which Gateways have a default budget.
+#[derive(Default)]
+pub struct Budgets {
+    /// The Deployments that have fewer ready pods than they should.
+    pub shortages: Stopwatches,
+    /// The Deployments that may have a default budget.
+    allowed: BTreeSet<ObjectKey>,
+    settled: Settled,
+}
+
+impl Budgets {
+    /// Looks at a new state. Returns the default budgets that have to be deleted.
+    pub fn follow(&mut self, desired: &DesiredState) -> BTreeSet<ObjectKey> {
+        let cluster = &desired.cluster;
+        self.settled.follow(desired, None);
+        let deployments = || all(cluster, "Deployment").filter(|(_, it)| has(it, CONTROLLER_ANNOTATION));
+        let short = deployments().filter(|(_, it)| lacks_pods(it));
+        self.shortages.follow(short.map(|(key, _)| key.clone()), MAX_SHORTAGE);
+        let mut others = BTreeMap::<&str, Vec<Selector>>::new();
+        for (key, budget) in all(cluster, KIND).filter(|(_, it)| !has(it, CONTROLLER_ANNOTATION)) {
+            others.entry(key.namespace.as_str()).or_default().extend(selector(budget));
+        }
+        let allowed = deployments().filter(|(key, deployment)| {
+            let others = others.get(key.namespace.as_str());
+            !self.shortages.is_overdue(key) && !others.is_some_and(|others| is_selected(deployment, others))
+        });
+        self.allowed = allowed.map(|(key, _)| key.clone()).collect();
+        let defaults = all(cluster, KIND).filter(|(_, it)| has(it, DEFAULT_BUDGET_ANNOTATION));
+        defaults.map(|(key, _)| key).filter(|key| !self.allowed.contains(key)).cloned().collect()
+    }
+
+    /// Returns the default budgets that have to be applied in the state that was followed last.
+    pub fn due(
+        &mut self,
+        desired: &DesiredState,
+        is_in_sync: impl Fn(&DesiredObject) -> bool,
+    ) -> Vec<DesiredObject> {
+        let (cluster, mut due) = (&desired.cluster, Vec::new());
+        // Without a list of the other budgets, ours might collide with one.
+        if cluster.forbidden_kinds.contains(KIND) || cluster.failing_kinds.contains(KIND) {
+            return due;
+        }
+        for (gateway, plan) in &desired.translation.plans {
+            let workload = plan.workload.as_ref().filter(|it| !self.settled.contains(gateway, it));
+            let Some((workload, budget)) = workload.and_then(|it| Some((it, it.default_budget.as_ref()?)))
+            else {
+                continue;
+            };
+            let key = key(&budget.metadata);
+            let may_apply = match cluster.managed.get(&(KIND, key.clone())) {
+                Some(present) => has(present, CONTROLLER_ANNOTATION),
+                None => !self.shortages.contains(&key),
+            };
+            if may_apply && self.allowed.contains(&key) {
+                let object = desired_object(KIND, "policy/v1", json!(budget));
+                match is_in_sync(&object) {
+                    true => self.settled.insert(gateway, workload),
+                    false => due.push(object),
+                }
+            }
+        }
+        due
+    }
+}
+
+/// Returns the watched objects of a kind.
+fn all<'a>(
+    cluster: &'a ClusterState,
+    kind: &'static str,
+) -> impl Iterator<Item = (&'a ObjectKey, &'a Arc<DynamicObject>)> {
+    let from_first = cluster.managed.range((kind, ObjectKey::new("", ""))..);
+    from_first.take_while(move |((of, _), _)| *of == kind).map(|((_, key), object)| (key, object))
+}
+
+fn has(object: &DynamicObject, annotation: &str) -> bool {
+    object.metadata.annotations.as_ref().is_some_and(|all| all.contains_key(annotation))
+}
+
+fn lacks_pods(deployment: &DynamicObject) -> bool {
+    let ready = deployment.data["status"]["readyReplicas"].as_i64().unwrap_or_default();
+    ready < deployment.data["spec"]["replicas"].as_i64().unwrap_or(1)
+}
+
+/// Returns the selector of a budget. Without one it selects no pod, and with an empty one all pods of its namespace.
+fn selector(budget: &DynamicObject) -> Option<Selector> {
+    LabelSelector::deserialize(&budget.data["spec"]["selector"]).ok()?.try_into().ok()
+}
+
+/// Returns whether any of the selectors matches the pods of a Deployment.
+fn is_selected(deployment: &DynamicObject, selectors: &[Selector]) -> bool {
+    let labels = &deployment.data["spec"]["template"]["metadata"]["labels"];
+    let mut labels = BTreeMap::<String, String>::deserialize(labels).unwrap_or_default();
+    // Kubernetes adds this label to the pods of every Deployment.
+    labels.insert("pod-template-hash".into(), String::new());
+    selectors.iter().any(|selector| selector.matches(&labels))
+}

@@ -1,0 +1,45 @@
+//! How long each Deployment has been in some state, by the clock of this replica. A new leader starts again from zero.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use postern_config::ObjectKey;
+use tokio::time::Instant;
+
+/// A time limit for each Deployment that is in the state.
+#[derive(Default)]
+pub struct Stopwatches {
+    deadlines: BTreeMap<ObjectKey, Instant>,
+    /// When [`Self::follow`] was called last. All answers are for that instant, so that no deadline passes unnoticed.
+    now: Option<Instant>,
+}
+
+impl Stopwatches {
+    /// Takes the Deployments that are in the state now. Those that have just entered it may stay for `limit`.
+    pub fn follow(&mut self, keys: impl IntoIterator<Item = ObjectKey>, limit: Duration) {
+        let (now, before) = (Instant::now(), std::mem::take(&mut self.deadlines));
+        for key in keys {
+            let deadline = before.get(&key).copied().unwrap_or(now + limit);
+            self.deadlines.insert(key, deadline);
+        }
+        self.now = Some(now);
+    }
+
+    /// Returns whether a Deployment is in the state.
+    pub fn contains(&self, key: &ObjectKey) -> bool {
+        self.deadlines.contains_key(key)
+    }
+
+    /// Returns whether a Deployment has been in the state for longer than its limit.
+    pub fn is_overdue(&self, key: &ObjectKey) -> bool {
+        self.deadlines.get(key).is_some_and(|deadline| Some(*deadline) <= self.now)
+    }
+
+    /// Resolves when another Deployment becomes overdue. Cancel safe.
+    pub async fn next_deadline(&self) {
+        match self.deadlines.values().filter(|deadline| Some(**deadline) > self.now).min() {
+            Some(deadline) => tokio::time::sleep_until(*deadline).await,
+            None => std::future::pending().await,
+        }
+    }
+}
