@@ -16,7 +16,7 @@ import (
 )
 
 // newLoadBalancerCommand gives every Service of type LoadBalancer an address out of one range: the one that it asks for where
-// that is free, and else the first that is. kube-proxy does the rest.
+// that is free, and else the first that is. kube-proxy does the rest, unless the Service has delayAnnotation.
 func newLoadBalancerCommand() *cobra.Command {
 	command := &cobra.Command{Use: "loadbalancer", SilenceUsage: true}
 	kubeconfig := command.Flags().String("kubeconfig", "", "of a user who may update services/status")
@@ -55,12 +55,14 @@ func balance(ctx context.Context, client kubernetes.Interface, prefix netip.Pref
 	if err != nil {
 		return err
 	}
+	services, endpoints := factory.Core().V1().Services().Lister(), factory.Discovery().V1().EndpointSlices().Lister()
+	go forwardToPods(ctx, services, endpoints)
 	factory.Start(ctx.Done())
 	for range changed {
 		time.Sleep(20 * time.Millisecond) // changes come in groups
 		for service, address := range assign(informer.GetStore().List(), prefix) {
 			service = service.DeepCopy()
-			service.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: address.String()}}
+			service.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: address.String(), IPMode: ipMode(service)}}
 			if _, err := client.CoreV1().Services(service.Namespace).UpdateStatus(ctx, service, metav1.UpdateOptions{}); err != nil {
 				klog.Errorf("%s/%s: %v", service.Namespace, service.Name, err)
 				poke()

@@ -68,6 +68,9 @@ impl Cluster {
 
     /// Deletes a namespace without waiting for its end. One that does not exist is no error.
     pub async fn delete_namespace(&self, name: &str) -> Result<(), Error> {
+        // Kubernetes waits for half of the longest grace period among the pods that it finds in the namespace a few seconds later.
+        let gateways = self.gateway_api("Gateway", name);
+        gateways.delete_collection(&DeleteParams::default(), &ListParams::default()).await?;
         let namespaces = Api::<Namespace>::all(self.client.clone());
         match namespaces.delete(name, &DeleteParams::default()).await {
             Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),

@@ -18,6 +18,28 @@ pub fn gateway(name: &str, class: &str) -> Value {
     })
 }
 
+/// Returns the spec of parameters with which pods are replaced within seconds. That suffices behind the node's own load balancer,
+/// and suites that test something else need not wait for the defaults.
+pub fn quick_parameters() -> Value {
+    json!({ "dataPlane": { "shutdownDelaySeconds": 3 }, "rollout": { "minReadySeconds": 0 } })
+}
+
+/// Returns PosternParameters with this spec and a Gateway that refers to them, as YAML.
+pub fn with_parameters(mut gateway: Value, spec: &Value) -> String {
+    let name = gateway["metadata"]["name"].clone();
+    gateway["spec"]["infrastructure"]["parametersRef"] =
+        json!({ "group": "postern.dev", "kind": "PosternParameters", "name": name });
+    let parameters = json!({
+        "apiVersion": "postern.dev/v1alpha1", "kind": "PosternParameters", "metadata": { "name": name }, "spec": spec,
+    });
+    format!("{parameters}\n---\n{gateway}")
+}
+
+/// Returns a Gateway of the chart's class with [`quick_parameters`], as YAML.
+pub fn quick_gateway(name: &str) -> String {
+    with_parameters(gateway(name, CLASS), &quick_parameters())
+}
+
 /// Returns a Service and its Deployment as YAML. The pods answer with the request they received and where they run.
 ///
 /// The text begins with a document separator, so that it can follow other documents.

@@ -10,8 +10,8 @@ use serde_json::json;
 
 use crate::cluster::{Cluster, Error, poll};
 
-/// The limit for a rollout: a busy machine may take long.
-const TIMEOUT: Duration = Duration::from_secs(180);
+/// The limit for a rollout: one with default parameters takes over two minutes, and a busy machine may take long.
+const TIMEOUT: Duration = Duration::from_secs(300);
 
 impl Cluster {
     pub fn deployments(&self, namespace: &str) -> Api<Deployment> {

@@ -47,7 +47,9 @@ impl Fixture {
             "apiVersion": "gateway.networking.k8s.io/v1", "kind": "Gateway", "metadata": { "name": "web" },
             "spec": { "gatewayClassName": CLASS, "listeners": [listener], "allowedListeners": all },
         });
-        cluster.apply(NAMESPACE, &(gateway.to_string() + &echo(BACKEND, 80, PODS as u32))).await?;
+        // The published figures are those of one data plane.
+        let gateway = crate::manifests::with_parameters(gateway, &json!({ "replicas": 1 }));
+        cluster.apply(NAMESPACE, &(gateway + &echo(BACKEND, 80, PODS as u32))).await?;
         let address = cluster.address(NAMESPACE, "web").await?;
         let pods = wait_for_pods(cluster, limit).await?;
         Ok(Self { cluster: cluster.clone(), limit, address, pods })

@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use k8s_openapi::api::apps::v1::Deployment;
 use kube::api::ListParams;
 use kube::core::discovery::verbs;
 use kube::discovery::Discovery;
+use kube::{Api, ResourceExt};
 use serde_json::json;
 use tokio::time::sleep;
 
 use super::operator;
 use crate::cluster::{Cluster, Error};
-use crate::manifests::{CLASS, gateway};
+use crate::manifests::quick_gateway;
 use crate::report::Report;
 
 /// The namespaces that this part creates.
@@ -31,6 +33,11 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     cluster.apply(namespace, &objects()).await?;
     for number in 0..GATEWAYS {
         cluster.address(namespace, &format!("web-{number}")).await?;
+    }
+    // Kubernetes updates the status of a Deployment until its pods have been ready for `minReadySeconds`.
+    let ours = ListParams::default().labels("app.kubernetes.io/managed-by=postern");
+    for deployment in Api::<Deployment>::all(cluster.client.clone()).list(&ours).await? {
+        cluster.wait_for_rollout(&deployment.namespace().unwrap_or_default(), &deployment.name_any()).await?;
     }
     let is_quiet =
         operator::becomes_quiet(cluster, Duration::from_secs(10), Duration::from_secs(120)).await?;
@@ -56,7 +63,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
 
 fn objects() -> String {
     let service = json!({ "apiVersion": "v1", "kind": "Service", "metadata": { "name": "app" }, "spec": { "ports": [{ "port": 80 }] } });
-    let gateways = (0..GATEWAYS).map(|number| gateway(&format!("web-{number}"), CLASS));
+    let gateways = (0..GATEWAYS).map(|number| quick_gateway(&format!("web-{number}")));
     let routes = (0..ROUTES).map(|number| {
         let (kind, missing) =
             if number.is_multiple_of(5) { ("GRPCRoute", None) } else { ("HTTPRoute", Some("missing")) };
@@ -70,7 +77,7 @@ fn objects() -> String {
             },
         })
     });
-    let documents = [service].into_iter().chain(gateways).chain(routes).map(|object| object.to_string());
+    let documents = gateways.chain([service].into_iter().chain(routes).map(|object| object.to_string()));
     documents.collect::<Vec<_>>().join("\n---\n")
 }
 

@@ -17,7 +17,7 @@ const PARAMETERS: &str = "
 apiVersion: postern.dev/v1alpha1
 kind: PosternParameters
 metadata: { name: fleet }
-spec: { service: { type: ClusterIP }, pod: { nodeSelector: { example.com/node: none } } }
+spec: { replicas: 1, service: { type: ClusterIP }, pod: { nodeSelector: { example.com/node: none } } }
 ";
 const TIMEOUT: Duration = Duration::from_secs(300);
 
@@ -30,7 +30,7 @@ pub async fn start(cluster: &Cluster, count: usize) -> Result<(), Error> {
     cluster.create_all(objects.into_iter().flatten()).await?;
     let has_pods = async || {
         sleep(Duration::from_secs(5)).await;
-        Ok(cluster.pods(NAMESPACE).list_metadata(&ListParams::default()).await?.items.len() > count + 2)
+        Ok(cluster.pods(NAMESPACE).list_metadata(&ListParams::default()).await?.items.len() > count + 3)
     };
     if !poll(TIMEOUT, has_pods).await? {
         return Err(format!("not all Gateways have a pod after {TIMEOUT:?}").into());

@@ -69,7 +69,9 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
 
 /// Creates a Gateway with a backend and a route, of which `count` changes of each kind can be measured.
 pub async fn prepare(cluster: &Cluster, count: usize) -> Result<Changes, Error> {
-    let gateway = manifests::gateway("web", CLASS).to_string();
+    // With one data plane, the first response that shows a change proves that all of them have it.
+    let gateway =
+        manifests::with_parameters(manifests::gateway("web", CLASS), &serde_json::json!({ "replicas": 1 }));
     cluster.apply(NAMESPACE, &(gateway + &echo("backend", 80, 2))).await?;
     let address = cluster.address(NAMESPACE, "web").await?;
     let mut changes = Changes::new(cluster, &address, count).await?;

@@ -10,8 +10,8 @@ use kube::api::{Api, DeleteParams, Patch, PatchParams};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
-use super::fixture::{BACKEND, DATA_PLANE, Fixture, NAMESPACE, TIMEOUT, listeners, node};
-use super::{Case, Outage, chart, class};
+use super::fixture::{BACKEND, DATA_PLANE, Fixture, NAMESPACE, Setup, TIMEOUT, listeners, node};
+use super::{Case, Outage, chart, class, slow};
 use crate::cluster::{Error, OPERATOR, OPERATOR_NAMESPACE, poll, restarts, wait_for};
 use crate::load::{Load, Target, request_once, wait_for_response};
 use crate::report::Report;
@@ -36,8 +36,15 @@ impl Case {
             // kubelet delays the second restart of a container, so every case begins with new pods.
             fixture.cluster.deployments(NAMESPACE).restart(DATA_PLANE).await?;
         }
-        let data_planes = if self == Self::DataPlaneKilled { 1 } else { 2 };
+        let data_planes = match self {
+            Self::DataPlaneKilled => 1,
+            Self::SlowScaleDown => 3,
+            _ => 2,
+        };
         fixture.cluster.scale(NAMESPACE, DATA_PLANE, data_planes).await?;
+        if matches!(fixture.setup, Setup::Slow(_)) {
+            slow::check_balancer(fixture).await?;
+        }
         fixture.wait_for_steady_service().await
     }
 
@@ -59,7 +66,12 @@ impl Case {
             Self::BackendRollout => backend_rollout(fixture, report).await?,
             Self::RouteChanges => route_changes(fixture).await?,
             Self::ListenerChanges => listener_changes(fixture, report).await?,
-            Self::ChartUpgraded => chart::upgrade_and_roll_back(fixture, earlier, report).await?,
+            Self::SlowRollout => slow::rollout(fixture, report).await?,
+            Self::SlowScaleDown => slow::scale_down(fixture, report).await?,
+            Self::SlowEviction => slow::eviction(fixture, report).await?,
+            Self::ChartUpgraded | Self::SlowChartUpgraded => {
+                chart::upgrade_and_roll_back(fixture, earlier, report).await?
+            }
             Self::GatewayClassDeleted => class::delete_and_recreate(fixture, report).await?,
         }
         Ok(None)
@@ -242,7 +254,8 @@ async fn backend_rollout(fixture: &Fixture, report: &mut Report) -> Result<(), E
     Ok(())
 }
 
-fn check_replaced(report: &mut Report, what: &str, before: &[String], after: &[String]) {
+/// Checks that there are two pods, and none of those from before.
+pub fn check_replaced(report: &mut Report, what: &str, before: &[String], after: &[String]) {
     let is_replaced = after.len() == 2 && !after.iter().any(|name| before.contains(name));
     report.check(what, is_replaced, format_args!("before {before:?}, after {after:?}"));
 }

@@ -4,6 +4,7 @@ mod chart;
 mod class;
 mod disruptions;
 mod fixture;
+mod slow;
 
 use std::time::Duration;
 
@@ -13,7 +14,7 @@ use tokio::time::sleep;
 use crate::cluster::{Cluster, Error};
 use crate::load::{Load, Loss, Outcome};
 use crate::report::{Report, print_line};
-use fixture::Fixture;
+use fixture::{Fixture, Setup};
 
 /// The cases to run, and the size of the load.
 #[derive(Args)]
@@ -21,6 +22,9 @@ pub struct Options {
     /// The least number of requests during each case
     #[arg(long, default_value_t = 100_000)]
     requests: u32,
+    /// For the cases behind the slow load balancer: `dataPlane.shutdownDelaySeconds` in place of its default
+    #[arg(long, value_name = "SECONDS")]
+    shutdown_delay: Option<u32>,
     #[command(flatten)]
     earlier: chart::Earlier,
     /// All when none is named
@@ -48,10 +52,18 @@ enum Case {
     RouteChanges,
     /// A listener is added and removed, 10 times
     ListenerChanges,
-    /// The charts are upgraded from an earlier release, and rolled back
-    ChartUpgraded,
     /// The GatewayClass is deleted by force, and created again
     GatewayClassDeleted,
+    /// The charts are upgraded from an earlier release, and rolled back
+    ChartUpgraded,
+    /// Behind the slow load balancer, two data planes are replaced
+    SlowRollout,
+    /// Behind the slow load balancer, three data planes are scaled down to one
+    SlowScaleDown,
+    /// Behind the slow load balancer, both data planes are evicted as fast as their budget allows
+    SlowEviction,
+    /// Behind the slow load balancer, the charts are upgraded and rolled back
+    SlowChartUpgraded,
 }
 
 /// The time around the death of a container. Requests on its connections are lost with it, and so are those that came while
@@ -79,14 +91,17 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
         [] => Case::value_variants(),
         some => some,
     };
-    let fixture = Fixture::create(cluster).await?;
-    for case in cases {
-        let result = run_case(*case, &fixture, report, options).await;
-        if let Err(error) = result {
-            report.check(format_args!("{} runs to its end", case.name()), false, error);
+    for cases in cases.chunk_by(|one, next| one.setup(options) == next.setup(options)) {
+        let fixture = Fixture::create(cluster, cases[0].setup(options)).await?;
+        for case in cases {
+            let result = run_case(*case, &fixture, report, options).await;
+            if let Err(error) = result {
+                report.check(format_args!("{} runs to its end", case.name()), false, error);
+            }
         }
+        fixture.delete().await?;
     }
-    fixture.delete().await
+    Ok(())
 }
 
 async fn run_case(
@@ -111,10 +126,14 @@ async fn run_case(
     let (explained, lost): (Vec<_>, Vec<_>) =
         outcome.lost.iter().partition(|loss| outage.is_some_and(|outage| outage.explains(loss)));
     print_line(format_args!("        {outcome}; the disruption lasted from {start:.1} to {end:.1} s"));
-    if outage.is_some() {
-        print_line(format_args!("        {} were lost with the killed container", explained.len()));
-    }
-    report.equal(format_args!("{} loses no request", case.name()), lost.len(), 0);
+    let claim = match outage {
+        None => "loses no request".into(),
+        Some(_) => format!(
+            "loses the {} requests that were on the killed container or sent before it was back, and no other",
+            explained.len()
+        ),
+    };
+    report.equal(format_args!("{} {claim}", case.name()), lost.len(), 0);
     restored
 }
 
@@ -142,11 +161,24 @@ impl Case {
         self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
     }
 
-    /// Estimates the duration with both margins, from which the rate follows.
+    fn setup(self, options: &Options) -> Setup {
+        match self {
+            Self::SlowRollout | Self::SlowScaleDown | Self::SlowEviction | Self::SlowChartUpgraded => {
+                Setup::Slow(options.shutdown_delay)
+            }
+            // An earlier release would refuse the quick parameters.
+            Self::ChartUpgraded => Setup::Defaults,
+            _ => Setup::Quick,
+        }
+    }
+
+    /// Estimates the duration with both margins, from which the rate follows. The load lasts until the disruption has ended in any
+    /// case, so with an estimate that is too short, more requests are sent.
     fn expected_duration(self) -> Duration {
         Duration::from_secs(match self {
             Self::ApiServerStopped => 100,
-            Self::ChartUpgraded => 130,
+            Self::SlowRollout => 130,
+            Self::ChartUpgraded | Self::SlowChartUpgraded => 200,
             _ => 55,
         })
     }

@@ -16,10 +16,16 @@ apiVersion: postern.dev/v1alpha1
 kind: PosternParameters
 metadata: { name: traced }
 spec:
+  replicas: 1
   telemetry:
     tracing: { provider: { backendRef: { name: collector, port: 4318 }, protocol: HTTP, headersSecretName: token } }
     accessLog: { provider: { backendRef: { name: collector, port: 4317 } } }
     metrics: { nativeHistograms: true, exemplars: true }
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: { name: single }
+spec: { replicas: 1 }
 ---
 apiVersion: v1
 kind: Secret
@@ -46,6 +52,7 @@ kind: Gateway
 metadata: { name: web }
 spec:
   gatewayClassName: postern
+  infrastructure: { parametersRef: { group: postern.dev, kind: PosternParameters, name: single } }
   listeners:
     - { name: http, port: 80, protocol: HTTP }
     - { name: tcp, port: 8081, protocol: TCP }
@@ -126,7 +133,7 @@ spec:
 apiVersion: postern.dev/v1alpha1
 kind: PosternParameters
 metadata: { name: small }
-spec: { pod: { resources: { requests: { memory: 24Mi }, limits: { memory: 24Mi } } } }
+spec: { replicas: 1, pod: { resources: { requests: { memory: 24Mi }, limits: { memory: 24Mi } } } }
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

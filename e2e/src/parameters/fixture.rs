@@ -29,6 +29,8 @@ const CLASS: &str = "postern-parameters";
 const HOST: &str = "parameters.example.com";
 /// The address that a client claims in X-Forwarded-For.
 const CLAIMED_CLIENT: &str = "192.0.2.77";
+/// The grace period of pods with quick parameters, in seconds.
+const LONGEST_QUICK_GRACE: i64 = 15;
 /// The limit for every wait: a busy machine may take long.
 pub const TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -68,6 +70,36 @@ impl Fixture {
         let all = self.api("postern.dev", "v1alpha1", "PosternParameters");
         all.patch(name, &params, &Patch::Apply(&object)).await?;
         Ok(())
+    }
+
+    /// Applies the parameters `own`, with additions that let pods be replaced within seconds.
+    pub async fn apply_quick_parameters(&self, mut spec: Value) -> Result<(), Error> {
+        for (section, fields) in manifests::quick_parameters().as_object().into_iter().flatten() {
+            for (field, value) in fields.as_object().into_iter().flatten() {
+                spec[section][field] = value.clone();
+            }
+        }
+        self.apply_parameters("own", &spec).await
+    }
+
+    /// Waits for a rollout as [`Self::wait_for_rollout`] does, and cuts short the shutdown delay of the pods that it replaces.
+    pub async fn stop_terminating_pods(&self, gateway: &str, replicas: usize) -> Result<(), Error> {
+        let (name, pods) = (generated_name(gateway), self.cluster.pods(NAMESPACE));
+        let stop = async || -> Result<(), Error> {
+            loop {
+                for pod in self.cluster.pods_of(NAMESPACE, &name).await? {
+                    if pod.metadata.deletion_grace_period_seconds > Some(LONGEST_QUICK_GRACE) {
+                        // The pod may have ended meanwhile.
+                        let _ = pods.delete(&pod.name_any(), &DeleteParams::default().grace_period(1)).await;
+                    }
+                }
+                sleep(Duration::from_millis(200)).await;
+            }
+        };
+        tokio::select! {
+            result = self.wait_for_rollout(gateway, replicas) => result,
+            result = stop() => result,
+        }
     }
 
     /// Returns the spec of parameters as the API server has stored it.
@@ -126,15 +158,9 @@ impl Fixture {
         Ok(())
     }
 
-    /// Returns whether the operator has made an object of a kind for a Gateway.
-    pub async fn has_made(
-        &self,
-        group: &str,
-        version: &str,
-        kind: &str,
-        gateway: &str,
-    ) -> Result<bool, Error> {
-        Ok(self.api(group, version, kind).get_opt(&generated_name(gateway)).await?.is_some())
+    /// Returns the object of a kind that the operator has made for a Gateway, or null.
+    pub async fn made(&self, group: &str, version: &str, kind: &str, gateway: &str) -> Result<Value, Error> {
+        Ok(serde_json::to_value(self.api(group, version, kind).get_opt(&generated_name(gateway)).await?)?)
     }
 
     /// Returns whether a Gateway is accepted in its current generation.

@@ -114,7 +114,7 @@ async fn changes_restart_pods_only_where_needed(fixture: &Fixture, report: &mut 
         "service": { "type": "LoadBalancer", "annotations": annotations, "externalTrafficPolicy": "Cluster" },
         "dataPlane": { "workers": 1 },
     });
-    fixture.apply_parameters("own", &spec).await?;
+    fixture.apply_quick_parameters(spec).await?;
     let annotation = async || -> Result<Value, Error> {
         Ok(fixture.service(GATEWAY).await?["metadata"]["annotations"]["example.com/pool"].take())
     };
@@ -135,7 +135,7 @@ async fn changes_restart_pods_only_where_needed(fixture: &Fixture, report: &mut 
         "service": { "type": "LoadBalancer" },
         "dataPlane": { "workers": 1 },
     });
-    fixture.apply_parameters("own", &spec).await?;
+    fixture.apply_quick_parameters(spec).await?;
     report.succeeded("the data plane scales to 3 replicas", fixture.wait_for_rollout(GATEWAY, 3).await);
     let scaled = fixture.pods(GATEWAY).await?;
     report.check(
@@ -147,7 +147,7 @@ async fn changes_restart_pods_only_where_needed(fixture: &Fixture, report: &mut 
 
     let load = Load::start(fixture.target(GATEWAY).await?, 100.0);
     let spec = json!({ "replicas": 2, "dataPlane": { "workers": 2 } });
-    fixture.apply_parameters("own", &spec).await?;
+    fixture.apply_quick_parameters(spec).await?;
     let kept =
         async || -> Result<usize, Error> { Ok(fixture.pods(GATEWAY).await?.intersection(&scaled).count()) };
     report.eventually("another number of workers replaces the pods", TIMEOUT, 0, kept).await?;
@@ -187,8 +187,17 @@ async fn defaults_apply_without_parameters(fixture: &Fixture, report: &mut Repor
         chooses_workers(&deployment),
         true,
     );
-    let rollout = fixture.wait_for_rollout(GATEWAY, 2).await;
-    report.succeeded("the number of its replicas stays", rollout);
+    let spec = &deployment["spec"];
+    report.equal("the number of its replicas stays", &spec["replicas"], &json!(2));
+    let delay = variable(&spec["template"]["spec"]["containers"][0], "POSTERN_LEAVE");
+    let times = (delay, &spec["minReadySeconds"]);
+    report.equal("its rollouts wait for a slow load balancer", times, (Some("45"), &json!(40)));
+    // The same data plane without these waits, which the suite `loss` tests.
+    fixture.apply_quick_parameters(json!({})).await?;
+    fixture.apply_gateway(Some("own")).await?;
+    let is_quick = |deployment: &Value| deployment["spec"]["minReadySeconds"].is_null();
+    observe(TIMEOUT, is_quick, async || fixture.deployment(GATEWAY).await).await?;
+    fixture.stop_terminating_pods(GATEWAY, 2).await?;
     fixture.cluster.address(NAMESPACE, GATEWAY).await?;
     report.succeeded("the Gateway answers", fixture.wait_for_response(GATEWAY).await);
     let trusts = fixture.trusts_forwarded_for(GATEWAY).await?;
@@ -201,14 +210,14 @@ async fn externally_scaled_replicas_are_kept(fixture: &Fixture, report: &mut Rep
     fixture.scale(GATEWAY, 3).await?;
     fixture.wait_for_rollout(GATEWAY, 3).await?;
     // The new annotation makes the operator apply the whole Deployment again.
-    let spec = json!({ "pod": { "annotations": { "example.com/round": "2" } } });
-    fixture.apply_parameters("own", &spec).await?;
-    fixture.apply_gateway(Some("own")).await?;
+    let spec = json!({ "pod": { "annotations": { "example.com/round": "2" } }, "rollout": { "strategy": "Recreate" } });
+    fixture.apply_quick_parameters(spec).await?;
     let has_annotation = |deployment: &Value| {
         deployment["spec"]["template"]["metadata"]["annotations"]["example.com/round"] == "2"
     };
     let deployment = observe(TIMEOUT, has_annotation, async || fixture.deployment(GATEWAY).await).await?;
     report.equal("the operator applies the annotation", has_annotation(&deployment), true);
+    report.equal("and the strategy", &deployment["spec"]["strategy"], &json!({ "type": "Recreate" }));
     report.equal("it keeps replicas that others have set", &deployment["spec"]["replicas"], &json!(3));
     Ok(())
 }
@@ -217,24 +226,33 @@ async fn autoscaler_and_disruption_budget_follow_parameters(
     fixture: &Fixture,
     report: &mut Report,
 ) -> Result<(), Error> {
-    let made = async || -> Result<[bool; 2], Error> {
-        Ok([
-            fixture.has_made("autoscaling", "v2", "HorizontalPodAutoscaler", GATEWAY).await?,
-            fixture.has_made("policy", "v1", "PodDisruptionBudget", GATEWAY).await?,
-        ])
+    let made = async || -> Result<(bool, Value), Error> {
+        let autoscaler = fixture.made("autoscaling", "v2", "HorizontalPodAutoscaler", GATEWAY).await?;
+        let budget = fixture.made("policy", "v1", "PodDisruptionBudget", GATEWAY).await?;
+        Ok((!autoscaler.is_null(), budget["spec"]["maxUnavailable"].clone()))
     };
-    let spec = json!({ "autoscaling": { "minReplicas": 2 }, "disruption": {} });
-    fixture.apply_parameters("own", &spec).await?;
-    report.eventually("an autoscaler and a disruption budget are made", TIMEOUT, [true; 2], &made).await?;
-    fixture.apply_parameters("own", &json!({ "replicas": 3 })).await?;
-    report.eventually("both go with their parameters", TIMEOUT, [false; 2], &made).await
+    let spec = json!({ "autoscaling": { "minReplicas": 2 }, "disruption": { "maxUnavailable": 2 } });
+    fixture.apply_quick_parameters(spec).await?;
+    report
+        .eventually("an autoscaler and a disruption budget are made", TIMEOUT, (true, json!(2)), &made)
+        .await?;
+    fixture.apply_quick_parameters(json!({ "replicas": 3 })).await?;
+    let what = "without their parameters, only the default budget is left";
+    report.eventually(what, TIMEOUT, (false, json!(1)), &made).await?;
+    let own = json!({
+        "apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": { "name": "own" },
+        "spec": { "minAvailable": 1, "selector": { "matchLabels": { "gateway.networking.k8s.io/gateway-name": GATEWAY } } },
+    });
+    fixture.cluster.apply(NAMESPACE, &own.to_string()).await?;
+    report.eventually("that gives way to a budget of the user", TIMEOUT, (false, Value::Null), &made).await
 }
 
 async fn deprecated_log_level_is_accepted(fixture: &Fixture, report: &mut Report) -> Result<(), Error> {
     let logs_details = async || fixture.has_logged(GATEWAY, "serving a new version").await;
     fixture.wait_for_rollout(GATEWAY, 3).await?;
     report.equal("the data plane logs no details by default", logs_details().await?, false);
-    let spec = json!({ "replicas": 2, "dataPlane": { "logLevel": "Debug" } });
+    let spec = json!({ "replicas": 2, "dataPlane": { "logLevel": "Debug", "shutdownDelaySeconds": 3 },
+        "rollout": { "minReadySeconds": 0 } });
     fixture.apply_parameters("own", &spec).await?;
     report.equal("the API server stores dataPlane.logLevel", fixture.stored_parameters("own").await?, spec);
     report.succeeded("the other parameters beside it apply", fixture.wait_for_rollout(GATEWAY, 2).await);

@@ -104,7 +104,7 @@ impl Queue {
                 match progress {
                     Progress::Complete => {
                         begun.revisions.entry(revision).or_default().works |=
-                            present.data["spec"]["replicas"] != 0
+                            present.data["spec"]["replicas"] != 0;
                     }
                     _ if annotation(&present.metadata, WATCHED).is_none() => {}
                     Progress::UnderWay => under_way.push((name.1, revision)),

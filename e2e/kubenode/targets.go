@@ -1,0 +1,255 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	corelisters "k8s.io/client-go/listers/core/v1"
+	discoverylisters "k8s.io/client-go/listers/discovery/v1"
+	"k8s.io/klog/v2"
+)
+
+// delayAnnotation makes the load balancer of a Service work like those of clouds: it sends to the addresses of pods, checks their
+// health, and needs this long, such as "30s", to register a pod and to deregister one. It has to be set when the Service gets its
+// address, because that is when kube-proxy is told to leave the address alone.
+const delayAnnotation = "kubenode.test/target-delay"
+
+const (
+	// tick is how often targets and rules are brought up to date.
+	tick = 100 * time.Millisecond
+	// A target is unhealthy after so many failed checks in a row, which take as long as its deregistration.
+	unhealthyAfter = 3
+	minInterval    = time.Second
+	checkTimeout   = 2 * time.Second
+)
+
+// A frontend is a port at the address of a load balancer.
+type frontend struct {
+	address  netip.AddrPort
+	protocol string // "tcp" or "udp"
+}
+
+// A link connects a frontend with a port of a pod.
+type link struct {
+	frontend frontend
+	pod      netip.AddrPort
+}
+
+// A target is the state of a link.
+type target struct {
+	delay     time.Duration
+	added     time.Time // when the pod became a ready endpoint
+	removed   time.Time // when it ceased to be one; zero until then
+	nextCheck time.Time
+	failures  int // failed health checks in a row
+}
+
+type checkResult struct {
+	link      link
+	isHealthy bool
+}
+
+// targetDelay returns the delay that a Service asks for, and whether it asks for a valid one.
+func targetDelay(service *corev1.Service) (time.Duration, bool) {
+	delay, err := time.ParseDuration(service.Annotations[delayAnnotation])
+	return delay, err == nil && delay >= 0
+}
+
+// ipMode returns the mode of a Service's address. kube-proxy has no rules for addresses in the mode Proxy.
+func ipMode(service *corev1.Service) *corev1.LoadBalancerIPMode {
+	mode := corev1.LoadBalancerIPModeVIP
+	if _, ok := targetDelay(service); ok {
+		mode = corev1.LoadBalancerIPModeProxy
+	}
+	return &mode
+}
+
+// forwardToPods keeps the rules for all Services with delayAnnotation up to date until the context ends. The kernel forwards the
+// packets, so established TCP connections stay with their pod after it is deregistered.
+func forwardToPods(ctx context.Context, services corelisters.ServiceLister, endpoints discoverylisters.EndpointSliceLister) {
+	targets := map[link]*target{}
+	results := make(chan checkResult)
+	var applied []link
+	ticker := time.NewTicker(tick)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case result := <-results:
+			if target := targets[result.link]; target != nil {
+				target.failures++
+				if result.isHealthy {
+					target.failures = 0
+				}
+			}
+		case now := <-ticker.C:
+			ready, frontends := readyLinks(services, endpoints)
+			follow(targets, ready, frontends, now)
+			startChecks(ctx, targets, now, results)
+			active := activeLinks(targets, now)
+			if slices.Equal(active, applied) {
+				continue
+			}
+			if err := install(active, applied); err != nil {
+				klog.Errorf("cannot change the targets, will retry: %v", err)
+				continue
+			}
+			applied = active
+		}
+	}
+}
+
+// readyLinks returns the links to all ready endpoints with their delays, and all frontends.
+func readyLinks(
+	services corelisters.ServiceLister, endpoints discoverylisters.EndpointSliceLister,
+) (map[link]time.Duration, map[frontend]bool) {
+	ready, frontends := map[link]time.Duration{}, map[frontend]bool{}
+	// Listers read from memory, and do not fail.
+	all, _ := services.List(labels.Everything())
+	for _, service := range all {
+		delay, ok := targetDelay(service)
+		if !ok || len(service.Status.LoadBalancer.Ingress) == 0 {
+			continue
+		}
+		address, err := netip.ParseAddr(service.Status.LoadBalancer.Ingress[0].IP)
+		if err != nil {
+			continue
+		}
+		ofService := labels.SelectorFromSet(labels.Set{discoveryv1.LabelServiceName: service.Name})
+		found, _ := endpoints.EndpointSlices(service.Namespace).List(ofService)
+		for _, port := range service.Spec.Ports {
+			front := frontend{netip.AddrPortFrom(address, uint16(port.Port)), strings.ToLower(string(port.Protocol))}
+			frontends[front] = true
+			for _, slice := range found {
+				for _, pod := range readyPods(slice, port.Name) {
+					ready[link{front, pod}] = delay
+				}
+			}
+		}
+	}
+	return ready, frontends
+}
+
+// readyPods returns the ready IPv4 endpoints of a slice, at the port of this name.
+func readyPods(slice *discoveryv1.EndpointSlice, name string) []netip.AddrPort {
+	var pods []netip.AddrPort
+	for _, port := range slice.Ports {
+		if port.Name == nil || *port.Name != name || port.Port == nil {
+			continue
+		}
+		for _, endpoint := range slice.Endpoints {
+			address, err := netip.ParseAddr(endpoint.Addresses[0])
+			if err == nil && address.Is4() && (endpoint.Conditions.Ready == nil || *endpoint.Conditions.Ready) {
+				pods = append(pods, netip.AddrPortFrom(address, uint16(*port.Port)))
+			}
+		}
+	}
+	return pods
+}
+
+// follow begins to register the links that have become ready, and to deregister those that no longer are. The targets of a
+// frontend that is gone are dropped at once, since another Service may get its address.
+func follow(targets map[link]*target, ready map[link]time.Duration, frontends map[frontend]bool, now time.Time) {
+	for link, delay := range ready {
+		if targets[link] == nil {
+			targets[link] = &target{delay: delay, added: now}
+		}
+		targets[link].removed = time.Time{}
+	}
+	for link, target := range targets {
+		if _, isReady := ready[link]; !isReady && target.removed.IsZero() {
+			target.removed = now
+		}
+		if !frontends[link.frontend] || !target.removed.IsZero() && now.Sub(target.removed) >= target.delay {
+			delete(targets, link)
+		}
+	}
+}
+
+// startChecks connects to the TCP targets whose health check is due. UDP targets are not checked.
+func startChecks(ctx context.Context, targets map[link]*target, now time.Time, results chan<- checkResult) {
+	for link, target := range targets {
+		if link.frontend.protocol != "tcp" || now.Before(target.nextCheck) {
+			continue
+		}
+		target.nextCheck = now.Add(max(target.delay/unhealthyAfter, minInterval))
+		go func() {
+			connection, err := net.DialTimeout("tcp", link.pod.String(), checkTimeout)
+			if err == nil {
+				connection.Close()
+			}
+			select {
+			case results <- checkResult{link, err == nil}:
+			case <-ctx.Done():
+			}
+		}()
+	}
+}
+
+// activeLinks returns the links that get new connections, in a stable order.
+func activeLinks(targets map[link]*target, now time.Time) []link {
+	active := slices.DeleteFunc(slices.Collect(maps.Keys(targets)), func(link link) bool {
+		target := targets[link]
+		return now.Sub(target.added) < target.delay || target.failures >= unhealthyAfter
+	})
+	slices.SortFunc(active, func(a, b link) int { return strings.Compare(a.String(), b.String()) })
+	return active
+}
+
+func (l link) String() string {
+	return fmt.Sprintf("%s/%s->%s", l.frontend.address, l.frontend.protocol, l.pod)
+}
+
+// install replaces the rules in one transaction, and ends the UDP flows of the links that were active before and no longer are.
+func install(active, before []link) error {
+	command := exec.Command("nft", "-f", "-")
+	command.Stdin = strings.NewReader(ruleset(active))
+	if output, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("nft: %w: %s", err, output)
+	}
+	klog.Infof("targets: %v", active)
+	for _, link := range before {
+		if link.frontend.protocol == "udp" && !slices.Contains(active, link) {
+			// It fails when there is no such flow.
+			_ = exec.Command("conntrack", "--delete", "--proto", "udp",
+				"--orig-dst", link.frontend.address.Addr().String(), "--reply-src", link.pod.Addr().String()).Run()
+		}
+	}
+	return nil
+}
+
+// ruleset returns the table that spreads the new connections of each frontend evenly over its links. The node rejects packets for
+// a frontend without links, as for any address that is not assigned.
+func ruleset(active []link) string {
+	left := map[frontend]int{}
+	for _, link := range active {
+		left[link.frontend]++
+	}
+	var rules strings.Builder
+	for _, link := range active {
+		front := link.frontend
+		fmt.Fprintf(&rules, "    ip daddr %s %s dport %d numgen random mod %d == 0 dnat to %s\n",
+			front.address.Addr(), front.protocol, front.address.Port(), left[front], link.pod)
+		left[front]--
+	}
+	return `add table ip targets
+delete table ip targets
+table ip targets {
+  chain choose {
+` + rules.String() + `  }
+  chain output { type nat hook output priority -110; jump choose; }
+  chain prerouting { type nat hook prerouting priority -110; jump choose; }
+}
+`
+}
