@@ -149,6 +149,8 @@ admissionPolicy:
   imagePrefixes: []
   # -- The ports of nodes that DaemonSets may take, besides those in `gatewayClass.parameters.daemonSet.ports`
   hostPorts: [80, 443]
+  # -- The addresses that the operator may put into `externalIPs` of Services, besides those in gatewayClass.parameters
+  externalIPs: []
 
 podDisruptionBudget:
   # -- Create one if there is more than one replica

@@ -16,14 +16,33 @@ spec:
         operations: [CREATE, UPDATE, DELETE]
   matchConditions: {{- include "postern.byTheOperator" . | nindent 4 }}
   validations:
+    # An object without an owner may be adopted if it has the marks of this installation, by the Gateway that its label names. The
+    # label has a hash in place of the end of a long name.
     - expression: >-
         oldObject == null || has(oldObject.metadata.ownerReferences) && oldObject.metadata.ownerReferences.exists(owner,
         owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
+        || object != null && !has(oldObject.metadata.ownerReferences)
+        && has(oldObject.metadata.annotations) && 'postern.dev/controller' in oldObject.metadata.annotations
+        && oldObject.metadata.annotations['postern.dev/controller'] == {{ toJson .Values.controllerName }}
+        && has(oldObject.metadata.labels) && 'app.kubernetes.io/managed-by' in oldObject.metadata.labels
+        && oldObject.metadata.labels['app.kubernetes.io/managed-by'] == 'postern'
+        && has(object.metadata.ownerReferences) && object.metadata.ownerReferences.all(owner,
+        'gateway.networking.k8s.io/gateway-name' in oldObject.metadata.labels
+        ? owner.kind == 'Gateway'
+        && (owner.name == oldObject.metadata.labels['gateway.networking.k8s.io/gateway-name'] || size(owner.name) > 63)
+        : owner.kind == 'XBackend' && oldObject.metadata.name.startsWith('xbackend-'))
       message: Postern changes and deletes only what belongs to a Gateway or an XBackend
     - expression: >-
         object == null || has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(owner,
         owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
       message: Postern creates only what belongs to a Gateway or an XBackend
+    {{- $ofClass := dig "service" "externalIPs" list (.Values.gatewayClass.parameters | default dict) }}
+    # Nodes send the traffic for an external IP to the Service that names it, whoever has the address (CVE-2020-8554).
+    - expression: >-
+        object == null || !has(object.spec) || !has(object.spec.externalIPs) || object.spec.externalIPs.all(address,
+        address in {{ concat (.Values.admissionPolicy.externalIPs | default list) $ofClass | default list | toJson }}
+        || oldObject != null && has(oldObject.spec.externalIPs) && address in oldObject.spec.externalIPs)
+      message: Postern gives Services only the external IPs that are listed in admissionPolicy.externalIPs of its chart
 ---
 # The operator's pods run the data plane and nothing else: with the image of this release, without a token for the API server, and
 # without Secrets. What an object has already may stay, such as its image until its rollout, or what somebody else has added.

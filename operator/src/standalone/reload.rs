@@ -286,6 +286,9 @@ fn observed(
             refused_listeners: BTreeMap::new(),
             refused_routes: BTreeMap::new(),
             obstacle: None,
+            workload_name: None,
+            pod_failure: None,
+            load_balancer_failure: None,
         };
         (gateway.clone(), observed)
     };

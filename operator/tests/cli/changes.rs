@@ -27,6 +27,32 @@ fn diff_shows_requests_whose_answer_changes() {
 }
 
 #[test]
+fn check_warns_of_a_gateway_that_overrides_an_annotation_of_a_locked_service() {
+    let manifests = "
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: internal}
+spec:
+  controllerName: postern.dev/gateway-controller
+  parametersRef: {group: postern.dev, kind: PosternParameters, name: internal, namespace: infra}
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: {name: internal, namespace: infra}
+spec: {service: {annotations: {example.com/scheme: internal}}, locked: [service]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: web, namespace: shop}
+spec:
+  gatewayClassName: internal
+  infrastructure: {annotations: {example.com/scheme: public}}
+  listeners: [{name: http, port: 80, protocol: HTTP}]
+";
+    check("check-locked-service", "check -f -", manifests);
+}
+
+#[test]
 fn disabled_timeout_differs_from_none_in_diff_route_and_table() {
     let rules = "  hostnames: [\"app.shop.test\"]\n  rules:\n  - ";
     let timeouts = "timeouts: {request: 0s, backendRequest: 10m}\n    ";

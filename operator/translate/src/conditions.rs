@@ -33,10 +33,10 @@ names! {
     }
 }
 
-/// What stands between the message of a condition `Accepted=True` and a warning.
+/// What stands between the message of a condition that is True and a warning.
 const WARNING: &str = ". Warning: ";
 
-/// Returns the message of a condition `Accepted=True`, followed by a warning if there is one.
+/// Returns the message of a condition `Accepted=True` or `Programmed=True`, followed by a warning if there is one.
 ///
 /// A warning has no condition of its own, since tools take every unhealthy condition for a failure, and an older operator would
 /// never remove a condition whose type it does not know.
@@ -46,9 +46,9 @@ pub(crate) fn with_warning(message: &str, warning: Option<&str>) -> String {
 
 /// Returns the warning of a condition, if it has one: the object is accepted and served, but may not do what its author expects.
 pub fn warning_of(condition: &Condition) -> Option<&str> {
-    let is_accepted =
-        condition.kind == ConditionType::Accepted.as_str() && condition.status == ConditionStatus::True;
-    condition.message.split_once(WARNING).filter(|_| is_accepted).map(|(_, warning)| warning)
+    let kinds = [ConditionType::Accepted, ConditionType::Programmed].map(ConditionType::as_str);
+    let can_warn = kinds.contains(&condition.kind.as_str()) && condition.status == ConditionStatus::True;
+    condition.message.split_once(WARNING).filter(|_| can_warn).map(|(_, warning)| warning)
 }
 
 /// The conditions of one object, all of one generation.

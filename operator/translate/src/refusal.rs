@@ -50,9 +50,13 @@ names! {
         InvalidRouteKinds,
         ListenersNotResolved,
         ListenersNotValid,
+        /// The load balancer refuses ports of the Gateway's Service.
+        LoadBalancerFailed,
         NoConflicts,
         NoMatchingListenerHostname,
         NoMatchingParent,
+        /// Kubernetes cannot create the pods of the data planes.
+        NoResources,
         NotAllowed,
         NotAllowedByListeners,
         /// None of the requested addresses was given.

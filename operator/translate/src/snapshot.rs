@@ -263,6 +263,12 @@ pub enum Observed {
 pub struct ObservedGateway {
     /// Whether its workload exists on the cluster.
     pub has_workload: bool,
+    /// The name of its workload, if that was made for another class than the present one.
+    pub workload_name: Option<String>,
+    /// Why Kubernetes cannot create pods for it ("pods `a` is forbidden: exceeded quota").
+    pub pod_failure: Option<String>,
+    /// Why its load balancer does not serve all of its ports.
+    pub load_balancer_failure: Option<String>,
     /// The addresses that it is reachable at, whatever it asks for.
     pub addresses: Vec<GatewayStatusAddress>,
     /// What came of the addresses that it asks for; `None` without a cluster that assigns any.

@@ -48,12 +48,13 @@ pub use parameters::{
     AccessLog, AccessLogFilter, AccessLogFormat, AccessLogParameters, AutoscalingParameters,
     BufferedBodiesParameters, ClientAddressParameters, ClientAddressSource, DataPlaneParameters,
     DisruptionParameters, ExternalTrafficPolicy, ForwardClientCertificate, IpFamily, IpFamilyPolicy,
-    LogLevel, MetricsParameters, OWN_GROUP, OtlpProtocol, OtlpProvider, Parameters, ParentBasedSampling,
-    ParentBasedSamplingMode, PodParameters, PosternParameters, PosternParametersSpec,
-    ProxyProtocolParameters, Quantity, RequestIdParameters, Resources, RolloutParameters, RolloutStrategy,
-    RouteSampling, ServiceKind, ServiceParameters, TaintEffect, TelemetryParameters, TimeoutParameters,
-    Toleration, TolerationOperator, TopologySpread, TracePropagation, TracingMode, TracingParameters,
-    WhenUnsatisfiable, billionths, crd, has_field as has_parameter, is_network, is_safe_for_pods,
+    ListenerProtocol, ListenerSetParameters, LogLevel, MetricsParameters, NodePort, OWN_GROUP, OtlpProtocol,
+    OtlpProvider, Parameters, ParentBasedSampling, ParentBasedSamplingMode, PodParameters, PortProtocol,
+    PosternParameters, PosternParametersSpec, ProxyProtocolParameters, Quantity, RequestIdParameters,
+    Resources, RolloutParameters, RolloutStrategy, RouteSampling, ServiceKind, ServiceParameters,
+    TaintEffect, TelemetryParameters, TimeoutParameters, Toleration, TolerationOperator, TopologySpread,
+    TracePropagation, TracingMode, TracingParameters, WhenUnsatisfiable, billionths, crd,
+    has_field as has_parameter, is_network, is_safe_for_pods,
 };
 pub use parameters::{DaemonSetParameters, PatchParameters};
 pub use policy::backend_tls::{

@@ -1,9 +1,37 @@
 //! Drift: the fields that we set and an object of the cluster has with another value. The API server adds defaults and normalizes
-//! values, and others add fields of their own; neither is drift.
+//! values, and others add fields of their own; neither is drift. An entry that somebody adds to one of our atomic lists or mappings is
+//! drift, since such a value has one owner.
 
 use kube::api::DynamicObject;
 use postern_translate::api::billionths;
 use serde_json::Value;
+
+/// The names of the fields that Kubernetes treats as one value, which an apply replaces as a whole. `ipFamilies` is left out: the API
+/// server appends the second family to it.
+const ATOMIC: [&str; 22] = [
+    "add",
+    "args",
+    "command",
+    "drop",
+    "egress",
+    "externalIPs",
+    "ingress",
+    "items",
+    "labelSelector",
+    "loadBalancerSourceRanges",
+    "matchLabelKeys",
+    "metrics",
+    "nodeSelector",
+    "podSelector",
+    "policyTypes",
+    "preferredDuringSchedulingIgnoredDuringExecution",
+    "readinessGates",
+    "requiredDuringSchedulingIgnoredDuringExecution",
+    "selector",
+    "sources",
+    "sysctls",
+    "tolerations",
+];
 
 /// A field that is not as desired.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,7 +63,12 @@ fn compare(present: Option<&Value>, desired: &Value, field: &str, drift: &mut Ve
         (None, Value::Array(desired)) if desired.is_empty() => {}
         (Some(Value::Object(present)), Value::Object(desired)) => {
             for (name, value) in desired {
-                compare(present.get(name), value, &format!("{field}.{name}"), drift);
+                let (present, field) = (present.get(name), format!("{field}.{name}"));
+                if !ATOMIC.contains(&name.as_str()) {
+                    compare(present, value, &field, drift);
+                } else if !is_equal(present, value, &field) {
+                    drift.push(Drift { field, present: present.cloned().unwrap_or_default() });
+                }
             }
         }
         (Some(Value::Array(present)), Value::Array(desired)) => {
@@ -47,6 +80,29 @@ fn compare(present: Option<&Value>, desired: &Value, field: &str, drift: &mut Ve
         (present, _) => {
             drift.push(Drift { field: field.into(), present: present.cloned().unwrap_or_default() });
         }
+    }
+}
+
+/// Returns whether a value is the desired one with nothing added, apart from what the API server normalizes.
+fn is_equal(present: Option<&Value>, desired: &Value, field: &str) -> bool {
+    match (present, desired) {
+        (None, Value::Object(desired)) => desired.is_empty(),
+        (None, Value::Array(desired)) => desired.is_empty(),
+        (None, desired) => desired.is_null(),
+        (Some(Value::Object(present)), Value::Object(desired)) => {
+            present.iter().all(|(name, value)| value.is_null() || desired.contains_key(name))
+                && desired
+                    .iter()
+                    .all(|(name, it)| is_equal(present.get(name), it, &format!("{field}.{name}")))
+        }
+        (Some(Value::Array(present)), Value::Array(desired)) => {
+            present.len() == desired.len()
+                && present
+                    .iter()
+                    .zip(desired)
+                    .all(|(present, desired)| is_equal(Some(present), desired, field))
+        }
+        (Some(present), desired) => present == desired || is_same_quantity(field, present, desired),
     }
 }
 
@@ -96,6 +152,22 @@ mod tests {
         assert_eq!(fields(&present, &desired), Vec::<String>::new());
         let present = json!({ "a": [{ "name": "x", "port": 81 }], "b": {}, "e": ["g"] });
         assert_eq!(fields(&present, &desired), ["spec.a[0].port", "spec.b.c", "spec.e[0]"]);
+    }
+
+    #[test]
+    fn atomic_values_are_compared_as_a_whole() {
+        let rule = json!({ "ports": [{ "port": 80 }] });
+        let desired = json!({ "ingress": [rule], "externalIPs": [], "selector": { "a": "b" },
+            "metrics": [{ "target": { "averageValue": "0.5" } }] });
+        let mut present = json!({ "ingress": [rule], "selector": { "a": "b" },
+            "metrics": [{ "target": { "averageValue": "500m" } }] });
+        assert_eq!(fields(&present, &desired), Vec::<String>::new());
+        present["ingress"][0]["from"] = json!([{ "podSelector": {} }]);
+        present["externalIPs"] = json!(["192.0.2.1"]);
+        present["selector"]["c"] = "d".into();
+        let mut found = fields(&present, &desired);
+        found.sort();
+        assert_eq!(found, ["spec.externalIPs", "spec.ingress", "spec.selector"]);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Applies workloads: server-side apply of objects that drifted, by the leader only. Objects of others are never touched.
 
+mod adopt;
 mod budgets;
 mod drift;
 mod finalizer;
@@ -204,7 +205,12 @@ impl Applier {
                 work.settled.insert(key, workload);
                 continue;
             }
-            objects.retain(|it| !POD_KINDS.contains(&it.kind) || !rollouts.waiting.contains(&it.key));
+            // An adoption replaces no pods, so it does not wait for a turn.
+            objects.retain(|it| {
+                !POD_KINDS.contains(&it.kind)
+                    || !rollouts.waiting.contains(&it.key)
+                    || it.is_orphan(&desired.cluster)
+            });
             work.applies.queue.push(owner, apply(objects));
         }
         for budget in work.budgets.due(desired, |it| self.is_in_sync(&desired.cluster, it)) {

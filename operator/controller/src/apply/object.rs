@@ -2,12 +2,14 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use kube::api::{Patch, PatchParams};
 use postern_config::ObjectKey;
-use postern_translate::workload::{CA_KEY, Workload};
+use postern_translate::workload::orphans::{label_of, orphaned_by};
+use postern_translate::workload::{CA_KEY, CLASS_LABEL, Workload};
 use serde_json::{Value, json};
 
+use super::adopt::is_being_deleted;
 use super::drift::{Drift, drift};
 use super::record::ApplyRecord;
 use super::{Applier, delete_params, replicas, rollout};
@@ -16,6 +18,8 @@ use crate::watch::ClusterState;
 
 /// The annotation with the hash of what was applied. It reveals fields that we have stopped setting.
 const APPLIED_HASH: &str = "postern.dev/applied";
+/// What the API server says of a change to `loadBalancerClass` or to the first of `ipFamilies`.
+const IMMUTABLE: &str = "may not change once set";
 
 /// An object as it should be.
 pub struct DesiredObject {
@@ -25,14 +29,27 @@ pub struct DesiredObject {
     pub key: ObjectKey,
     /// The hash of all its fields.
     hash: String,
+    /// The Gateway or XBackend that it is for.
+    owner: OwnerReference,
     value: Value,
 }
 
 impl DesiredObject {
     /// Returns whether an object was made for the same owner, and not for one that had the same name before.
     fn has_owner_of(&self, present: &ObjectMeta) -> bool {
-        let uid = &self.value["metadata"]["ownerReferences"][0]["uid"];
-        present.owner_references.iter().flatten().any(|owner| *uid == owner.uid.as_str())
+        present.owner_references.iter().flatten().any(|owner| owner.uid == self.owner.uid)
+    }
+
+    /// Returns whether the cluster has a generated object of this name without an owner.
+    pub fn is_orphan(&self, cluster: &ClusterState) -> bool {
+        let present = cluster.managed.get(&(self.kind, self.key.clone()));
+        present.is_some_and(|present| orphaned_by(&present.metadata).is_some())
+    }
+
+    /// Returns whether an object is the Service of a Gateway that is moving to another class.
+    fn moves_service(&self, present: &ObjectMeta) -> bool {
+        let class = self.value["metadata"]["labels"][CLASS_LABEL].as_str();
+        self.kind == "Service" && label_of(present, CLASS_LABEL).is_some_and(|before| Some(before) != class)
     }
 
     /// Returns whether the watch shows the object with the same owner.
@@ -48,9 +65,9 @@ impl DesiredObject {
 
 /// The result for an object.
 pub enum Outcome {
-    /// Nothing: it is as desired, or the cluster does not serve the kind now.
+    /// Nothing: it is as desired, the cluster does not serve the kind now, or its owner is being deleted.
     InSync,
-    /// Nothing for now: the watch has not returned the last apply yet, or another writer keeps undoing it.
+    /// Nothing for now: the watch has not returned the last write yet, or another writer keeps undoing it.
     Waiting,
     /// It was applied.
     Applied(ApplyRecord),
@@ -76,6 +93,20 @@ impl Applier {
         present.is_some_and(|it| desired.tolerates(&drift(it, &desired.value), self.records.get(&name)))
     }
 
+    /// Adopts an object that has the desired name and not the desired owner, if it may be. It is applied when the watch returns it.
+    async fn take_over(
+        &self,
+        cluster: &ClusterState,
+        desired: &DesiredObject,
+        present: &ObjectMeta,
+    ) -> Result<Outcome, ApplyError> {
+        if !self.may_adopt(present, &desired.owner) {
+            return Err(ApplyError::Foreign);
+        }
+        self.adopt(cluster, &(desired.kind, desired.key.clone()), &desired.owner).await?;
+        Ok(Outcome::Waiting)
+    }
+
     /// Applies one object if it has drifted.
     pub(super) async fn object(
         &self,
@@ -90,8 +121,12 @@ impl Applier {
         }
         let present = cluster.managed.get(&name);
         let base = present.and_then(|present| present.metadata.resource_version.clone());
-        if present.is_some_and(|present| !desired.has_owner_of(&present.metadata)) {
-            return Err(ApplyError::Foreign);
+        let is_owned = present.is_some_and(|present| desired.has_owner_of(&present.metadata));
+        if !is_owned && is_being_deleted(cluster, &desired.key.namespace, &desired.owner) {
+            return Ok(Outcome::InSync);
+        }
+        if let Some(present) = present.filter(|_| !is_owned) {
+            return self.take_over(cluster, desired, &present.metadata).await;
         }
         let drifted = present.map(|present| drift(present, &desired.value)).unwrap_or_default();
         let record = self.records.get(&name);
@@ -107,8 +142,8 @@ impl Applier {
             // Objects without our label are not watched.
             let unlabeled =
                 api.get_metadata_opt(&desired.key.name).await.map_err(|error| transient(desired, &error))?;
-            if unlabeled.as_ref().is_some_and(|object| !desired.has_owner_of(&object.metadata)) {
-                return Err(ApplyError::Foreign);
+            if let Some(object) = unlabeled.as_ref().filter(|it| !desired.has_owner_of(&it.metadata)) {
+                return self.take_over(cluster, desired, &object.metadata).await;
             }
             uid = unlabeled.and_then(|object| object.metadata.uid);
         }
@@ -143,6 +178,17 @@ impl Applier {
                 let record = ApplyRecord::new(record, base, &desired.hash, &drifted, rewritten);
                 tracing::info!(kind = desired.kind, object = %desired.key, fields = record.repaired(), "applied");
                 Ok(Outcome::Applied(record))
+            }
+            // Only the API server knows whether the change is one: a webhook may have set `loadBalancerClass`.
+            Err(kube::Error::Api(status))
+                if status.code == 422
+                    && status.message.contains(IMMUTABLE)
+                    && present.is_some_and(|present| desired.moves_service(&present.metadata)) =>
+            {
+                let params = delete_params(present.and_then(|present| present.metadata.uid.clone()));
+                api.delete(&desired.key.name, &params).await.map_err(|error| transient(desired, &error))?;
+                tracing::info!(object = %desired.key, why = status.message, "recreating Service for its new GatewayClass");
+                Ok(Outcome::Waiting)
             }
             Err(error) => {
                 self.count(desired.kind, "failed");
@@ -199,11 +245,15 @@ pub fn desired_object(kind: &'static str, api_version: &str, mut value: Value) -
     value.to_string().hash(&mut hasher);
     let hash = format!("{:016x}", hasher.finish());
     value["metadata"]["annotations"][APPLIED_HASH] = hash.as_str().into();
-    DesiredObject { kind, key, hash, value }
+    let owner = serde_json::from_value(value["metadata"]["ownerReferences"][0].clone()).unwrap_or_default();
+    DesiredObject { kind, key, hash, owner, value }
 }
 
-/// Returns whether a Service would get or lose its cluster IP, which the API server allows for new Services only.
+/// Returns whether a Service would get or lose its cluster IP, or get another one, which the API server allows for new Services only.
+/// A restored Service has another address than the one that its Gateway asks for.
 fn changes_cluster_ip(present: &Value, desired: &Value) -> bool {
     let is_headless = |object: &Value| object["spec"]["clusterIP"] == "None";
-    desired["kind"] == "Service" && is_headless(present) != is_headless(desired)
+    let addresses = present["spec"]["clusterIP"].as_str().zip(desired["spec"]["clusterIP"].as_str());
+    let is_another = addresses.is_some_and(|(present, desired)| present != desired);
+    desired["kind"] == "Service" && (is_headless(present) != is_headless(desired) || is_another)
 }

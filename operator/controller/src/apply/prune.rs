@@ -12,16 +12,19 @@ use futures::FutureExt;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
+use postern_translate::workload::orphans::{INSTANCE_LABEL, label_of};
 use postern_translate::workload::{self, CONTROLLER_ANNOTATION, Workload};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
+use super::adopt::is_being_deleted;
 use super::jobs::Jobs;
 use super::{Applier, TIMEOUT, budgets, delete_params};
 use crate::object::{ObjectRef, gateway_api_owner};
 use crate::queue::RETRY_BACKOFF;
 use crate::translate::DesiredState;
 use crate::translate::daemon_sets::{POD_KINDS, has_ready_pod};
+use crate::translate::names::gateway_of_orphan;
 
 /// The deletions that are under way, and those that have failed.
 #[derive(Default)]
@@ -148,6 +151,9 @@ impl Applier {
         key: &ObjectKey,
         metadata: &'a ObjectMeta,
     ) -> Verdict<'a> {
+        if self.owner_of_leftover(desired, kind, metadata).is_some() {
+            return Verdict::Prune;
+        }
         let annotations = metadata.annotations.as_ref();
         let is_ours = annotations.and_then(|all| all.get(CONTROLLER_ANNOTATION)) == Some(&self.controller);
         let owner = gateway_api_owner(metadata);
@@ -172,6 +178,24 @@ impl Applier {
             None => !self.is_anothers(desired, &object.spec.gateway_class_name),
         };
         if is_needed { Verdict::Keep } else { Verdict::Prune }
+    }
+
+    /// Returns the Gateway that an object without an owner belongs to, if its workload does not need the object. A restored
+    /// autoscaler or NetworkPolicy would otherwise go on to act on the pods.
+    fn owner_of_leftover<'a>(
+        &self,
+        desired: &'a DesiredState,
+        kind: &str,
+        metadata: &ObjectMeta,
+    ) -> Option<&'a OwnerReference> {
+        let plan = desired.translation.plans.get(gateway_of_orphan(&desired.cluster, metadata)?)?;
+        let workload = plan.workload.as_ref()?;
+        let account = &workload.service_account.metadata;
+        let owner = gateway_api_owner(account).filter(|owner| self.may_adopt(metadata, owner))?;
+        let is_leftover = label_of(metadata, INSTANCE_LABEL) == account.name.as_deref()
+            && !workload.has(kind, metadata.name.as_deref()?)
+            && !is_being_deleted(&desired.cluster, metadata.namespace.as_deref()?, owner);
+        is_leftover.then_some(owner)
     }
 
     /// Returns whether a GatewayClass exists and names another controller.
@@ -204,6 +228,13 @@ impl Applier {
     async fn delete(&self, desired: &DesiredState, name @ (kind, key): &ObjectRef) -> bool {
         let found = desired.cluster.resources.get(kind).zip(desired.cluster.managed.get(name));
         let Some((resource, object)) = found else { return true };
+        // The admission policy lets us delete only what has an owner.
+        if let Some(owner) = self.owner_of_leftover(desired, kind, &object.metadata)
+            && !matches!(self.adopt(&desired.cluster, name, owner).await, Ok(true))
+        {
+            tracing::warn!(kind, object = %key, "cannot adopt an object in order to prune it, will retry");
+            return false;
+        }
         let params = delete_params(object.metadata.uid.clone());
         match self.api(resource, &key.namespace).delete(&key.name, &params).await {
             Ok(_) => tracing::info!(kind, object = %key, "pruned: nothing needs it"),

@@ -15,7 +15,7 @@ use postern_translate::workload::{self, AUDIENCE};
 use tokio::sync::{Semaphore, watch};
 
 use crate::translate::DesiredState;
-use crate::translate::observe::workload_name;
+use crate::translate::names::workload_name;
 
 /// An authenticated data plane.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -119,8 +119,8 @@ fn gateway(current: &DesiredState, account: &ObjectKey, uid: Option<&str>) -> Op
     }
     let is_its = |key: &&ObjectKey| {
         current.cluster.objects.gateways.get(*key).is_some_and(|gateway| {
-            workload_name(&current.cluster, key, gateway) == *account
-                && workload::is_of(&made.metadata, gateway)
+            workload::is_of(&made.metadata, gateway)
+                && workload_name(&current.cluster, key, gateway) == *account
         })
     };
     current.translation.plans.keys().filter(|key| key.namespace == account.namespace).find(is_its).cloned()

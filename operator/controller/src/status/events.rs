@@ -9,6 +9,7 @@ use kube::Client;
 use kube::runtime::events::{Event, EventType, Recorder, Reporter};
 use postern_common::TokenBucket;
 use postern_translate::api::{Condition, ConditionStatus};
+use postern_translate::warning_of;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
@@ -125,7 +126,14 @@ pub fn transitions(desired: &[Condition], present: &[Condition]) -> Vec<Notice> 
         let (reason, message) = (condition.reason.clone(), condition.message.clone());
         Some(Notice { is_warning: is_warning(condition)?, reason, message })
     });
-    notices.collect()
+    notices.chain(new_failure(desired, present)).collect()
+}
+
+/// Returns a notice if `Programmed` has a new warning, such as that more pods cannot be created. Its status and reason stay the same.
+fn new_failure(desired: &[Condition], present: &[Condition]) -> Option<Notice> {
+    let [now, before] =
+        [desired, present].map(|all| all.iter().find(|it| it.kind == "Programmed").and_then(warning_of));
+    now.filter(|_| now != before).map(|warning| Notice::warning("NoResources", warning.into()))
 }
 
 /// Returns whether a change to this condition is worth a Warning or a Normal Event; `None` for neither: it will resolve
@@ -137,7 +145,7 @@ fn is_warning(condition: &Condition) -> Option<bool> {
     }
     let is_warning = !is_healthy(condition)?;
     let is_notable = match (condition.kind.as_str(), condition.reason.as_str()) {
-        ("Programmed", "AddressNotUsable" | "PortUnavailable") => true,
+        ("Programmed", "AddressNotUsable" | "LoadBalancerFailed" | "NoResources" | "PortUnavailable") => true,
         ("Programmed", _) => !is_warning,
         ("Accepted" | "ResolvedRefs" | "PartiallyInvalid", _) => is_warning,
         _ => false,

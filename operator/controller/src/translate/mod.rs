@@ -2,7 +2,9 @@
 
 pub mod cpu_share;
 pub mod daemon_sets;
+mod failures;
 pub mod guarded;
+pub mod names;
 pub mod observe;
 
 use std::collections::{BTreeMap, BTreeSet};

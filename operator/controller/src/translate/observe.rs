@@ -13,6 +13,8 @@ use postern_translate::snapshot::{ObservedGateway, RequestedAddresses};
 use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
 
 use super::daemon_sets::{self, OnNodes, POD_KINDS, has_ready_pod};
+use super::failures;
+use super::names::{gateway_of_orphan, workload_name};
 use crate::object::ObjectRef;
 use crate::watch::ClusterState;
 
@@ -91,6 +93,8 @@ impl Reports {
             before.cluster.managed.changes(&self.cluster.managed).flat_map(|change| change.values());
         let managed = managed.map(|it| daemon_sets::of_pod(&self.cluster, it).unwrap_or(it));
         keys.extend(services.map(|it| &it.metadata).chain(managed.map(|it| &it.metadata)).flat_map(owners));
+        let managed = before.cluster.managed.changes(&self.cluster.managed).flat_map(|it| it.values());
+        keys.extend(managed.filter_map(|it| gateway_of_orphan(&self.cluster, &it.metadata)).cloned());
         keys.extend(before.acknowledged.changed_keys(&self.acknowledged).cloned());
         keys.extend(before.workload_errors.changed_keys(&self.workload_errors).map(|(_, key)| key.clone()));
         keys
@@ -111,7 +115,13 @@ impl Reports {
         on_nodes.iter().for_each(|it| it.replace_addresses(&mut addresses, &mut further));
         let errors = self.workload_errors.get(&(GatewaySpec::KIND, key.clone()));
         let (obstacles, obstacle) = address_obstacles(errors, &workload::other_services(&name, gateway));
+        let service =
+            self.cluster.objects.services.get(&name).filter(|it| workload::is_of(&it.metadata, gateway));
+        let is_usual = name.name == workload::name(&key.name, &gateway.spec.gateway_class_name);
         ObservedGateway {
+            workload_name: (!is_usual).then(|| name.name.clone()),
+            pod_failure: pod_owners().find_map(failures::of_pods),
+            load_balancer_failure: service.and_then(|service| failures::of_load_balancer(service)),
             has_workload: pod_owners().any(|it| is_made_by(controller, it)),
             addresses,
             requested: Some(RequestedAddresses { further, obstacles }),
@@ -171,23 +181,6 @@ pub fn listener_sets(
 pub fn last_programmed_generation(conditions: &[Condition]) -> Option<i64> {
     let programmed = conditions.iter().find(|condition| condition.kind == "Programmed")?;
     programmed.observed_generation.filter(|_| programmed.status == ConditionStatus::True)
-}
-
-/// Returns the name that the objects of a Gateway's workload have in common. It is made from the name of the class; while that
-/// class does not exist, the Gateway keeps the workload of its last one, whatever its name.
-pub fn workload_name(cluster: &ClusterState, key: &ObjectKey, gateway: &Gateway) -> ObjectKey {
-    let class = gateway.spec.gateway_class_name.as_str();
-    let name = ObjectKey::new(key.namespace.as_str(), workload::name(&key.name, class));
-    let has_class = cluster.objects.gateway_classes.contains_key(&ObjectKey::new("", class));
-    if has_class || pod_owners(cluster, &name, gateway).next().is_some() {
-        return name;
-    }
-    let mut all = POD_KINDS.into_iter().flat_map(|of| {
-        let all = cluster.managed.range((of, ObjectKey::new(key.namespace.as_str(), ""))..);
-        all.take_while(move |((kind, it), _)| *kind == of && it.namespace == key.namespace)
-    });
-    let last = all.find(|(_, object)| workload::is_of(&object.metadata, gateway));
-    last.map_or(name, |((_, last), _)| last.clone())
 }
 
 /// Returns the Deployment or the DaemonSet of a Gateway; both while one replaces the other.

@@ -1,10 +1,11 @@
 //! Trims objects to what is used of them before they are kept. Anybody who may create objects decides how large they are, and a few
 //! hundred Secrets of a mebibyte would otherwise fill the operator's memory.
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
 use kube::api::DynamicObject;
 use postern_translate::api::{Kind, ListenerSetSpec};
-use postern_translate::workload::CA_KEY;
+use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
+use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION};
 use postern_translate::{
     AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_CERTIFICATE_ENTRY,
 };
@@ -26,6 +27,9 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     if [ListenerSetSpec::KIND, "Ingress"].contains(&target.kind) {
         metadata.managed_fields = written.map(status_writers);
     }
+    // Pods are for Kubernetes to adopt.
+    let is_adopted = target.managed && target.kind != "Pod" || target.kind == "Service";
+    let marks = is_adopted.then(|| marks_of_orphan(metadata)).flatten();
     match (target.managed, target.kind) {
         (true, "Pod") => {
             keep(data, &["status"]);
@@ -66,6 +70,20 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     if let Some(annotations) = &mut metadata.annotations {
         annotations.remove(LAST_APPLIED);
     }
+    if let Some(marks) = marks {
+        (metadata.annotations, metadata.labels) = (marks.annotations, marks.labels);
+    }
+}
+
+/// Returns the labels and the annotation by which a generated object without an owner is adopted.
+fn marks_of_orphan(metadata: &ObjectMeta) -> Option<ObjectMeta> {
+    let controller = orphaned_by(metadata).filter(|controller| controller.len() <= MAX_ANNOTATION)?;
+    let labels = metadata.labels.iter().flatten().filter(|(name, _)| ORPHAN_LABELS.contains(&name.as_str()));
+    Some(ObjectMeta {
+        annotations: Some([(CONTROLLER_ANNOTATION.into(), controller.into())].into()),
+        labels: Some(labels.map(|(name, value)| (name.clone(), value.clone())).collect()),
+        ..ObjectMeta::default()
+    })
 }
 
 /// Returns a user's PodDisruptionBudget with nothing but its selector. A selector of more than a kibibyte is replaced by one that
@@ -140,7 +158,6 @@ mod tests {
 
     use base64::Engine;
     use base64::engine::general_purpose::STANDARD;
-    use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
     use postern_translate::kinds::{AnyObject, KINDS};
     use postern_translate::snapshot::{Infrastructure, Snapshot};
     use postern_translate::translate;

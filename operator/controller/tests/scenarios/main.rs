@@ -9,6 +9,7 @@ mod classes;
 mod contention;
 mod convergence;
 mod election;
+mod generated;
 mod ingresses;
 mod memory;
 mod outages;

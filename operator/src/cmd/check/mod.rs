@@ -6,6 +6,7 @@ mod objects;
 mod platform;
 mod report;
 mod rights;
+mod warnings;
 mod watches;
 
 use self::certificates::Certificates;
@@ -40,6 +41,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let certificates = Certificates::load(connection.as_ref(), &input, shows);
     checks.extend(objects::checks(&input, shows));
+    checks.extend(warnings::check(&input, shows));
     checks.push(certificates.check(&input, stamp::now()));
     output::print(args.output, || &checks, || report::text(&checks))?;
     let has_failed = |check: &Check| check.result == CheckResult::Failed;

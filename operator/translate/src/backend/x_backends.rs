@@ -169,8 +169,13 @@ fn pod_selector(inputs: &Inputs<'_>, object: &XBackend) -> Result<Arc<Service>, 
         return unsupported("`endpointSelector.matchLabels` selects no pods: add a label".into());
     };
     let key = kinds::key(&service.metadata);
+    // The operator adopts a Service of its own that has lost its owner.
+    let is_ours = |present: &Service| {
+        workload::is_of(&present.metadata, object)
+            || workload::orphans::orphaned_by(&present.metadata) == Some(&*inputs.settings.controller_name)
+    };
     match inputs.object::<Service>(&key) {
-        Some(present) if !workload::is_of(&present.metadata, object) => Err(Reason::Invalid.because(format!(
+        Some(present) if !is_ours(present) => Err(Reason::Invalid.because(format!(
             "Service `{key}`, which is to find the pods, exists and does not belong to this XBackend: delete it"
         ))),
         _ => Ok(Arc::new(service)),

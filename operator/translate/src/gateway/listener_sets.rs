@@ -13,6 +13,7 @@ use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::{Changes, Inputs, Memo};
 use crate::notes::Note;
+use crate::parameters::limits;
 use crate::refusal::{Reason, Refusal};
 use crate::stage::{Context, Stage};
 
@@ -84,7 +85,20 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> L
     let parent = ParentKey::listener_set(key.clone());
     result.notes.extend(tls_options::ignored(&parent, &spec.listeners));
     result.listeners = listeners::resolve(inputs, &parent, &gateway, gateway_spec, &spec.listeners);
+    limit(inputs, &gateway, gateway_spec, &mut result.listeners);
     result
+}
+
+/// Refuses the listeners that the class of the Gateway does not allow in ListenerSets. While the parameters of the class cannot be
+/// read, none is refused: the Service of the Gateway stays as it is, and gets no new port.
+fn limit(inputs: &Inputs<'_>, key: &ObjectKey, gateway: &GatewaySpec, listeners: &mut [Arc<OurListener>]) {
+    let class = classes::parameters(inputs, key, gateway).ok().flatten();
+    let Some(allowed) = class.as_ref().and_then(limits::of_listener_sets) else { return };
+    for listener in listeners {
+        if let Some(refusal) = limits::listener_refusal(&allowed, &listener.protocol, listener.offer.port) {
+            *listener = Arc::new(OurListener { refusal: Some(refusal), ..listener.withdrawn() });
+        }
+    }
 }
 
 /// Finds the Gateway that a ListenerSet names. Fails with a remark: no controller writes a status for such a ListenerSet.

@@ -62,6 +62,8 @@ pub(crate) struct OurGateway {
     pub(crate) refusal: Option<Refusal>,
     /// Why a reference outside of its listeners cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
+    /// What is accepted, but may not do what its author expects.
+    pub(crate) warning: Option<String>,
     /// The certificate that it presents to backends.
     pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
     /// Its listeners, in the order of the object, each name once.
@@ -173,7 +175,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let infrastructure = inputs.settings.infrastructure.as_ref().filter(|_| refusal.is_none());
     let workload = infrastructure.map(|given| {
         let class = class.ok().flatten().map(|found| found.spec);
-        let workload = workload::of(inputs.settings, given, object, class, &parameters.spec, &config);
+        let name = inputs.workload_name(key);
+        let workload = workload::of(inputs.settings, given, object, name, class, &parameters.spec, &config);
         workload::patches::apply(workload, parameters.spec.patches.as_ref()).map(Arc::new)
     });
     let (workload, refusal) = match workload.transpose() {
@@ -188,10 +191,13 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     notes.extend(conflict.map(|message| Note { kind: GatewaySpec::KIND, object: key.clone(), message }));
     let (variables, ignored) = parameters::without_cluster::variables(inputs, key, &parameters.spec);
     notes.extend(ignored.into_iter().filter(|_| refusal.is_none()));
+    let mut warnings = parameters.warnings.clone();
+    warnings.extend(workload::private_address_warning(inputs.settings, spec, &parameters.spec));
     Some(OurGateway {
         object: object.clone(),
         refusal,
         unresolved,
+        warning: (!warnings.is_empty()).then(|| warnings.join("; ")),
         client_certificate,
         listeners,
         listener_sets,
@@ -232,7 +238,7 @@ fn parameters(
     let own = reference(gateway)
         .map(|reference| parameters::of_gateway(inputs, &key.namespace, reference))
         .transpose()?;
-    let merged = parameters::merged(class, own)?;
+    let merged = parameters::limits::merged_within_limits(inputs, &key.namespace, gateway, class, own)?;
     let namespaces = merged.spec.daemon_set.as_ref().and_then(|it| it.namespaces.as_ref());
     if namespaces.is_some_and(|all| !all.contains(&key.namespace)) {
         return Err(Reason::InvalidParameters.because(format!(

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_api::kinds::{KindInfo, ObjectSet, Role};
 use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerSetSpec};
 use postern_api::{kinds, types};
-use postern_config::{ObjectKey, RouteKind, RouteName};
+use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 
 use super::dependency::{Subject, Topic};
 use super::parents::Parents;
@@ -14,13 +14,14 @@ use super::quotas::Usage;
 use super::slices::Slices;
 use super::targets::Targets;
 use super::{Dependency, Input, Inputs, Refreshed};
-use crate::snapshot::{Absence, Settings, Snapshot};
+use crate::snapshot::{Absence, Observed, ObservedGateway, Settings, Snapshot};
 
 /// The previous snapshot with its indexes, and the changes that are still to be translated.
 #[derive(Debug, Default)]
 pub(crate) struct Previous {
     settings: Option<(Settings, BTreeMap<&'static str, Absence>)>,
     objects: ObjectSet,
+    observed: SharedMap<ObjectKey, ObservedGateway>,
     pub(super) parents: Parents,
     parsed: Parsed,
     usage: Usage,
@@ -48,7 +49,21 @@ impl Previous {
         changes.note(services.iter().map(Subject::EndpointSlices));
         changes.follow_policies(&mut self.targets, [&previous, &self.objects]);
         self.usage.refresh(&snapshot.settings.quotas, [&previous, &self.objects], &mut changes);
+        self.follow_workload_names(&snapshot.observed, &mut changes);
         changes
+    }
+
+    fn follow_workload_names(&mut self, observed: &Observed, changes: &mut Changes) {
+        let now = match observed {
+            Observed::Known(gateways) => gateways.clone(),
+            Observed::Assumed => SharedMap::default(),
+        };
+        let before = std::mem::replace(&mut self.observed, now);
+        let renamed = before.changes(&self.observed).filter(|change| {
+            let [old, new] = [change.old, change.new].map(|it| it.and_then(|it| it.workload_name.as_ref()));
+            old != new
+        });
+        changes.note(renamed.map(|change| Subject::WorkloadName(change.key)));
     }
 
     /// Keeps changes for the next translation.

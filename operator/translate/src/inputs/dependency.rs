@@ -30,6 +30,8 @@ pub(super) enum Subject<'a> {
     Ingress(&'a ObjectKey),
     /// Which workloads exist.
     Workloads,
+    /// The name of a Gateway's workload.
+    WorkloadName(&'a ObjectKey),
 }
 
 /// The hash of a [`Subject`], which takes a fraction of its memory. Where two have the same, a result is made anew without need.

@@ -40,7 +40,8 @@ use self::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::Refusal;
 use crate::snapshot::{Absence, Observed, Settings, Snapshot};
 
-/// Everything that translation reads. Of what was observed, that is only what decides who is ours: the rest is for statuses.
+/// Everything that translation reads. Of what was observed, that is only what decides who is ours and what workloads are called:
+/// the rest is for statuses.
 pub(crate) struct Inputs<'a> {
     /// Who we are and what we claim. No result outlives a change of it.
     pub(crate) settings: &'a Settings,
@@ -223,6 +224,13 @@ impl<'a> Inputs<'a> {
         let has_workload = self.observes_workload(gateway);
         self.depend(|| Dependency::Workload(Box::new(gateway.clone()), has_workload));
         has_workload
+    }
+
+    /// Returns the name that the workload of a Gateway has from an earlier class.
+    pub(crate) fn workload_name(&self, gateway: &ObjectKey) -> Option<&'a str> {
+        self.read(Subject::WorkloadName(gateway));
+        let Observed::Known(gateways) = self.observed else { return None };
+        gateways.get(gateway)?.workload_name.as_deref()
     }
 
     fn observes_workload(&self, gateway: &ObjectKey) -> bool {

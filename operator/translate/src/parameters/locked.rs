@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{DEPRECATED_LOG_LEVEL, LOG_LEVEL, TELEMETRY};
 
 /// The fields that only the parameters of a class may set, since they reach beyond the namespace of a Gateway.
-const CLASS_ONLY: [&str; 2] = ["daemonSet", "patches"];
+const CLASS_ONLY: [&str; 3] = ["daemonSet", "listenerSets", "patches"];
 
 /// Returns a field of a Gateway's own parameters that only those of a class may set.
 pub(super) fn class_only(gateway: &Value) -> Option<&'static str> {

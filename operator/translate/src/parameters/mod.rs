@@ -1,8 +1,10 @@
 //! `PosternParameters` of GatewayClasses and Gateways: found, validated and merged, the Gateway's over the class's.
 
 mod data_plane;
+pub(crate) mod limits;
 mod locked;
 pub(crate) mod rollout;
+mod service;
 pub(crate) mod variables;
 pub(crate) mod without_cluster;
 
@@ -56,6 +58,8 @@ pub(crate) struct GatewayParameters {
     pub(crate) tracing_namespace: String,
     /// The same for the access log.
     pub(crate) log_namespace: String,
+    /// What is accepted, but may not do what the author of the Gateway or of its class expects.
+    pub(crate) warnings: Vec<String>,
     /// The spec of those of the class.
     class: Value,
 }
@@ -148,7 +152,7 @@ pub(crate) fn merged(
         )));
     }
     let class = class.map(|it| it.spec.clone()).unwrap_or_default();
-    Ok(GatewayParameters { spec: merged, tracing_namespace, log_namespace, class })
+    Ok(GatewayParameters { spec: merged, tracing_namespace, log_namespace, warnings: Vec::new(), class })
 }
 
 /// Returns the log level that a spec sets, in the current spelling or else in the deprecated one.
@@ -217,6 +221,7 @@ fn check(spec: &Value) -> Result<(), String> {
             format!("`spec{path}`: {}", error.into_inner())
         })?;
     spec.data_plane.as_ref().map_or(Ok(()), data_plane::check)?;
+    spec.service.as_ref().map_or(Ok(()), service::check)?;
     let lists = [
         ("service.loadBalancerSourceRanges", spec.service.and_then(|it| it.load_balancer_source_ranges)),
         ("dataPlane.trustedProxies", spec.data_plane.and_then(|it| it.trusted_proxies)),
@@ -227,7 +232,8 @@ fn check(spec: &Value) -> Result<(), String> {
             return Err(format!("`spec.{field}[{index}]`: `{text}` is not a network such as 10.0.0.0/8"));
         }
     }
-    if let Some(field) = spec.locked.iter().find(|field| !has_parameter(field)) {
+    let is_lockable = |field: &str| has_parameter(field) || limits::OF_GATEWAYS.contains(&field);
+    if let Some(field) = spec.locked.iter().find(|field| !is_lockable(field)) {
         return Err(format!("`spec.locked` names `{field}`, which is no field of the spec"));
     }
     if spec.replicas.is_some() && spec.autoscaling.is_some() {

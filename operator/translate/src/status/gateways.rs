@@ -45,7 +45,7 @@ pub(super) fn status(
     let allowed_listeners = ours.object.spec.allowed_listeners.as_ref();
     GatewayStatus {
         listeners: entries.collect(),
-        conditions: conditions(ours, &assignment, not_yet, &states),
+        conditions: conditions(ours, &assignment, not_yet, &states, &observed),
         addresses: assignment.addresses,
         attached_listener_sets: allowed_listeners.map(|_| i32::try_from(accepted_sets).unwrap_or(i32::MAX)),
     }
@@ -84,6 +84,7 @@ fn conditions(
     assignment: &Assignment,
     not_yet: Option<Refusal>,
     states: &[Option<Refusal>],
+    observed: &ObservedGateway,
 ) -> Vec<postern_api::types::Condition> {
     let conditions = Conditions::new(&ours.object.metadata);
     if let Some(pending) = pending(ours) {
@@ -99,6 +100,7 @@ fn conditions(
         [] => (Reason::Accepted, "the Gateway and all of its listeners are valid".into()),
         invalid => (Reason::ListenersNotValid, why(invalid)),
     };
+    let message = with_warning(&message, ours.warning.as_deref());
     let mut conditions = conditions.unless(refusal.as_ref(), ConditionType::Accepted, reason, message);
     if let Some(assigned) = assignment.condition().filter(|_| refusal.is_none()) {
         let (kind, message) = (ConditionType::AddressesAssigned, "the Gateway has all of its addresses");
@@ -114,7 +116,8 @@ fn conditions(
             })
         }),
     };
-    let message = "data planes serve this generation of the Gateway";
+    let warning = observed.pod_failure.as_ref().map(|why| format!("more pods cannot be created: {why}"));
+    let message = with_warning("data planes serve this generation of the Gateway", warning.as_deref());
     let conditions =
         conditions.unless(programmed.as_ref(), ConditionType::Programmed, Reason::Programmed, message);
 
@@ -181,6 +184,16 @@ fn not_yet(
 ) -> Option<Refusal> {
     if let Some(obstacle) = &observed.obstacle {
         return Some(Reason::Invalid.because(obstacle.as_str()));
+    }
+    if let Some(why) = observed.pod_failure.as_ref().filter(|_| observed.acknowledged_generation.is_none()) {
+        return Some(
+            Reason::NoResources.because(format!("the pods of the data plane cannot be created: {why}")),
+        );
+    }
+    if let Some(why) = &observed.load_balancer_failure {
+        return Some(
+            Reason::LoadBalancerFailed.because(format!("the load balancer reports an error: {why}")),
+        );
     }
     let refusal = assignment.not_programmed();
     if refusal.is_some() || !asked {

@@ -6,12 +6,14 @@ use std::net::IpAddr;
 
 use k8s_openapi::api::core::v1::{Service, ServiceSpec};
 use postern_api::kinds::ObjectSet;
-use postern_api::types::{Gateway, GatewayAddress, GatewayStatusAddress};
+use postern_api::types::{
+    Gateway, GatewayAddress, GatewaySpec, GatewayStatusAddress, PosternParametersSpec, ServiceParameters,
+};
 use postern_config::ObjectKey;
 
 use super::addresses::{CLUSTER, HOSTNAME, Wanted};
-use super::{LONGEST, hashed, is_of};
-use crate::snapshot::ServiceType;
+use super::{LONGEST, hashed, is_of, service};
+use crate::snapshot::{ServiceType, Settings};
 
 /// What the Services of a Gateway have to be.
 #[derive(Debug, Eq, PartialEq)]
@@ -28,7 +30,7 @@ impl Services {
     /// Returns the Services for these requests, where the own one has a name, and a type unless the requests exclude it.
     pub(super) fn new(own: &str, kind: ServiceType, requests: &[GatewayAddress]) -> Self {
         let wanted = || requests.iter().map(Wanted::new);
-        let has_default = requests.is_empty() || wanted().any(Wanted::is_default);
+        let has_default = has_default(requests);
         // Whoever asks for addresses of the cluster alone gets no public one, and no port of a node.
         let kind = if has_default { kind } else { ServiceType::ClusterIp };
         let is_balanced = kind == ServiceType::LoadBalancer;
@@ -49,6 +51,48 @@ impl Services {
         }
         services
     }
+
+    /// Reconciles the Services with the external IPs in `parameters`. A Gateway that asks to be private gets none, and a request for
+    /// one of them needs no other Service.
+    pub(super) fn with_external_ips(
+        mut self,
+        requests: &[GatewayAddress],
+        parameters: &mut ServiceParameters,
+    ) -> Self {
+        if !has_default(requests) || self.kind == ServiceType::Headless {
+            parameters.external_ips = None;
+        }
+        for external in parameters.external_ips.iter_mut().flatten() {
+            *external = canonical(external);
+            self.others.retain(|_, address| address.as_ref() != Some(&*external));
+        }
+        self
+    }
+}
+
+/// Returns whether a Gateway gets the addresses that the type of its Service gives.
+fn has_default(requests: &[GatewayAddress]) -> bool {
+    requests.is_empty() || requests.iter().map(Wanted::new).any(Wanted::is_default)
+}
+
+/// Returns a warning for a Gateway that asks for an address of the cluster beside a public one.
+pub(crate) fn private_address_warning(
+    settings: &Settings,
+    gateway: &GatewaySpec,
+    parameters: &PosternParametersSpec,
+) -> Option<String> {
+    let index = gateway.addresses.iter().position(|it| it.routability.as_deref() == Some(CLUSTER))?;
+    let of_service = parameters.service.as_ref();
+    let installed = settings.infrastructure.as_ref().map(|it| it.service_type).unwrap_or_default();
+    let kind = of_service.and_then(|it| it.kind).map_or(installed, service::service_type);
+    let has_external = of_service.and_then(|it| it.external_ips.as_ref()).is_some_and(|all| !all.is_empty());
+    let is_public = has_default(&gateway.addresses) && (kind == ServiceType::LoadBalancer || has_external);
+    is_public.then(|| {
+        format!(
+            "`addresses[{index}]` is reachable only in the cluster, and tools such as external-dns publish it together with \
+             the public address: give them the public one as their target, or use a second Gateway"
+        )
+    })
 }
 
 /// Returns the name of the Service for the request at a place, if it has one. It depends on what is asked for and not on the place.
@@ -97,8 +141,13 @@ pub fn addresses(
     if spec.cluster_ip.as_deref() == Some("None") {
         return (vec![host(format!("{}.{}.svc", own.name, own.namespace))], further);
     }
-    let external = spec.external_ips.iter().flatten().map(GatewayStatusAddress::ip);
-    (cluster_addresses(spec).chain(external).collect(), further)
+    let external = Vec::from_iter(spec.external_ips.iter().flatten().map(GatewayStatusAddress::ip));
+    if external.is_empty() {
+        return (cluster_addresses(spec).collect(), further);
+    }
+    // As behind a load balancer, the cluster IP is listed only on request: DNS records are made of all addresses in the status.
+    further.extend(cluster_addresses(spec));
+    (external, further)
 }
 
 fn cluster_addresses(spec: &ServiceSpec) -> impl Iterator<Item = GatewayStatusAddress> {

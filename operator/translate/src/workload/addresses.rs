@@ -16,6 +16,8 @@ pub(crate) const HOSTNAME: &str = "Hostname";
 pub(crate) const CLUSTER: &str = "Cluster";
 /// The routability that is reserved for conformance tests. It guarantees nothing, so an address of the cluster will do.
 const SENTINEL: &str = "testing.x-k8s.io/sentinel";
+/// The most addresses that the API server accepts in the status of a Gateway.
+const MAX_ADDRESSES: usize = 16;
 
 /// An address that a Gateway asks for.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -90,11 +92,12 @@ struct Missing {
 impl Assignment {
     /// Finds the addresses of a Gateway with these requests.
     pub(crate) fn new(requests: &[GatewayAddress], observed: &ObservedGateway) -> Self {
-        let own = observed.addresses.clone();
-        let (addresses, missing) = match &observed.requested {
+        let own = in_order_of_listing(observed.addresses.clone());
+        let (mut addresses, missing) = match &observed.requested {
             Some(requested) if !requests.is_empty() => assign(requests, own, requested.further.clone()),
             _ => keep(requests, own),
         };
+        addresses.truncate(MAX_ADDRESSES);
         let is_partial = missing.len() < requests.len();
         let missing = missing.into_iter().map(|index| {
             let wanted = Wanted::new(&requests[index]);
@@ -129,6 +132,25 @@ impl Assignment {
             self.missing.iter().map(|Missing { index, why, .. }| format!("`addresses[{index}]`: {why}"));
         Some(Err(reason.because(Vec::from_iter(all).join("; "))))
     }
+}
+
+/// Sorts addresses if the status has no room for all of them, as when a load balancer lists every node. The same ones are then listed
+/// whatever order the load balancer has, and the IP families and hostnames take turns, so that none is left out.
+fn in_order_of_listing(mut addresses: Vec<GatewayStatusAddress>) -> Vec<GatewayStatusAddress> {
+    if addresses.len() <= MAX_ADDRESSES {
+        return addresses;
+    }
+    let ip = |address: &GatewayStatusAddress| address.value.parse::<IpAddr>().ok();
+    addresses.sort_by_cached_key(|address| (ip(address), address.value.clone()));
+    let mut counts = BTreeMap::<_, usize>::new();
+    let with_turn = |address: GatewayStatusAddress| {
+        let count = counts.entry(ip(&address).map(|ip| ip.is_ipv6())).or_default();
+        *count += 1;
+        (*count, address)
+    };
+    let mut turns = Vec::from_iter(addresses.into_iter().map(with_turn));
+    turns.sort_by_key(|(turn, _)| *turn);
+    turns.into_iter().map(|(_, address)| address).collect()
 }
 
 /// Finds an address for each request, and returns them with the places of the requests that have none. `own` are the addresses that

@@ -4,6 +4,7 @@ mod address_services;
 pub(crate) mod addresses;
 mod daemon_set;
 mod network_policy;
+pub mod orphans;
 pub(crate) mod patches;
 mod pod;
 mod pod_selector;
@@ -13,6 +14,7 @@ mod service;
 
 use std::collections::BTreeMap;
 
+pub(crate) use address_services::private_address_warning;
 pub use address_services::{addresses, other_services};
 use k8s_openapi::api::apps::v1::{DaemonSet, Deployment};
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
@@ -101,15 +103,17 @@ impl Workload {
 }
 
 /// The objects that run a Gateway which serves `config`, as `parameters` want them. `class` are those of its class alone.
+/// `kept_name` is the name that the objects have from an earlier class.
 pub(crate) fn of(
     settings: &Settings,
     infrastructure: &Infrastructure,
     gateway: &Gateway,
+    kept_name: Option<&str>,
     class: Option<&Value>,
     parameters: &PosternParametersSpec,
     config: &Config,
 ) -> Workload {
-    let metadata = metadata(settings, gateway);
+    let metadata = metadata(settings, gateway, kept_name);
     let own = |component: &str| {
         let mut metadata = metadata.clone();
         let labels = metadata.labels.get_or_insert_default();
@@ -117,13 +121,14 @@ pub(crate) fn of(
         metadata
     };
     let name = metadata.name.as_deref().unwrap_or_default();
-    let of_service = parameters.service.clone().unwrap_or_default();
+    let mut of_service = parameters.service.clone().unwrap_or_default();
     let on_nodes = parameters.daemon_set.is_some();
     // Host ports take the place of a load balancer.
     let default = if on_nodes { ServiceType::ClusterIp } else { infrastructure.service_type };
     let kind = of_service.kind.map_or(default, service::service_type);
     let requests = daemon_set::requests_to_services(&gateway.spec.addresses, on_nodes, kind);
-    let Services { kind, balanced, others } = Services::new(name, kind, &requests);
+    let Services { kind, balanced, others } =
+        Services::new(name, kind, &requests).with_external_ips(&gateway.spec.addresses, &mut of_service);
     let other = |(other, address): (String, Option<String>)| {
         let metadata = ObjectMeta { name: Some(other.clone()), ..own("address") };
         let (kind, parameters) = (ServiceType::ClusterIp, ServiceParameters::default());
@@ -149,14 +154,15 @@ pub(crate) fn of(
         autoscaler: autoscaling.map(|it| scaling::autoscaler(it, own("scaling"))),
         disruption_budget: disruption.map(|it| scaling::disruption_budget(it, own("disruption"))),
         default_budget: disruption.is_none().then(|| scaling::default_budget(own("disruption"))),
-        network_policy: metrics_from.map(|it| network_policy::network_policy(it, admin_port, own("network"))),
+        network_policy: metrics_from
+            .map(|it| network_policy::network_policy(it, admin_port, config, own("network"))),
         service: service::service(name, kind, balanced.as_deref(), &of_service, config, own("address")),
         other_services: others.into_iter().map(other).collect(),
     };
     if on_nodes { daemon_set::on_nodes(workload, &gateway.spec.addresses, config) } else { workload }
 }
 
-/// The name of all objects that run a Gateway: `<gateway>-<class>`, as far as it is a name that a Service can have.
+/// The name of all objects that run a new Gateway: `<gateway>-<class>`, as far as it is a name that a Service can have.
 pub fn name(gateway: &str, class: &str) -> String {
     let wanted = format!("{gateway}-{class}");
     let mut name = wanted.replace('.', "-");
@@ -172,8 +178,16 @@ const LONGEST: usize = 63;
 /// Returns the hash of what the infrastructure and the parameters of a class say about pods.
 fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     /// Parameters that replace no pod.
-    const OTHERS: [&str; 7] =
-        ["autoscaling", "disruption", "locked", "replicas", "rollout", "service", "telemetry"];
+    const OTHERS: [&str; 7] = [
+        "autoscaling",
+        "disruption",
+        "listenerSets",
+        "locked",
+        "replicas",
+        "rollout",
+        "service",
+        "telemetry",
+    ];
     let Infrastructure { image, image_pull_policy, image_pull_secrets, channel, .. } = infrastructure;
     // The default of the shutdown delay depends on this.
     let is_balanced = match class.and_then(|class| class.pointer("/service/type")?.as_str()) {
@@ -224,15 +238,15 @@ pub(crate) fn short(name: &str, longest: usize) -> String {
 
 /// Labels that choose the pods of a workload. They can never change.
 fn selector(name: &str) -> BTreeMap<String, String> {
-    [("app.kubernetes.io/instance", name), ("app.kubernetes.io/name", "postern-dataplane")]
+    [(orphans::INSTANCE_LABEL, name), ("app.kubernetes.io/name", "postern-dataplane")]
         .map(|(key, value)| (key.into(), value.into()))
         .into()
 }
 
-fn metadata(settings: &Settings, gateway: &Gateway) -> ObjectMeta {
+fn metadata(settings: &Settings, gateway: &Gateway, kept_name: Option<&str>) -> ObjectMeta {
     let of = &gateway.metadata;
     let (gateway_name, class) = (of.name.clone().unwrap_or_default(), &gateway.spec.gateway_class_name);
-    let name = name(&gateway_name, class);
+    let name = kept_name.map_or_else(|| name(&gateway_name, class), Into::into);
     let infrastructure = gateway.spec.infrastructure.clone().unwrap_or_default();
     // Ours win: they are how the objects are found.
     let mut labels = infrastructure.labels;

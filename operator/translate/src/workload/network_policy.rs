@@ -2,21 +2,26 @@
 
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_config::Config;
 use serde_json::{Value, json};
 
-use super::{selector, typed};
+use super::{selector, service, typed};
 
 /// Returns the policy for the pods of the Deployment of the same name. Kubernetes lets nodes reach their pods in any case, and with
 /// that their probes.
-pub(super) fn network_policy(metrics_from: &Value, admin_port: u16, metadata: ObjectMeta) -> NetworkPolicy {
+pub(super) fn network_policy(
+    metrics_from: &Value,
+    admin_port: u16,
+    config: &Config,
+    metadata: ObjectMeta,
+) -> NetworkPolicy {
     let name = metadata.name.as_deref().unwrap_or_default();
-    let range =
-        |protocol: &str, from: u16, to: u16| json!({ "protocol": protocol, "port": from, "endPort": to });
-    // A policy can only permit. The ports of listeners may be any but that one.
-    let below = (admin_port > 1).then(|| range("TCP", 1, admin_port - 1));
-    let above = admin_port.checked_add(1).map(|next| range("TCP", next, u16::MAX));
-    let listeners = Vec::from_iter(below.into_iter().chain(above).chain([range("UDP", 1, u16::MAX)]));
-    let mut ingress = vec![json!({ "ports": listeners })];
+    // Each port is named, because some networks ignore `endPort` and open only the first port of a range.
+    let ports = service::ports(config).into_iter();
+    let ports =
+        Vec::from_iter(ports.map(|it| json!({ "protocol": service::protocol(it), "port": it.number })));
+    // An empty list of ports would permit all of them.
+    let mut ingress = Vec::from_iter((!ports.is_empty()).then(|| json!({ "ports": ports })));
     // An empty list of peers would permit everybody.
     if metrics_from.as_array().is_some_and(|peers| !peers.is_empty()) {
         ingress.push(json!({ "from": metrics_from, "ports": [{ "protocol": "TCP", "port": admin_port }] }));

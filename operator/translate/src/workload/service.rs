@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::types::{ServiceKind, ServiceParameters};
-use postern_config::{Config, Port};
+use postern_api::types::{PortProtocol, ServiceKind, ServiceParameters};
+use postern_config::{Config, Port, Transport};
 use serde_json::{Value, json};
 
 use super::{laid_under, selector, typed};
@@ -21,18 +21,10 @@ pub(super) fn service(
     config: &Config,
     mut metadata: ObjectMeta,
 ) -> Option<Service> {
-    let ports: BTreeSet<Port> = config.listeners.values().map(|listener| listener.port).collect();
+    let ports = Vec::from_iter(ports(config).into_iter().map(|port| entry(port, kind, parameters)));
     if ports.is_empty() {
         return None;
     }
-    let ports: Vec<Value> = ports
-        .into_iter()
-        .map(|Port { number, transport }| {
-            let name = format!("{}-{number}", transport.as_str());
-            let protocol = transport.as_str().to_ascii_uppercase();
-            json!({ "name": name, "port": number, "targetPort": number, "protocol": protocol })
-        })
-        .collect();
     metadata.annotations = Some(laid_under(&parameters.annotations, metadata.annotations.as_ref()));
     let mut spec = json!({
         "type": kind.as_str(),
@@ -45,6 +37,9 @@ pub(super) fn service(
     if let Some(families) = &parameters.ip_families {
         spec["ipFamilies"] = json!(families);
     }
+    if let Some(addresses) = &parameters.external_ips {
+        spec["externalIPs"] = json!(addresses);
+    }
     match kind {
         ServiceType::Headless => spec["clusterIP"] = "None".into(),
         ServiceType::ClusterIp => {
@@ -53,8 +48,11 @@ pub(super) fn service(
             }
         }
         ServiceType::LoadBalancer => {
-            if let Some(address) = address {
+            if let Some(address) = address.filter(|_| parameters.omit_load_balancer_ip != Some(true)) {
                 spec["loadBalancerIP"] = address.into();
+            }
+            if let Some(allocate) = parameters.allocate_load_balancer_node_ports {
+                spec["allocateLoadBalancerNodePorts"] = allocate.into();
             }
             if let Some(class) = &parameters.load_balancer_class {
                 spec["loadBalancerClass"] = class.as_str().into();
@@ -67,6 +65,29 @@ pub(super) fn service(
         ServiceType::NodePort => external(&mut spec, parameters),
     }
     Some(Service { metadata, spec: Some(typed(spec)), status: None })
+}
+
+/// Returns the ports of the listeners that data planes open.
+pub(super) fn ports(config: &Config) -> BTreeSet<Port> {
+    config.listeners.values().map(|listener| listener.port).collect()
+}
+
+/// Returns the protocol of a port, as Kubernetes spells it.
+pub(super) fn protocol(port: Port) -> PortProtocol {
+    if port.transport == Transport::Udp { PortProtocol::Udp } else { PortProtocol::Tcp }
+}
+
+/// Returns the entry of a port in `spec.ports`.
+fn entry(port: Port, kind: ServiceType, parameters: &ServiceParameters) -> Value {
+    let (number, protocol) = (port.number, protocol(port));
+    let name = format!("{}-{number}", port.transport.as_str());
+    let mut entry = json!({ "name": name, "port": number, "targetPort": number, "protocol": protocol });
+    let mut fixed = parameters.node_ports.iter().flatten();
+    let fixed = fixed.find(|it| it.port == i32::from(number) && it.protocol.unwrap_or_default() == protocol);
+    if let (Some(fixed), ServiceType::LoadBalancer | ServiceType::NodePort) = (fixed, kind) {
+        entry["nodePort"] = fixed.node_port.into();
+    }
+    entry
 }
 
 fn external(spec: &mut Value, parameters: &ServiceParameters) {

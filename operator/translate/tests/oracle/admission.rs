@@ -220,3 +220,42 @@ fn admission_policies_let_the_operator_run_nothing_but_data_planes() {
         Some(1)
     );
 }
+
+#[test]
+fn admission_policies_permit_the_adoption_of_our_own_orphans_only() {
+    for (group, plural, object) in &objects() {
+        let is_denied = |before: &Value, after: Option<&Value>| {
+            denials(OPERATOR, (group, plural), Some(before), after) != Some(Vec::new())
+        };
+        let mut orphan = object.clone();
+        orphan["metadata"].as_object_mut().expect("metadata").remove("ownerReferences");
+        assert!(!is_denied(&orphan, Some(object)), "{plural}: {object}");
+        assert!(is_denied(&orphan, Some(&orphan)) && is_denied(&orphan, None), "{plural}: only an adoption");
+        let edits: [fn(&mut Value); 4] = [
+            |it| it["annotations"]["postern.dev/controller"] = "example.com/other".into(),
+            |it| it["labels"]["app.kubernetes.io/managed-by"] = "helm".into(),
+            |it| it["labels"]["gateway.networking.k8s.io/gateway-name"] = "another".into(),
+            |it| {
+                it["ownerReferences"] =
+                    json!([{ "apiVersion": "example.com/v1", "kind": "App", "name": "a" }])
+            },
+        ];
+        for edit in edits {
+            let mut foreign = orphan.clone();
+            edit(&mut foreign["metadata"]);
+            assert!(is_denied(&foreign, Some(object)), "{plural}: {foreign}");
+        }
+    }
+}
+
+#[test]
+fn admission_policies_refuse_external_ips_that_the_chart_does_not_list() {
+    let service = objects().into_iter().find(|(_, plural, _)| *plural == "services").expect("one").2;
+    let mut external = service.clone();
+    external["spec"]["externalIPs"] = json!(["198.51.100.53"]);
+    let denials = |before| denials(OPERATOR, ("", "services"), before, Some(&external)).expect("a policy");
+    for before in [None, Some(&service)] {
+        assert!(denials(before).concat().contains("admissionPolicy.externalIPs"));
+    }
+    assert_eq!(denials(Some(&external)), Vec::<String>::new(), "what somebody else has set may stay");
+}

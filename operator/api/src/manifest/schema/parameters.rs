@@ -5,8 +5,8 @@ use postern_config::ACCESS_LOG_FIELDS;
 
 use super::super::tree::Node;
 use super::pattern::{
-    AMOUNT, DNS_SUBDOMAIN, DURATION, FIELD, HEADER_NAME, LABEL_KEY, LABEL_VALUE, LOGGED_HEADER, NETWORK,
-    PERCENTAGE, ROUTE_NAME, STATUS,
+    AMOUNT, DNS_SUBDOMAIN, DURATION, FIELD, HEADER_NAME, IP_ADDRESS, LABEL_KEY, LABEL_VALUE, LOGGED_HEADER,
+    NETWORK, PERCENTAGE, ROUTE_NAME, STATUS,
 };
 use super::references::{backend, fraction};
 use super::rules::{WithinField, violated, violating_items, violating_keys};
@@ -29,6 +29,7 @@ pub(super) fn spec() -> Schema {
         optional("rollout", rollout()),
         optional("pod", pod()),
         optional("service", service()),
+        optional("listenerSets", listener_sets()),
         optional("dataPlane", data_plane()),
         optional("telemetry", telemetry()),
         optional("locked", list(string().max(64).pattern(&FIELD)).max(32)),
@@ -109,7 +110,19 @@ fn toleration() -> Schema {
     })
 }
 
+fn listener_sets() -> Schema {
+    object([
+        optional("protocols", list(string_enum(&["HTTP", "HTTPS", "TLS", "TCP", "UDP"])).max(5)),
+        optional("ports", list(int32().min(1).max(65_535)).max(256)),
+    ])
+}
+
 fn service() -> Schema {
+    let node_port = object([
+        required("port", int32().min(1).max(65_535)),
+        optional("protocol", string_enum(&["TCP", "UDP"])),
+        required("nodePort", int32().min(1).max(65_535)),
+    ]);
     object([
         optional("type", string_enum(&["LoadBalancer", "ClusterIP", "NodePort", "Headless"])),
         optional("annotations", annotations()),
@@ -118,6 +131,10 @@ fn service() -> Schema {
         optional("loadBalancerSourceRanges", networks()),
         optional("ipFamilyPolicy", string_enum(&["SingleStack", "PreferDualStack", "RequireDualStack"])),
         optional("ipFamilies", list(string_enum(&["IPv4", "IPv6"])).max(2)),
+        optional("nodePorts", list(node_port).max(256)),
+        optional("externalIPs", list(string().max(45).pattern(&IP_ADDRESS)).max(16)),
+        optional("allocateLoadBalancerNodePorts", boolean()),
+        optional("omitLoadBalancerIP", boolean()),
     ])
     .rule("externalTrafficPolicy needs the type LoadBalancer or NodePort", |service| {
         needs(service, "externalTrafficPolicy", &["LoadBalancer", "NodePort"])
@@ -127,6 +144,15 @@ fn service() -> Schema {
     })
     .rule("loadBalancerSourceRanges needs the type LoadBalancer", |service| {
         needs(service, "loadBalancerSourceRanges", &["LoadBalancer"])
+    })
+    .rule("nodePorts needs the type LoadBalancer or NodePort", |service| {
+        needs(service, "nodePorts", &["LoadBalancer", "NodePort"])
+    })
+    .rule("externalIPs cannot be set for the type Headless", |service| {
+        violated(service.has("externalIPs") && service.text("type") == Some("Headless")).within("externalIPs")
+    })
+    .rule("allocateLoadBalancerNodePorts needs the type LoadBalancer", |service| {
+        needs(service, "allocateLoadBalancerNodePorts", &["LoadBalancer"])
     })
 }
 

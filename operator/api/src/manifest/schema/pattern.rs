@@ -78,6 +78,7 @@ patterns! {
     PERCENTAGE = r"^(100|[1-9]?[0-9])%$", "a percentage such as 25%, or a number without quotes";
     /// A field of PosternParameters.
     FIELD = r"^[A-Za-z]+(\.[A-Za-z]+)*$", "a field such as replicas or service.type";
+    IP_ADDRESS = r"^[0-9A-Fa-f:.]+$", "an IP address such as 203.0.113.7";
     NETWORK = r"^[0-9A-Fa-f:.]+/[0-9]{1,3}$", "a network such as 10.0.0.0/8";
     GRPC_SERVICE = r"^(?i)\.?[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)*$", "a gRPC service such as package.Service";
     GRPC_METHOD = r"^[A-Za-z_][A-Za-z_0-9]*$", "a gRPC method";

@@ -3,6 +3,7 @@
 
 mod checks;
 mod data_plane;
+mod listener_sets;
 mod quantity;
 mod rollout;
 mod scaling;
@@ -20,6 +21,7 @@ pub use data_plane::{
 };
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube_derive::CustomResource;
+pub use listener_sets::{ListenerProtocol, ListenerSetParameters};
 pub use quantity::{Quantity, billionths};
 pub use rollout::{RolloutParameters, RolloutStrategy};
 pub use scaling::{AutoscalingParameters, DisruptionParameters};
@@ -27,7 +29,9 @@ pub use schema::{crd, has_field};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-pub use service::{ExternalTrafficPolicy, IpFamily, IpFamilyPolicy, ServiceKind, ServiceParameters};
+pub use service::{
+    ExternalTrafficPolicy, IpFamily, IpFamilyPolicy, NodePort, PortProtocol, ServiceKind, ServiceParameters,
+};
 pub use telemetry::{
     AccessLogFilter, AccessLogFormat, AccessLogParameters, LogLevel, MetricsParameters, OtlpProtocol,
     OtlpProvider, ParentBasedSampling, ParentBasedSamplingMode, RouteSampling, TelemetryParameters,
@@ -104,14 +108,18 @@ pub struct PosternParametersSpec {
     /// default of `dataPlane.shutdownDelaySeconds`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service: Option<ServiceParameters>,
+    /// Limits for the listeners of ListenerSets. Only the parameters of a GatewayClass may have this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listener_sets: Option<ListenerSetParameters>,
     /// The data plane in the pods. A change replaces them one by one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data_plane: Option<DataPlaneParameters>,
     /// What data planes tell about requests and themselves. A change restarts no pod.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub telemetry: Option<TelemetryParameters>,
-    /// Fields that the parameters of single Gateways may not set, such as `replicas` or `service.type`. This counts
-    /// in the parameters of a GatewayClass only.
+    /// Fields that the parameters of single Gateways may not set, such as `replicas` or `service.type`. The entry
+    /// `infrastructure` forbids the labels and annotations in that field of Gateways. This counts in the parameters of
+    /// a GatewayClass only.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 64), regex(pattern = r"^[A-Za-z]+(\.[A-Za-z]+)*$")))]
     pub locked: Vec<String>,

@@ -14,6 +14,9 @@ use super::schema;
     { "rule": "!has(self.externalTrafficPolicy) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort']", "message": "externalTrafficPolicy needs the type LoadBalancer or NodePort" },
     { "rule": "!has(self.loadBalancerClass) || !has(self.type) || self.type == 'LoadBalancer'", "message": "loadBalancerClass needs the type LoadBalancer" },
     { "rule": "!has(self.loadBalancerSourceRanges) || !has(self.type) || self.type == 'LoadBalancer'", "message": "loadBalancerSourceRanges needs the type LoadBalancer" },
+    { "rule": "!has(self.nodePorts) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort']", "message": "nodePorts needs the type LoadBalancer or NodePort" },
+    { "rule": "!has(self.externalIPs) || !has(self.type) || self.type != 'Headless'", "message": "externalIPs cannot be set for the type Headless" },
+    { "rule": "!has(self.allocateLoadBalancerNodePorts) || !has(self.type) || self.type == 'LoadBalancer'", "message": "allocateLoadBalancerNodePorts needs the type LoadBalancer" },
 ]))]
 pub struct ServiceParameters {
     /// The type of the Service.
@@ -49,6 +52,50 @@ pub struct ServiceParameters {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 2))]
     pub ip_families: Option<Vec<IpFamily>>,
+    /// Fixed ports of the nodes for the ports of listeners. Kubernetes chooses those of all other ports. An entry
+    /// for a port without a listener has no effect.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 256))]
+    pub node_ports: Option<Vec<NodePort>>,
+    /// Addresses that the network routes to the nodes, at which the Gateway is reached. Since they can capture the
+    /// traffic of others, only Gateways in the namespace of their GatewayClass's parameters get them.
+    #[serde(default, rename = "externalIPs", skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 16), inner(length(max = 45), regex(pattern = r"^[0-9A-Fa-f:.]+$")))]
+    pub external_ips: Option<Vec<String>>,
+    /// Whether a Service of the type LoadBalancer gets ports of the nodes; true by default. Load balancers that
+    /// send to pods do not need them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allocate_load_balancer_node_ports: Option<bool>,
+    /// Whether the address in `spec.addresses` of the Gateway is left out of `loadBalancerIP`; false by default.
+    /// Set it for load balancers that are asked for addresses by annotations.
+    #[serde(default, rename = "omitLoadBalancerIP", skip_serializing_if = "Option::is_none")]
+    pub omit_load_balancer_ip: Option<bool>,
+}
+
+/// The port of the nodes that leads to a port of listeners.
+#[derive(Clone, Copy, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct NodePort {
+    /// The port of the listeners.
+    #[schemars(range(min = 1, max = 65_535))]
+    pub port: i32,
+    /// The transport protocol of that port.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub protocol: Option<PortProtocol>,
+    /// The port of the nodes. It has to be free, and in the cluster's range, which is 30000 to 32767 by default.
+    #[schemars(range(min = 1, max = 65_535))]
+    pub node_port: i32,
+}
+
+/// The transport protocol of a port; `TCP` by default.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, JsonSchema, Ord, PartialEq, PartialOrd, Serialize)]
+#[serde(rename_all = "UPPERCASE")]
+pub enum PortProtocol {
+    /// For listeners of all protocols but UDP
+    #[default]
+    Tcp,
+    /// For UDP listeners
+    Udp,
 }
 
 /// `PreferDualStack` has both IP families where the cluster has them, `RequireDualStack` fails where it does not.

@@ -84,11 +84,16 @@ pub enum Outcome {
 
 impl StatusChange {
     /// Returns what to write to get from `present` to `desired`: nothing if they agree, or if conditions of ours are about
-    /// a newer generation.
-    pub fn between<S: Merge + Serialize>(present: &S, desired: &S, controller: &str) -> Option<Self> {
+    /// a newer generation. The object is at `generation`, so a status about a higher one was restored from a backup, and is replaced.
+    pub fn between<S: Merge + Serialize>(
+        present: &S,
+        desired: &S,
+        controller: &str,
+        generation: Option<i64>,
+    ) -> Option<Self> {
         let (ours, theirs) =
             (desired.observed_generation(controller), present.observed_generation(controller));
-        if ours.is_some() && theirs > ours {
+        if ours.is_some() && theirs > ours && theirs <= generation {
             return None;
         }
         let merged = desired.merged(present, controller, conditions::now());

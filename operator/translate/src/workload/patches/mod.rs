@@ -30,7 +30,7 @@ pub(crate) fn check(settings: &Settings, class: &PosternParametersSpec) -> Resul
     config.listeners.insert("http".into(), listener.into());
     let without_cluster = Infrastructure::default();
     let infrastructure = settings.infrastructure.as_ref().unwrap_or(&without_cluster);
-    apply(super::of(settings, infrastructure, &gateway, None, class, &config), Some(patches)).map(drop)
+    apply(super::of(settings, infrastructure, &gateway, None, None, class, &config), Some(patches)).map(drop)
 }
 
 /// Returns a workload with the patches applied. Fails with the place in the parameters and what is wrong there, if a patch is

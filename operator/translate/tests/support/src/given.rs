@@ -141,9 +141,8 @@ fn give(snapshot: &mut Snapshot, given: Given) {
             acknowledged_generation: seen.acknowledged_generation,
             acknowledged_listener_sets: seen.acknowledged_listener_sets.into(),
             failed_listeners: seen.failed_listeners,
-            refused_listeners: BTreeMap::new(),
-            refused_routes: BTreeMap::new(),
             obstacle: seen.obstacle,
+            ..ObservedGateway::default()
         };
         (key, observed)
     });

@@ -223,7 +223,7 @@ impl StatusWriter {
             Some(written) => parse(written.status.clone()),
             None => status.cloned().unwrap_or_default(),
         };
-        let change = StatusChange::between(&present, &*wanted, &self.controller)?;
+        let change = StatusChange::between(&present, &*wanted, &self.controller, metadata.generation)?;
         if let Some(until) = self.deferral(&name, &change) {
             self.compare_again(name, until);
             return None;
@@ -235,16 +235,16 @@ impl StatusWriter {
         if change.is_deferrable {
             self.counted_at.insert(name.clone(), Instant::now());
         }
-        let controller = self.controller.clone();
+        let (controller, generation) = (self.controller.clone(), metadata.generation);
         Some(StatusUpdate {
             resource: resource.clone(),
             watched_version: metadata.resource_version.clone(),
             base_version: written.map_or_else(|| metadata.resource_version.clone(), |it| it.version),
-            generation: metadata.generation,
+            generation,
             change,
             is_large,
             rebase: Box::new(move |present| {
-                let change = || StatusChange::between(&parse(present), &*wanted, &controller);
+                let change = || StatusChange::between(&parse(present), &*wanted, &controller, generation);
                 wanted.can_be_rebased().then(change).flatten()
             }),
             regarding: regarding(resource, kind, metadata),

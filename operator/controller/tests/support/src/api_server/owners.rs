@@ -26,6 +26,10 @@ impl FieldOwners {
             remove(object, &before, &managers.values().collect::<Vec<_>>());
         }
         merge(object, applied);
+        // A selector is an atomic mapping, which is replaced as a whole.
+        if let Some(selector) = applied.pointer("/spec/selector") {
+            object["spec"]["selector"] = selector.clone();
+        }
     }
 
     /// Forgets an object that is gone.

@@ -1,0 +1,67 @@
+//! Finds the name of a Gateway's workload. It is made from the class that the Gateway had first and never changes, since another
+//! Service would have another address.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_config::ObjectKey;
+use postern_translate::api::Gateway;
+use postern_translate::workload::orphans::{
+    INSTANCE_LABEL, is_name_for, is_orphan_of, label_of, orphaned_by,
+};
+use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
+
+use crate::watch::ClusterState;
+
+/// The kinds whose objects tell the name. The Service is first, because it has the address.
+const KINDS: [&str; 4] = ["Service", "Deployment", "DaemonSet", "ServiceAccount"];
+
+/// Returns the name that the objects of a Gateway's workload have in common: that of the objects that it has, or else that of the
+/// objects that it can adopt, or else `<gateway>-<class>`.
+pub fn workload_name(cluster: &ClusterState, key: &ObjectKey, gateway: &Gateway) -> ObjectKey {
+    let class = gateway.spec.gateway_class_name.as_str();
+    let usual = ObjectKey::new(key.namespace.as_str(), workload::name(&key.name, class));
+    // What another installation has made for the Gateway is about to be deleted. Without the class, nobody knows which one is in charge.
+    let class = cluster.objects.gateway_classes.get(&ObjectKey::new("", class));
+    let controller = class.map(|class| &class.spec.controller_name);
+    let is_owned = |metadata: &ObjectMeta| {
+        let maker = metadata.annotations.as_ref().and_then(|all| all.get(CONTROLLER_ANNOTATION));
+        workload::is_of(metadata, gateway)
+            && metadata.deletion_timestamp.is_none()
+            && controller.is_none_or(|controller| maker == Some(controller))
+    };
+    let is_adoptable =
+        |metadata: &ObjectMeta| controller.is_some_and(|it| is_orphan_of(metadata, it, &key.name));
+    let found = find(cluster, key, &usual, is_owned).or_else(|| find(cluster, key, &usual, is_adoptable));
+    found.unwrap_or(usual)
+}
+
+fn find(
+    cluster: &ClusterState,
+    gateway: &ObjectKey,
+    usual: &ObjectKey,
+    is_its: impl Fn(&ObjectMeta) -> bool,
+) -> Option<ObjectKey> {
+    KINDS.into_iter().find_map(|kind| {
+        if cluster.managed.get(&(kind, usual.clone())).is_some_and(|it| is_its(&it.metadata)) {
+            return Some(usual.clone());
+        }
+        let all = cluster.managed.range((kind, ObjectKey::new(gateway.namespace.as_str(), ""))..);
+        let mut all = all.take_while(|((of, it), _)| *of == kind && it.namespace == gateway.namespace);
+        // The Services for single addresses have other names than their workload.
+        let found = all.find(|((_, key), object)| {
+            is_its(&object.metadata)
+                && label_of(&object.metadata, INSTANCE_LABEL) == Some(&*key.name)
+                && is_name_for(&gateway.name, &key.name)
+        });
+        found.map(|((_, key), _)| key.clone())
+    })
+}
+
+/// Returns the Gateway that the labels of a generated object without an owner name, if it exists.
+pub fn gateway_of_orphan<'a>(cluster: &'a ClusterState, metadata: &ObjectMeta) -> Option<&'a ObjectKey> {
+    let (controller, namespace) = (orphaned_by(metadata)?, metadata.namespace.as_deref()?);
+    // The label has a hash in place of the end of a long name.
+    let gateways = cluster.objects.gateways.range(ObjectKey::new(namespace, "")..).map(|(key, _)| key);
+    gateways
+        .take_while(|key| key.namespace == namespace)
+        .find(|key| is_orphan_of(metadata, controller, &key.name))
+}
