@@ -21,6 +21,7 @@ mod outages;
 mod parameters;
 mod report;
 mod request;
+mod restore;
 mod rights;
 mod rollout;
 mod script;
@@ -74,6 +75,8 @@ enum Suite {
     Outages(outages::Options),
     /// The effects of PosternParameters on data planes
     Parameters,
+    /// A namespace that is saved in one cluster and restored into another: one half of it
+    Restore(restore::Options),
     /// That the operator uses all of its rights, and gets along with few Secrets
     Rights,
     /// Session persistence, external authorization and external hosts
@@ -117,6 +120,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Observability(options) => observability::run(&cluster, report, &options).await,
         Suite::Outages(options) => outages::run(&cluster, report, &options).await,
         Suite::Parameters => parameters::run(&cluster, report).await,
+        Suite::Restore(options) => restore::run(&cluster, report, &options).await,
         Suite::Rights => rights::run(&cluster, report).await,
         Suite::Sessions(options) => sessions::run(&cluster, report, &options).await,
         Suite::Skew(options) => skew::run(&cluster, report, &options).await,
