@@ -27,8 +27,8 @@ pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_
 pub use self::filters::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub use self::net::own_cgroups;
 pub use self::settings::{
-    AccessLogOutput, Binds, ClientAddress, Dns, ForwardedCertificate, Limits, Options, ProxyProtocolPorts,
-    Settings,
+    AccessLogOutput, Binds, ClientAddress, Dns, ForwardedCertificate, Limits, Location, Options,
+    ProxyProtocolPorts, Settings,
 };
 pub use self::telemetry::log_level::{LogHandle, log_filter};
 pub use self::tls::{check_certificate, install_crypto};

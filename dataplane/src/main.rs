@@ -12,8 +12,8 @@ use postern_common::with_ipv4_fallback;
 use postern_config::Config;
 use postern_dataplane::admin::{self, Readiness};
 use postern_dataplane::{
-    AccessLogOutput, Binds, Channel, Dns, LogHandle, Options, Plane, Settings, Subscriber, install_crypto,
-    log_filter, own_cgroups,
+    AccessLogOutput, Binds, Channel, Dns, Location, LogHandle, Options, Plane, Settings, Subscriber,
+    install_crypto, log_filter, own_cgroups,
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{oneshot, watch};
@@ -189,6 +189,7 @@ fn settings(arguments: &Arguments) -> Settings {
         drain: DRAIN,
         dns: Dns { allow_loopback: false, ..defaults.dns },
         cgroups: own_cgroups(),
+        location: Location::own_pod(),
         ..defaults
     };
     arguments.options.clone().apply(&mut settings);

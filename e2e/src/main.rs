@@ -1,5 +1,6 @@
 //! `postern-e2e`: tests of Postern in a cluster. Run it through `e2e/run`, or with `e2e/cluster exec`.
 
+mod backends;
 mod bench;
 mod bundles;
 mod certificate;
@@ -47,6 +48,8 @@ struct Cli {
 /// One module each.
 #[derive(Subcommand)]
 enum Suite {
+    /// Backends that are reached by zone, at their cluster IPs, and as ServiceImports
+    Backends,
     /// The load tests of gateway-api-bench: all of them with small sizes, or one with the published size
     Bench(bench::Options),
     /// Routes of all five kinds, in the versions that the installed bundle of the Gateway API serves
@@ -106,6 +109,7 @@ async fn main() -> ExitCode {
 async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
     let cluster = Cluster::connect().await?;
     match suite {
+        Suite::Backends => backends::run(&cluster, report).await,
         Suite::Bench(options) => bench::run(&cluster, report, &options).await,
         Suite::Bundles(options) => bundles::run(&cluster, report, &options).await,
         Suite::Channel => channel::run(&cluster, report).await,

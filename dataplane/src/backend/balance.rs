@@ -1,32 +1,23 @@
-//! Load balancing: chooses a backend by weight, and one of its endpoints by load.
+//! Load balancing: chooses one of the endpoints of a backend by load.
 //!
-//! Backends: a low-discrepancy sequence (steps of the golden ratio) over the cumulative weights. The shares
-//! are as exact as those of a random choice, but a backend with a tenth of the weight gets about every tenth
-//! request instead of bursts. Endpoints: power of two choices, the less busy of two random ones. That needs
-//! no lock, avoids slow endpoints, and does not send all workers to the same one. An endpoint that
-//! fails fast is never busy, so its [health](super::health) comes before its load.
+//! It uses the power of two choices: the less busy of two random endpoints. That needs no lock, avoids slow endpoints, and does not
+//! send all workers to the same one. An endpoint that fails fast is never busy, so its [health](super::health) comes before its load.
+//! A backend may have a [preference](super::preference) for some of its endpoints, among which the same choice is made.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
-use postern_config::{BackendKey, ProxyProtocol};
+use postern_config::{BackendKey, Balancing, ProxyProtocol};
 
 use super::health::{self, EjectionPolicy, Health};
 use super::persistence::Persistence;
+use super::preference::{Preference, has_route};
 use super::retry_budget::RetryBudget;
 use crate::net::LogLimit;
 use crate::telemetry::traces::request::Callee;
 use crate::tls::EndpointTls;
-
-/// Weighted items, of which one is chosen at a time.
-#[derive(Debug)]
-pub(crate) struct Weighted<T> {
-    /// Each item with the cumulative weight up to and including its own. Items of weight 0 are left out.
-    entries: Box<[(u64, T)]>,
-    position: AtomicU64,
-}
 
 /// A Service port with its current endpoints.
 #[derive(Debug)]
@@ -36,6 +27,8 @@ pub(crate) struct Backend {
     /// The limit on retries, if there is one. Kept across configuration changes as long as it stays the same.
     pub(crate) retry_budget: Option<Arc<RetryBudget>>,
     endpoints: Box<[Arc<Endpoint>]>,
+    /// Which of the endpoints are chosen first; `None` if all are equal.
+    pub(super) preference: Option<Box<Preference>>,
     /// How to speak TLS with the endpoints; `None` speaks cleartext.
     pub(crate) tls: Option<Arc<EndpointTls>>,
     /// How clients stay on one of the endpoints, unless the backendRef says it.
@@ -67,8 +60,6 @@ pub(crate) struct Endpoint {
 #[derive(Debug)]
 pub(crate) struct InFlight(Arc<Endpoint>);
 
-/// 2^64 divided by the golden ratio.
-const STEP: u64 = 0x9E37_79B9_7F4A_7C15;
 /// How long an endpoint is avoided after a failed connection, as long as there are others.
 const FAILURE_COOLDOWN: Duration = Duration::from_secs(1);
 /// An endpoint that fails more often than the one that it is compared with wins one in this many comparisons at most. Its fair share
@@ -80,37 +71,6 @@ const MAX_REDRAWS: usize = 8;
 /// data is under way, and making the next, takes longer than many requests.
 const CUTOFF_INTERVAL: Duration = Duration::from_millis(250);
 const CUTOFF_BURST: Duration = Duration::from_secs(1);
-
-impl<T> Weighted<T> {
-    pub(crate) fn new(weighted: impl IntoIterator<Item = (u32, T)>) -> Self {
-        let mut sum = 0;
-        let entries = weighted.into_iter().filter(|(weight, _)| *weight > 0).map(|(weight, entry)| {
-            sum += u64::from(weight);
-            (sum, entry)
-        });
-        Self { entries: entries.collect(), position: AtomicU64::new(fastrand::u64(..)) }
-    }
-
-    /// Returns the next choice; `None` if no item has a weight.
-    pub(crate) fn choose(&self) -> Option<&T> {
-        let (sum, last) = match &*self.entries {
-            [] => return None,
-            [(_, only)] => return Some(only),
-            [.., (sum, last)] => (*sum, last),
-        };
-        let position = self.position.fetch_add(STEP, Relaxed);
-        // Scales the position to 0..sum: the high half of the product is below `sum`, and each value is
-        // equally likely.
-        let point = u64::try_from((u128::from(position) * u128::from(sum)) >> 64).unwrap_or(u64::MAX);
-        let index = self.entries.partition_point(|(upto, _)| *upto <= point);
-        Some(self.entries.get(index).map_or(last, |(_, entry)| entry))
-    }
-
-    /// Returns the items that have a weight.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = &T> {
-        self.entries.iter().map(|(_, entry)| entry)
-    }
-}
 
 impl Backend {
     pub(crate) fn new(
@@ -125,6 +85,7 @@ impl Backend {
             name: key.to_string().into(),
             retry_budget,
             endpoints: endpoints.into_iter().collect(),
+            preference: None,
             tls,
             persistence,
             proxy_protocol,
@@ -134,6 +95,25 @@ impl Backend {
         // The endpoints that took the traffic of ejected ones may be gone.
         health::readmit_if_too_few_work(&backend, milliseconds());
         backend
+    }
+
+    /// Makes it prefer the endpoints that `balancing` names for a data plane in this zone.
+    pub(crate) fn balanced(mut self, balancing: Option<&Balancing>, zone: Option<&str>) -> Self {
+        if let Some(balancing) = balancing {
+            self.preference = Some(Box::new(Preference::new(&self.endpoints, balancing, zone, has_route)));
+            health::readmit_if_too_few_work(&self, milliseconds());
+        }
+        self
+    }
+
+    /// Returns whether some of its endpoints may be preferred to others.
+    pub(crate) fn has_preference(&self) -> bool {
+        self.preference.is_some()
+    }
+
+    /// Returns the groups of endpoints whose health is compared. A dual-stack pod is in both, and idle in one of them.
+    pub(super) fn peer_groups(&self) -> [&[Arc<Endpoint>]; 2] {
+        self.preference.as_ref().map_or([&self.endpoints, &[]], |preference| preference.families())
     }
 
     pub(crate) fn endpoints(&self) -> &[Arc<Endpoint>] {
@@ -148,9 +128,7 @@ impl Backend {
 
     /// Returns the endpoint with this address, if it is there.
     pub(crate) fn find(&self, address: SocketAddr) -> Option<&Arc<Endpoint>> {
-        // They are in the order of the configuration, which is ascending.
-        let at = self.endpoints.binary_search_by_key(&address, |endpoint| endpoint.address).ok()?;
-        self.endpoints.get(at)
+        find(&self.endpoints, address)
     }
 
     /// Returns whether there is an endpoint with this address.
@@ -161,7 +139,8 @@ impl Backend {
     /// Counts the endpoint with this address as busy. Returns `None` if it is gone, or known to be down while another one is not.
     pub(crate) fn take(&self, address: SocketAddr) -> Option<InFlight> {
         let endpoint = self.find(address)?;
-        let is_left = endpoint.health.is_down() && self.draw_best(&[]).drawbacks(&[]) == Drawbacks::NONE;
+        let is_left =
+            endpoint.health.is_down() && draw_best(&self.endpoints, &[]).drawbacks(&[]) == Drawbacks::NONE;
         (!is_left).then(|| InFlight::new(Arc::clone(endpoint)))
     }
 
@@ -170,29 +149,46 @@ impl Backend {
     /// `failed` are the endpoints at which the same request has failed, in that order. [`Drawbacks`] says which ones are chosen only
     /// if there is no other.
     pub(crate) fn choose(&self, failed: &[SocketAddr]) -> Option<InFlight> {
-        let chosen = match &*self.endpoints {
-            [] => return None,
-            [only] => only,
-            _ => match self.draw_two() {
-                [a, b] if failed.is_empty() && a.is_flawless() && b.is_flawless() => less_busy(a, b),
-                drawn => self.choose_by_health(drawn, failed, milliseconds),
-            },
+        let chosen = match &self.preference {
+            None => self.choose_among(&self.endpoints, failed),
+            Some(preference) => preference.choose(self, failed),
         };
-        Some(InFlight::new(Arc::clone(chosen)))
+        Some(InFlight::new(Arc::clone(chosen?)))
     }
 
-    /// Draws two different endpoints. There have to be that many.
+    /// Chooses one of these endpoints; `None` if there are none.
     #[inline]
-    pub(super) fn draw_two(&self) -> [&Arc<Endpoint>; 2] {
-        let count = self.endpoints.len();
-        let first = fastrand::usize(..count);
-        [&self.endpoints[first], &self.endpoints[(first + fastrand::usize(1..count)) % count]]
+    pub(super) fn choose_among<'a>(
+        &self,
+        among: &'a [Arc<Endpoint>],
+        failed: &[SocketAddr],
+    ) -> Option<&'a Arc<Endpoint>> {
+        match among {
+            [] => None,
+            [only] => Some(only),
+            _ => Some(self.choose_of_two(among, draw_two(among), failed)),
+        }
+    }
+
+    /// Chooses one of two endpoints that were drawn from `among`, or a better one in their place.
+    #[inline]
+    pub(super) fn choose_of_two<'a>(
+        &self,
+        among: &'a [Arc<Endpoint>],
+        drawn: [&'a Arc<Endpoint>; 2],
+        failed: &[SocketAddr],
+    ) -> &'a Arc<Endpoint> {
+        match drawn {
+            [a, b] if failed.is_empty() && a.is_flawless() && b.is_flawless() => less_busy(a, b),
+            _ => self.choose_by_health(among, drawn, failed, milliseconds),
+        }
     }
 
     /// Chooses one of two endpoints of which at least one has failed, or a better one in their place.
     #[cold]
     pub(super) fn choose_by_health<'a>(
-        &'a self,
+        &self,
+        among: &'a [Arc<Endpoint>],
         drawn: [&'a Arc<Endpoint>; 2],
         failed: &[SocketAddr],
         now: impl Fn() -> u64,
@@ -202,8 +198,8 @@ impl Backend {
         if let Some(on_trial) = ejected.find(|it| it.health.begin_trial(&self.ejection, now())) {
             return on_trial;
         }
-        let [a, b] =
-            drawn.map(|it| if it.drawbacks(failed) == Drawbacks::NONE { it } else { self.draw_best(failed) });
+        let [a, b] = drawn
+            .map(|it| if it.drawbacks(failed) == Drawbacks::NONE { it } else { draw_best(among, failed) });
         let (better, worse) = if a.health.fails_more_than(&b.health) { (b, a) } else { (a, b) };
         match worse.health.fails_more_than(&better.health) {
             false => less_busy(a, b),
@@ -211,17 +207,30 @@ impl Backend {
             true => better,
         }
     }
+}
 
-    /// Draws one of the endpoints with the least drawbacks. There has to be an endpoint.
-    fn draw_best(&self, failed: &[SocketAddr]) -> &Arc<Endpoint> {
-        let draw = || fastrand::usize(..self.endpoints.len());
-        let mut drawn = std::iter::repeat_with(|| &self.endpoints[draw()]).take(MAX_REDRAWS);
-        drawn.find(|it| it.drawbacks(failed) == Drawbacks::NONE).unwrap_or_else(|| {
-            // From a random place on, so that equal endpoints share the traffic.
-            let (before, after) = self.endpoints.split_at(draw());
-            after.iter().chain(before).min_by_key(|it| it.drawbacks(failed)).unwrap_or(&after[0])
-        })
-    }
+/// Returns the endpoint with this address among some that are in the order of the configuration, which is ascending.
+pub(super) fn find(among: &[Arc<Endpoint>], address: SocketAddr) -> Option<&Arc<Endpoint>> {
+    among.get(among.binary_search_by_key(&address, |endpoint| endpoint.address).ok()?)
+}
+
+/// Draws two different endpoints. There have to be that many.
+#[inline]
+pub(super) fn draw_two(among: &[Arc<Endpoint>]) -> [&Arc<Endpoint>; 2] {
+    let count = among.len();
+    let first = fastrand::usize(..count);
+    [&among[first], &among[(first + fastrand::usize(1..count)) % count]]
+}
+
+/// Draws one of the endpoints with the least drawbacks. There has to be an endpoint.
+fn draw_best<'a>(among: &'a [Arc<Endpoint>], failed: &[SocketAddr]) -> &'a Arc<Endpoint> {
+    let draw = || fastrand::usize(..among.len());
+    let mut drawn = std::iter::repeat_with(|| &among[draw()]).take(MAX_REDRAWS);
+    drawn.find(|it| it.drawbacks(failed) == Drawbacks::NONE).unwrap_or_else(|| {
+        // From a random place on, so that equal endpoints share the traffic.
+        let (before, after) = among.split_at(draw());
+        after.iter().chain(before).min_by_key(|it| it.drawbacks(failed)).unwrap_or(&after[0])
+    })
 }
 
 /// Returns the endpoint with fewer exchanges under way, or the first one if they have as many.
@@ -232,16 +241,16 @@ fn less_busy<'a>(a: &'a Arc<Endpoint>, b: &'a Arc<Endpoint>) -> &'a Arc<Endpoint
 
 /// The reasons to avoid an endpoint, the strongest first.
 #[derive(Eq, Ord, PartialEq, PartialOrd)]
-struct Drawbacks {
+pub(super) struct Drawbacks {
     /// Whether it has refused a connection. Even an endpoint that has responded with an error is more likely to serve a retry.
-    is_refusing: bool,
+    pub(super) is_refusing: bool,
     /// The place of its last failure among those of the same request.
     failed_at: Option<usize>,
     is_ejected: bool,
 }
 
 impl Drawbacks {
-    const NONE: Self = Self { is_refusing: false, failed_at: None, is_ejected: false };
+    pub(super) const NONE: Self = Self { is_refusing: false, failed_at: None, is_ejected: false };
 }
 
 impl Endpoint {
@@ -294,7 +303,7 @@ impl Endpoint {
         self.health.is_flawless() && !self.has_just_failed()
     }
 
-    fn drawbacks(&self, failed: &[SocketAddr]) -> Drawbacks {
+    pub(super) fn drawbacks(&self, failed: &[SocketAddr]) -> Drawbacks {
         Drawbacks {
             is_refusing: self.health.is_unreachable() || self.has_just_failed(),
             failed_at: failed.iter().rposition(|address| *address == self.address),
@@ -333,28 +342,6 @@ pub(crate) fn milliseconds() -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn weighted_choice_is_exact_and_evenly_spread() {
-        let weighted = Weighted::new([(90, 'a'), (0, 'z'), (10, 'b')]);
-        let (mut since, mut longest, mut count) = (0, 0, 0);
-        for _ in 0..10_000 {
-            match weighted.choose() {
-                Some('b') => (since, count) = (0, count + 1),
-                Some('a') => (since, longest) = (since + 1, longest.max(since + 1)),
-                other => panic!("{other:?} has no weight"),
-            }
-        }
-        assert!((995..=1005).contains(&count), "{count} of 1000");
-        assert!(longest < 20, "{longest} in a row without");
-    }
-
-    #[test]
-    fn weight_zero_is_never_chosen() {
-        assert!(Weighted::<()>::new([]).choose().is_none());
-        assert!(Weighted::new([(0, ())]).choose().is_none());
-        assert!(Weighted::new([(u32::MAX, 1), (u32::MAX, 2)]).choose().is_some());
-    }
 
     fn backend(count: u8) -> Backend {
         let key = "shop/web:80".parse().expect("a key");

@@ -14,11 +14,15 @@ pub(crate) struct Connects {
 }
 
 /// How many endpoints are tried until one accepts a connection.
-const MAX_CONNECTS: usize = 3;
+pub(super) const MAX_CONNECTS: usize = 3;
 
 impl Connects {
     pub(crate) fn new(backend: &Backend) -> Self {
-        Self { left: backend.endpoints().len().min(MAX_CONNECTS), failed: Vec::new() }
+        let left = match &backend.preference {
+            None => backend.endpoints().len().min(MAX_CONNECTS),
+            Some(preference) => preference.max_connects(),
+        };
+        Self { left, failed: Vec::new() }
     }
 
     /// Begins a retry after `endpoint` has failed. Like the first attempt, it may try several endpoints until one accepts.

@@ -10,13 +10,15 @@ mod keep_alive;
 mod login;
 pub(crate) mod persistence;
 mod pool;
+mod preference;
 mod proxy_protocol;
 mod resend;
 pub(crate) mod resolver;
 mod retry_budget;
 pub(crate) mod upstream;
+mod weighted;
 
-pub(crate) use self::balance::{Backend, BackendIndex, Endpoint, InFlight, Weighted, milliseconds};
+pub(crate) use self::balance::{Backend, BackendIndex, Endpoint, InFlight, milliseconds};
 pub(crate) use self::connection_limit::ConnectionLimit;
 pub(crate) use self::connects::Connects;
 pub(crate) use self::dial::{
@@ -29,3 +31,4 @@ pub(crate) use self::pool::{OwnConnections, clear, close_unused, sweep};
 pub(crate) use self::proxy_protocol::ProxyHeader;
 pub(crate) use self::resend::Resends;
 pub(crate) use self::retry_budget::RetryBudget;
+pub(crate) use self::weighted::Weighted;

@@ -58,7 +58,8 @@ impl Plane {
         settings::raise_file_limit();
         let binds = std::mem::take(&mut settings.binds);
         let shared = Shared::start(settings)?;
-        let compiler = Compiler::new()?;
+        let mut compiler = Compiler::new()?;
+        compiler.location = shared.settings.location.clone();
         let reclaimer = Reclaimer::start()?;
 
         let workers = Workers::start(shared.settings.workers, &shared)?;

@@ -239,6 +239,8 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::Route(..)
         | Resource::Layer4Route(..)
         | Resource::Backend(..)
+        | Resource::Balancing(..)
+        | Resource::Zones(..)
         | Resource::Authority(..)
         | Resource::SessionKey(..)
         | Resource::Tracing(..)

@@ -1,5 +1,6 @@
 //! Settings of a data plane, chosen by the program that embeds it.
 
+mod location;
 mod options;
 mod workers;
 
@@ -17,6 +18,7 @@ use ipnet::IpNet;
 use postern_config::Port;
 use rlimit::Resource;
 
+pub use self::location::Location;
 pub use self::options::Options;
 
 /// Settings of a `Plane`. The defaults suit a developer's machine.
@@ -50,6 +52,8 @@ pub struct Settings {
     pub access_log: AccessLogOutput,
     /// How long connections may take to finish when their port leaves the configuration.
     pub drain: Duration,
+    /// Where the data plane runs, for backends that have endpoints for each zone.
+    pub location: Location,
     /// How external hostnames are resolved.
     pub dns: Dns,
     /// The control groups whose memory limits decide what is refused: `own_cgroups()`, if nothing else is in them.
@@ -245,6 +249,7 @@ impl Default for Settings {
             limits: Limits::default(),
             access_log: AccessLogOutput::default(),
             drain: Duration::from_secs(30),
+            location: Location::default(),
             dns: Dns { server: None, allow_loopback: true },
             cgroups: Vec::new(),
         }

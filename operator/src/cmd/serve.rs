@@ -25,7 +25,7 @@ pub struct Args {
     #[command(flatten)]
     files: Files,
     /// Send requests for a Service to this http:// or h2c:// URL instead of to its EndpointSlices; repeatable. For the pods of an
-    /// XBackend, write XBackend/NAMESPACE/NAME
+    /// XBackend, write XBackend/NAMESPACE/NAME, and for a ServiceImport, ServiceImport/NAMESPACE/NAME
     #[arg(long, value_name = "NAMESPACE/NAME[:PORT]=URL")]
     backend: Vec<BackendOverride>,
     /// Bind a listener's port to this address instead of 127.0.0.1 and port + 8000; port 0 picks a free one. A UDP port is written
@@ -46,6 +46,9 @@ pub struct Args {
     /// connectionsPerClient, drainSeconds, accessLog, and the CPU of pod.resources
     #[arg(long)]
     all_parameters: bool,
+    /// The zone that this machine is in, for Gateways with `backends.zones: FollowHints`; without it, they use all endpoints
+    #[arg(long, value_name = "NAME")]
+    zone: Option<String>,
 }
 
 /// Serves until SIGTERM or SIGINT.
@@ -67,8 +70,12 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
         first = changes.recv() => first.expect("the first load is always sent")?,
         () = stop.recv() => return Ok(Verdict::Success),
     };
-    let gateways =
-        Arc::new(Mutex::new(DataPlanes::new(Addresses::new(args.bind), args.dev, args.access_log)));
+    let gateways = Arc::new(Mutex::new(DataPlanes::new(
+        Addresses::new(args.bind),
+        args.dev,
+        args.access_log,
+        args.zone,
+    )));
     let pages = SharedPages::default();
     let mut reloader = Reloader::new(
         endpoints,

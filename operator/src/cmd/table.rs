@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use crate::describe::{self, Answer, Share};
 use crate::input::origin::Origin;
+use crate::input::slices::ServiceKey;
 use crate::output::columns::Columns;
 use crate::output::failure::{Failure, Verdict};
 use crate::output::{self, Format, TITLE, paint};
@@ -89,7 +90,7 @@ struct ConnectionEntry {
     backends: Vec<Share>,
 }
 
-fn tables(gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ObjectKey>) -> Vec<Table> {
+fn tables(gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ServiceKey>) -> Vec<Table> {
     let routes = RouteTable::build(config, |_, _, _| ());
     let layer4 = Layer4Table::build(config, |_, _| ());
     let listeners =
@@ -109,7 +110,7 @@ fn tables(gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ObjectKey>) -
 fn table(
     gateway: &ObjectKey,
     config: &Config,
-    unknown: &BTreeSet<ObjectKey>,
+    unknown: &BTreeSet<ServiceKey>,
     port: Port,
     listener: &ListenerTable<()>,
 ) -> Table {
@@ -131,7 +132,7 @@ fn table(
 
 fn connection_entry(
     config: &Config,
-    unknown: &BTreeSet<ObjectKey>,
+    unknown: &BTreeSet<ServiceKey>,
     candidate: &Layer4Candidate<()>,
 ) -> Option<ConnectionEntry> {
     Some(ConnectionEntry {
@@ -141,7 +142,7 @@ fn connection_entry(
     })
 }
 
-fn entry(config: &Config, unknown: &BTreeSet<ObjectKey>, candidate: &Candidate<()>) -> Entry {
+fn entry(config: &Config, unknown: &BTreeSet<ServiceKey>, candidate: &Candidate<()>) -> Entry {
     let rule = candidate.rule().rule();
     Entry {
         hostname: describe::hostname(candidate.hostname()),

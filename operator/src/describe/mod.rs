@@ -1,21 +1,26 @@
 //! Describes matches, filters, backends and responses for the commands that explain routing.
 
+mod balancing;
 pub mod certificate;
 pub mod sample;
 
 use std::collections::BTreeSet;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use postern_config::routing::Candidate;
 use postern_config::{
-    Backend, BackendKey, BackendKind, BackendRef, BackendTls, Config, Fault, Filter, HeaderMatch, Hostname,
-    Layer4Route, Listener, ObjectKey, PathMatch, Protocol, ProxyProtocol, Retry, RetryBudget, RouteKind,
+    Backend, BackendKey, BackendKind, BackendRef, BackendTls, Balancing, Config, Fault, Filter, HeaderMatch,
+    Hostname, Layer4Route, Listener, PathMatch, Protocol, ProxyProtocol, Retry, RetryBudget, RouteKind,
     RouteMatch, RouteName, RouteRule, RuleAction, SessionPersistence, Target, Timeouts, ValueMatch,
 };
 use postern_translate::snapshot::CONTROLLER_NAME;
 use postern_translate::workload::pod_selector_name;
 use serde::Serialize;
+
+use self::balancing::Preferred;
+use crate::input::slices::ServiceKey;
 
 /// Returns `shop/app rule 0`, as in the header `x-postern-route`. Routes other than HTTPRoutes have their kind in front.
 pub fn rule(route: &RouteName, index: usize) -> String {
@@ -130,7 +135,7 @@ pub fn timeouts(rule: &RouteRule) -> Vec<String> {
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Share {
-    /// `namespace/name:port`, with the kind in front for an XBackend; absent if the reference is invalid.
+    /// `namespace/name:port`, with the kind in front for an XBackend or a ServiceImport; absent if the reference is invalid.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backend: Option<String>,
     /// The weight as the user wrote it.
@@ -150,6 +155,9 @@ pub struct Share {
     /// Service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoints: Option<Vec<String>>,
+    /// Which addresses are preferred.
+    #[serde(flatten)]
+    pub preferred: Preferred,
     /// How TLS is spoken with it; absent for cleartext.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<BackendTls>,
@@ -236,14 +244,14 @@ impl Answer {
 
 /// Returns the shares of a rule, in the order of the object. `unknown` are the Services without
 /// EndpointSlices in the input.
-pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ObjectKey>) -> Vec<Share> {
+pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ServiceKey>) -> Vec<Share> {
     let RuleAction::Forward { backends, .. } = &rule.action else { return Vec::new() };
     let total: u64 = backends.iter().map(|backend| u64::from(backend.weight)).sum();
     let shares = backends.iter().map(|backend| {
         let mut share = share(config, &backend.target, backend.weight, total, unknown);
         // What is invalid cannot redirect.
         if let (Some(_), Some(redirect)) = (&share.backend, redirect_of(&backend.filters)) {
-            (share.endpoints, share.answer) = (None, Some(redirect));
+            (share.endpoints, share.preferred, share.answer) = (None, Preferred::default(), Some(redirect));
         }
         let filters = backend.filters.iter().map(ToString::to_string).collect();
         let session_persistence = session_persistence(config, backend).map(ToString::to_string);
@@ -253,7 +261,7 @@ pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ObjectKey>) 
 }
 
 /// Returns the shares of a route that forwards connections or datagrams, in the order of the object.
-pub fn layer4_shares(config: &Config, route: &Layer4Route, unknown: &BTreeSet<ObjectKey>) -> Vec<Share> {
+pub fn layer4_shares(config: &Config, route: &Layer4Route, unknown: &BTreeSet<ServiceKey>) -> Vec<Share> {
     let total: u64 = route.backends.iter().map(|backend| u64::from(backend.weight)).sum();
     let shares = route.backends.iter().map(|backend| {
         let share = share(config, &backend.target, backend.weight, total, unknown);
@@ -264,20 +272,23 @@ pub fn layer4_shares(config: &Config, route: &Layer4Route, unknown: &BTreeSet<Ob
 }
 
 /// Returns the share of a target, without what a reference adds to it.
-fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BTreeSet<ObjectKey>) -> Share {
+fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BTreeSet<ServiceKey>) -> Share {
     let resource = match target {
         Target::Backend(key) => config.backends.get(key).map(Arc::as_ref),
         Target::Invalid(_) => None,
     };
+    let balancing = target.backend().and_then(|key| config.balancing.get(key)).map(Arc::as_ref);
+    let preferred =
+        resource.zip(balancing).map(|(it, balancing)| Preferred::new(it, balancing)).unwrap_or_default();
     let fault = resource.and_then(|backend| backend.fault.as_ref());
     let (backend, endpoints, answer) = match (target, fault) {
         (Target::Invalid(fault), _) => (None, None, Some(Answer::fault(500, fault))),
         (Target::Backend(key), Some(fault)) => (Some(key.to_string()), None, Some(Answer::fault(503, fault))),
-        (Target::Backend(key), None) if unknown.contains(&service_of(key)) => {
+        (Target::Backend(key), None) if !preferred.is_cluster_ip && unknown.contains(&service_of(key)) => {
             (Some(key.to_string()), None, None)
         }
         (Target::Backend(key), None) => {
-            let endpoints = resource.map_or(Vec::new(), addresses);
+            let endpoints = resource.map_or(Vec::new(), |backend| addresses(backend, balancing));
             let none =
                 endpoints.is_empty().then(|| Answer::new(503, format!("no endpoint of {key} is ready")));
             (Some(key.to_string()), Some(endpoints), none)
@@ -294,6 +305,7 @@ fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BT
         forwarded: None,
         session_persistence: None,
         endpoints,
+        preferred,
         tls,
         proxy_protocol: resource.and_then(|backend| backend.proxy_protocol),
         retry_budget,
@@ -301,26 +313,30 @@ fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BT
     }
 }
 
-/// Returns the Service whose EndpointSlices have the endpoints of a backend.
-pub fn service_of(BackendKey { kind, object, .. }: &BackendKey) -> ObjectKey {
+/// Returns the Service or ServiceImport whose EndpointSlices have the endpoints of a backend.
+pub fn service_of(BackendKey { kind, object, .. }: &BackendKey) -> ServiceKey {
     match kind {
-        BackendKind::Service => object.clone(),
-        BackendKind::XBackend => pod_selector_name(CONTROLLER_NAME, object),
+        BackendKind::Service | BackendKind::ServiceImport => (*kind, object.clone()),
+        BackendKind::XBackend => (BackendKind::Service, pod_selector_name(CONTROLLER_NAME, object)),
     }
 }
 
 /// Returns the session persistence of a reference, else that of its backend.
-fn session_persistence<'a>(config: &'a Config, reference: &'a BackendRef) -> Option<&'a SessionPersistence> {
+pub fn session_persistence<'a>(
+    config: &'a Config,
+    reference: &'a BackendRef,
+) -> Option<&'a SessionPersistence> {
     let Target::Backend(key) = &reference.target else { return None };
     let of_backend = || config.backends.get(key)?.session_persistence.as_ref();
     reference.session_persistence.as_ref().or_else(of_backend)
 }
 
-/// Returns the addresses of endpoints, or the external hostname that data planes resolve.
-fn addresses(backend: &Backend) -> Vec<String> {
+/// Returns the addresses of the endpoints in the preferred IP family, or the external hostname that data planes resolve.
+fn addresses(backend: &Backend, balancing: Option<&Balancing>) -> Vec<String> {
+    let is_used = |endpoint: &&SocketAddr| balancing.is_none_or(|it| it.is_of_family(endpoint));
     match &backend.external_hostname {
         Some(external) => vec![external.to_string()],
-        None => backend.endpoints.iter().map(ToString::to_string).collect(),
+        None => backend.endpoints.iter().filter(is_used).map(ToString::to_string).collect(),
     }
 }
 

@@ -28,8 +28,8 @@ pub struct Input {
     pub origins: BTreeMap<(&'static str, ObjectKey), Origin>,
     /// The configuration of each Gateway, and the statuses.
     pub translation: Translation,
-    /// Services whose endpoints are unknown, since the input has no EndpointSlice of them.
-    pub unknown_endpoints: BTreeSet<ObjectKey>,
+    /// Services and ServiceImports whose endpoints are unknown, since the input has no EndpointSlice of them.
+    pub unknown_endpoints: BTreeSet<slices::ServiceKey>,
     /// Whether an invalid object was left out.
     pub has_errors: bool,
     /// Whether a file below a folder could not be read, or a kind of a cluster.

@@ -1,42 +1,56 @@
-//! Matches EndpointSlices to Services, and to XBackends by the Services that find their pods.
+//! Matches EndpointSlices to Services and ServiceImports, and to XBackends by the Services that find their pods.
 
 use std::collections::BTreeSet;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::discovery::v1::EndpointSlice;
-use postern_config::ObjectKey;
+use postern_config::{BackendKind, ObjectKey};
+use postern_translate::api::SLICE_LABELS;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::CONTROLLER_NAME;
 use postern_translate::workload::pod_selector_name;
 
-/// The label with which an EndpointSlice names its Service.
-pub const SERVICE_NAME: &str = "kubernetes.io/service-name";
+/// A Service or a ServiceImport, by kind and name.
+pub type ServiceKey = (BackendKind, ObjectKey);
 
-/// Returns the Services that have ports but no EndpointSlice. A Service whose endpoints are all unready is
-/// not among them: its 503 is the right answer.
-pub fn services_without_slices(objects: &ObjectSet) -> Vec<ObjectKey> {
+/// Returns the label with which an EndpointSlice names a ServiceImport, or else a Service.
+pub fn label(kind: BackendKind) -> &'static str {
+    let [(_, of_service), (import, of_import)] = SLICE_LABELS;
+    if kind == import { of_import } else { of_service }
+}
+
+/// Returns the Services and ServiceImports that have ports but no EndpointSlice. One whose endpoints are all unready is not among
+/// them: its 503 is the right answer.
+pub fn services_without_slices(objects: &ObjectSet) -> Vec<ServiceKey> {
     let has_ports =
         |service: &Service| service.spec.iter().any(|spec| spec.ports.iter().flatten().next().is_some());
-    let sliced = BTreeSet::from_iter(objects.endpoint_slices.values().filter_map(|slice| service_of(slice)));
-    let lacks = |key: &ObjectKey| !sliced.contains(&(key.namespace.as_str(), key.name.as_str()));
-    let lacking = objects.services.iter().filter(|(key, service)| has_ports(service) && lacks(key));
-    lacking.map(|(key, _)| key.clone()).collect()
+    let services = objects.services.iter().filter(|(_, service)| has_ports(service));
+    let imports = objects.service_imports.iter().filter(|(_, import)| !import.spec.ports.is_empty());
+    let services = services.map(|(key, _)| (BackendKind::Service, key));
+    let all = services.chain(imports.map(|(key, _)| (BackendKind::ServiceImport, key)));
+    let sliced = BTreeSet::from_iter(objects.endpoint_slices.values().flat_map(|slice| services_of(slice)));
+    let lacking = all.filter(|(kind, key)| !sliced.contains(&(*kind, &*key.namespace, &*key.name)));
+    lacking.map(|(kind, key)| (kind, key.clone())).collect()
 }
 
 /// Returns the XBackends that select pods without any EndpointSlice.
 pub fn x_backends_without_slices(objects: &ObjectSet) -> Vec<ObjectKey> {
     let lacking = services_without_slices(objects);
-    let x_backends = objects.x_backends.keys();
-    x_backends.filter(|key| lacking.contains(&pod_selector_name(CONTROLLER_NAME, key))).cloned().collect()
+    let lacks =
+        |key: &&ObjectKey| lacking.contains(&(BackendKind::Service, pod_selector_name(CONTROLLER_NAME, key)));
+    objects.x_backends.keys().filter(lacks).cloned().collect()
 }
 
-/// Returns the namespace and name of the Service that a slice belongs to.
-fn service_of(slice: &EndpointSlice) -> Option<(&str, &str)> {
-    let name = slice.metadata.labels.as_ref()?.get(SERVICE_NAME)?;
-    Some((slice.metadata.namespace.as_deref().unwrap_or_default(), name))
+/// Returns the kind, namespace and name of the Service and of the ServiceImport that a slice belongs to.
+fn services_of(slice: &EndpointSlice) -> impl Iterator<Item = (BackendKind, &str, &str)> {
+    let namespace = slice.metadata.namespace.as_deref().unwrap_or_default();
+    let labels = slice.metadata.labels.as_ref();
+    SLICE_LABELS
+        .into_iter()
+        .filter_map(move |(kind, label)| Some((kind, namespace, labels?.get(label)?.as_str())))
 }
 
-/// Returns whether the slice belongs to the Service.
-pub fn is_slice_of(slice: &EndpointSlice, service: &ObjectKey) -> bool {
-    service_of(slice) == Some((&service.namespace, &service.name))
+/// Returns whether the slice belongs to the Service or ServiceImport.
+pub fn is_slice_of(slice: &EndpointSlice, kind: BackendKind, service: &ObjectKey) -> bool {
+    services_of(slice).any(|found| found == (kind, &*service.namespace, &*service.name))
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_config::{ObjectKey, SharedMap};
-use postern_dataplane::{AccessLogOutput, Applied, Binds, Options, Plane, Settings};
+use postern_dataplane::{AccessLogOutput, Applied, Binds, Location, Options, Plane, Settings};
 use postern_translate::{Plan, Variables};
 use tokio::task::JoinSet;
 
@@ -24,6 +24,7 @@ pub struct DataPlanes {
     addresses: Addresses,
     route_header: bool,
     access_log: bool,
+    location: Location,
 }
 
 /// A data plane, with what it was started with.
@@ -42,9 +43,17 @@ pub struct AppliedPlans {
 }
 
 impl DataPlanes {
-    /// Creates an empty set.
-    pub fn new(addresses: Addresses, route_header: bool, access_log: bool) -> Self {
-        Self { planes: BTreeMap::new(), draining: JoinSet::new(), addresses, route_header, access_log }
+    /// Creates an empty set, whose data planes will be in this zone.
+    pub fn new(addresses: Addresses, route_header: bool, access_log: bool, zone: Option<String>) -> Self {
+        let location = zone.map_or(Location::Unknown, Location::Zone);
+        Self {
+            planes: BTreeMap::new(),
+            draining: JoinSet::new(),
+            addresses,
+            route_header,
+            access_log,
+            location,
+        }
     }
 
     /// Applies the plans. Data planes that are replaced, or whose Gateway is gone, are drained in the background.
@@ -100,6 +109,7 @@ impl DataPlanes {
     fn start(&self, variables: &Variables) -> io::Result<Running> {
         let mut settings = Settings {
             route_header: self.route_header,
+            location: self.location.clone(),
             access_log: if self.access_log { AccessLogOutput::Stdout } else { AccessLogOutput::Off },
             ..Settings::default()
         };

@@ -1,26 +1,29 @@
-//! Overrides the endpoints of Services and XBackends, for `--backend` and the echo backends of `--dev`.
+//! Overrides the endpoints of Services, ServiceImports and XBackends, for `--backend` and the echo backends of `--dev`.
 
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::str::FromStr;
 use std::sync::Arc;
 
-use k8s_openapi::api::core::v1::{Service, ServicePort};
+use k8s_openapi::api::core::v1::ServicePort;
 use k8s_openapi::api::discovery::v1::{Endpoint, EndpointConditions, EndpointPort, EndpointSlice};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::ObjectKey;
+use postern_config::{BackendKind, ObjectKey};
 use postern_translate::api::{PolicyTargetReference, XBackendProtocol};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::CONTROLLER_NAME;
 use postern_translate::workload::pod_selector_name;
 
 use crate::input::authority;
-use crate::input::slices::{self, SERVICE_NAME};
+use crate::input::slices;
 
 /// A `--backend NAMESPACE/NAME[:PORT]=URL` argument: send requests for a Service there instead of to its
-/// EndpointSlices. `XBackend/NAMESPACE/NAME` stands for the Service that finds the pods of an XBackend.
+/// EndpointSlices. `XBackend/NAMESPACE/NAME` stands for the Service that finds the pods of an XBackend, and
+/// `ServiceImport/NAMESPACE/NAME` names a ServiceImport.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct BackendOverride {
+    /// `Service` or `ServiceImport`.
+    kind: BackendKind,
     /// The Service.
     pub service: ObjectKey,
     /// One port of the Service; all when `None`.
@@ -33,6 +36,8 @@ pub struct BackendOverride {
 /// A Service and the addresses that replace its endpoints.
 #[derive(Clone, Debug)]
 pub struct ServiceEndpoints {
+    /// `Service` or `ServiceImport`.
+    pub kind: BackendKind,
     /// The Service.
     pub service: ObjectKey,
     /// One port of the Service; all when `None`.
@@ -55,9 +60,11 @@ impl FromStr for BackendOverride {
             }
             None => (service, None),
         };
-        let service = match service.strip_prefix("XBackend/") {
-            Some(name) => pod_selector_name(CONTROLLER_NAME, &name.parse().map_err(|_| form)?),
-            None => service.parse().map_err(|_| form)?,
+        let (kind, name) = BackendKind::split(service);
+        let name: ObjectKey = name.parse().map_err(|_| form)?;
+        let (kind, service) = match kind {
+            BackendKind::XBackend => (BackendKind::Service, pod_selector_name(CONTROLLER_NAME, &name)),
+            BackendKind::Service | BackendKind::ServiceImport => (kind, name),
         };
         let (scheme, rest) = url.split_once("://").ok_or("the URL must start with http:// or h2c://")?;
         let h2c = match scheme {
@@ -74,7 +81,7 @@ impl FromStr for BackendOverride {
             ));
         }
         let (host, host_port) = authority::parse(authority)?;
-        Ok(Self { service, port, h2c, host: host.into(), host_port: host_port.unwrap_or(80) })
+        Ok(Self { kind, service, port, h2c, host: host.into(), host_port: host_port.unwrap_or(80) })
     }
 }
 
@@ -84,8 +91,8 @@ impl BackendOverride {
         let host = self.host.trim_matches(['[', ']']);
         let found = (host, self.host_port).to_socket_addrs();
         let addresses: Vec<_> = found.map_err(|error| format!("cannot resolve `{host}`: {error}"))?.collect();
-        let Self { service, port, h2c, .. } = self.clone();
-        Ok(ServiceEndpoints { service, port, h2c, addresses })
+        let Self { kind, service, port, h2c, .. } = self.clone();
+        Ok(ServiceEndpoints { kind, service, port, h2c, addresses })
     }
 }
 
@@ -93,13 +100,12 @@ impl ServiceEndpoints {
     /// Replaces the endpoints of the Service in `objects`. Returns `false` if there is no such Service or
     /// port: neither is created, so that routes to them fail as they would in a cluster.
     pub fn apply_to(&self, objects: &mut ObjectSet) -> bool {
-        let Some(service) = objects.services.get_mut(&self.service) else { return false };
-        let ports = Vec::from_iter(self.ports(service).cloned());
+        let Some(all) = self.ports(objects) else { return false };
+        let ports = Vec::from_iter(all.iter().filter(|port| self.replaces(port)).cloned());
         if ports.is_empty() {
             return false;
         }
-        let spec = Arc::make_mut(service).spec.get_or_insert_default();
-        for port in spec.ports.iter_mut().flatten().filter(|port| self.replaces(port)) {
+        for port in all.iter_mut().filter(|port| self.replaces(port)) {
             match port.app_protocol.as_deref() {
                 _ if self.h2c => port.app_protocol = Some("kubernetes.io/h2c".into()),
                 Some("kubernetes.io/wss") => port.app_protocol = Some("kubernetes.io/ws".into()),
@@ -107,11 +113,15 @@ impl ServiceEndpoints {
                 _ => {}
             }
         }
-        let others = spec.ports.iter().flatten().filter(|port| !self.replaces(port));
+        let others = all.iter().filter(|port| !self.replaces(port));
         let others: Vec<String> = others.map(|port| port.name.clone().unwrap_or_default()).collect();
         self.remove_tls(objects, &others);
-        for (key, _) in
-            objects.endpoint_slices.clone().iter().filter(|(_, it)| slices::is_slice_of(it, &self.service))
+        self.remove_cluster_ips(objects);
+        for (key, _) in objects
+            .endpoint_slices
+            .clone()
+            .iter()
+            .filter(|(_, it)| slices::is_slice_of(it, self.kind, &self.service))
         {
             let slice = &mut objects.endpoint_slices[key];
             let is_replaced = |port: &EndpointPort| ports.iter().any(|p| same_name(&p.name, &port.name));
@@ -134,8 +144,8 @@ impl ServiceEndpoints {
             spec.protocol = if self.h2c { Some(XBackendProtocol::H2c) } else { spec.protocol.take() };
         }
         let ObjectKey { namespace, name } = &self.service;
-        let remaining = |target: &PolicyTargetReference| match (target.service(), target.section()) {
-            (Some(service), section) if service == name => {
+        let remaining = |target: &PolicyTargetReference| match target.section() {
+            section if target.service() == Some((self.kind.as_str(), name)) => {
                 let kept = others.iter().filter(|port| section.is_none_or(|section| section == *port));
                 let of_port = |port: &String| PolicyTargetReference {
                     section_name: Some(port.clone()),
@@ -151,9 +161,27 @@ impl ServiceEndpoints {
         }
     }
 
-    fn ports<'a>(&self, service: &'a Service) -> impl Iterator<Item = &'a ServicePort> {
-        let ports = service.spec.iter().flat_map(|spec| spec.ports.iter().flatten());
-        ports.filter(|port| self.replaces(port))
+    /// Removes the cluster IPs of the Service, so that a Gateway with `backends.sendTo: ClusterIP` sends to the addresses, too.
+    fn remove_cluster_ips(&self, objects: &mut ObjectSet) {
+        if self.kind == BackendKind::ServiceImport {
+            objects
+                .service_imports
+                .get_mut(&self.service)
+                .into_iter()
+                .for_each(|it| Arc::make_mut(it).spec.ips.clear());
+        } else if let Some(spec) =
+            objects.services.get_mut(&self.service).and_then(|it| Arc::make_mut(it).spec.as_mut())
+        {
+            (spec.cluster_ip, spec.cluster_ips) = (None, None);
+        }
+    }
+
+    /// Returns all ports of the Service; `None` if it does not exist.
+    fn ports<'a>(&self, objects: &'a mut ObjectSet) -> Option<&'a mut Vec<ServicePort>> {
+        if self.kind == BackendKind::ServiceImport {
+            return Some(&mut Arc::make_mut(objects.service_imports.get_mut(&self.service)?).spec.ports);
+        }
+        Arc::make_mut(objects.services.get_mut(&self.service)?).spec.as_mut()?.ports.as_mut()
     }
 
     fn replaces(&self, port: &ServicePort) -> bool {
@@ -163,8 +191,9 @@ impl ServiceEndpoints {
     fn slice(&self, index: usize, address: SocketAddr, ports: &[ServicePort]) -> (ObjectKey, EndpointSlice) {
         // The name of a Service has no dots, so no slice in the files has this name.
         let suffix = self.port.map(|port| format!(".{port}")).unwrap_or_default();
-        let key =
-            ObjectKey::new(&self.service.namespace, format!("{}.postern{suffix}.{index}", self.service.name));
+        let import = if self.kind == BackendKind::ServiceImport { ".import" } else { "" };
+        let name = format!("{}{import}.postern{suffix}.{index}", self.service.name);
+        let key = ObjectKey::new(&self.service.namespace, name);
         let port = |service: &ServicePort| EndpointPort {
             name: service.name.clone(),
             port: Some(address.port().into()),
@@ -180,7 +209,7 @@ impl ServiceEndpoints {
             metadata: ObjectMeta {
                 namespace: Some(key.namespace.clone()),
                 name: Some(key.name.clone()),
-                labels: Some(BTreeMap::from([(SERVICE_NAME.into(), self.service.name.clone())])),
+                labels: Some(BTreeMap::from([(slices::label(self.kind).into(), self.service.name.clone())])),
                 ..ObjectMeta::default()
             },
             ports: Some(ports.iter().map(port).collect()),

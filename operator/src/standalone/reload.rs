@@ -123,10 +123,10 @@ impl Reloader {
         for endpoints in &self.endpoints {
             if !endpoints.apply_to(objects) {
                 let port = endpoints.port.map(|port| format!(":{port}")).unwrap_or_default();
-                let service = &endpoints.service;
-                let why = match objects.invalid.get(&("Service", service.clone())) {
-                    Some(invalid) => format!("the Service is invalid: {invalid}"),
-                    None => "no such Service or port in the files".into(),
+                let (kind, service) = (endpoints.kind, &endpoints.service);
+                let why = match objects.invalid.get(&(kind.as_str(), service.clone())) {
+                    Some(invalid) => format!("the {kind} is invalid: {invalid}"),
+                    None => format!("no such {kind} or port in the files"),
                 };
                 lines.push(output::as_warning(format!("--backend {service}{port}: {why}")));
             }
@@ -140,14 +140,14 @@ impl Reloader {
             }));
             return lines;
         };
-        for service in slices::services_without_slices(objects) {
+        for (kind, service) in slices::services_without_slices(objects) {
             match dev.echo(&service).await {
                 Ok(address) => {
                     let addresses = vec![address];
-                    ServiceEndpoints { service, port: None, h2c: false, addresses }.apply_to(objects);
+                    ServiceEndpoints { kind, service, port: None, h2c: false, addresses }.apply_to(objects);
                 }
                 Err(error) => {
-                    lines.push(output::as_warning(format!("no echo backend for Service {service}: {error}")));
+                    lines.push(output::as_warning(format!("no echo backend for {kind} {service}: {error}")));
                 }
             }
         }

@@ -1,5 +1,6 @@
 //! The `postern` program as users run it.
 
+mod backends;
 mod changes;
 mod cluster;
 mod echo;

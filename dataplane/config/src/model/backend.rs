@@ -1,4 +1,4 @@
-//! Backends: ports of Services and XBackends, and their endpoints.
+//! Backends: ports of Services, ServiceImports and XBackends, and their endpoints.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -29,6 +29,8 @@ pub enum BackendKind {
     Service,
     /// `XBackend` (GEP-4894)
     XBackend,
+    /// `ServiceImport` (GEP-1748)
+    ServiceImport,
 }
 
 /// The endpoints of a backend. Without any, requests to it are answered 503.
@@ -98,8 +100,28 @@ pub enum AppProtocol {
     H2c,
 }
 
-/// Stands before the names of XBackends.
-const X_BACKEND: &str = "XBackend/";
+impl BackendKind {
+    /// Returns the name, as in `kind:`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Service => "Service",
+            Self::XBackend => "XBackend",
+            Self::ServiceImport => "ServiceImport",
+        }
+    }
+
+    /// Splits `KIND/REST` into the kind and the rest. A text without a kind is that of a Service: no namespace has capital letters.
+    pub fn split(text: &str) -> (Self, &str) {
+        let after = |kind: Self| Some((kind, text.strip_prefix(kind.as_str())?.strip_prefix('/')?));
+        [Self::XBackend, Self::ServiceImport].into_iter().find_map(after).unwrap_or((Self::Service, text))
+    }
+}
+
+impl fmt::Display for BackendKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
 
 impl BackendKey {
     /// The key of a Service port.
@@ -109,12 +131,8 @@ impl BackendKey {
 
     /// Returns the host by which requests of the gateway's own ask for it, with its port.
     pub fn authority(&self) -> String {
-        format!("{}.{}.svc:{}", self.object.name, self.object.namespace, self.port)
-    }
-
-    /// Returns the Service, if it is one.
-    pub fn service(&self) -> Option<&ObjectKey> {
-        (self.kind == BackendKind::Service).then_some(&self.object)
+        let domain = if self.kind == BackendKind::ServiceImport { "svc.clusterset.local" } else { "svc" };
+        format!("{}.{}.{domain}:{}", self.object.name, self.object.namespace, self.port)
     }
 }
 
@@ -137,7 +155,7 @@ impl fmt::Display for BackendKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.kind {
             BackendKind::Service => write!(f, "{}:{}", self.object, self.port),
-            BackendKind::XBackend => write!(f, "{X_BACKEND}{}:{}", self.object, self.port),
+            kind => write!(f, "{kind}/{}:{}", self.object, self.port),
         }
     }
 }
@@ -148,11 +166,7 @@ impl FromStr for BackendKey {
     fn from_str(text: &str) -> Result<Self, InvalidName> {
         let wrong = || InvalidName::new(text, "NAMESPACE/NAME:PORT");
         let (object, port) = text.rsplit_once(':').ok_or_else(wrong)?;
-        // No namespace has capital letters.
-        let (kind, object) = match object.strip_prefix(X_BACKEND) {
-            Some(object) => (BackendKind::XBackend, object),
-            None => (BackendKind::Service, object),
-        };
+        let (kind, object) = BackendKind::split(object);
         Ok(Self { kind, object: object.parse()?, port: port.parse().map_err(|_| wrong())? })
     }
 }

@@ -1,6 +1,7 @@
 //! The configuration of one Gateway as plain data, with one file for each kind of thing in it.
 
 mod backend;
+mod balancing;
 mod certificate;
 mod external_auth;
 mod filter;
@@ -24,6 +25,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::tracing::{AttributeSource, TraceFormat, Tracing, TracingName};
 pub use backend::{AppProtocol, Backend, BackendKey, BackendKind, Endpoint, ExternalHostname, ProxyProtocol};
+pub use balancing::{Balancing, IpFamily, PodZones};
 pub use certificate::{Certificate, CertificateKey, PrivateKey};
 pub use external_auth::{AuthService, ExternalAuth, GrpcAuthService, HttpAuthService};
 pub use filter::*;
@@ -59,8 +61,14 @@ pub struct Config {
     /// The routes that forward connections as they are.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub layer4_routes: SharedMap<RouteName, Arc<Layer4Route>>,
-    /// The backends: one for each port of a Service or an XBackend that a rule refers to.
+    /// The backends: one for each port of a Service, a ServiceImport or an XBackend that a rule refers to.
     pub backends: SharedMap<BackendKey, Arc<Backend>>,
+    /// Which endpoints to prefer, for the backends whose endpoints are not all equal.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub balancing: SharedMap<BackendKey, Arc<Balancing>>,
+    /// The zones that the data planes are in. There is one entry at most.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub zones: SharedMap<String, Arc<PodZones>>,
     /// The certificates that the listeners refer to, with their private keys.
     pub certificates: SharedMap<CertificateKey, Arc<Certificate>>,
     /// The authorities that listeners and backends refer to.

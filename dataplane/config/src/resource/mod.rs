@@ -14,9 +14,9 @@ use serde::{Deserialize, Serialize};
 pub use self::refusal::Refusal;
 pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 use crate::{
-    AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, Certificate, CertificateKey, Config,
-    Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, Route, RouteName, SessionKey,
-    SessionKeyName, SharedMap, Tracing, TracingName, with_secrets_exposed,
+    AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, Balancing, Certificate, CertificateKey,
+    Config, Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, PodZones, Route, RouteName,
+    SessionKey, SessionKeyName, SharedMap, Tracing, TracingName, with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -151,6 +151,8 @@ resources! {
     "log-level" => LogLevel(String, LogLevel) in log_level,
     "access-log" => AccessLog(String, AccessLogSettings) in access_log,
     "metrics" => Metrics(String, MetricsSettings) in metrics,
+    "balancing" => Balancing(BackendKey, Balancing) in balancing,
+    "zones" => Zones(String, PodZones) in zones,
 }
 
 impl Delta {

@@ -58,6 +58,11 @@ impl Refusal {
             ResourceKey::Authority(key) => {
                 (describe(error), Some(Resource::Authority(key.clone(), Arc::default())))
             }
+            // All endpoints serve then. The previous preferences may name too few of those that there are now.
+            ResourceKey::Balancing(key) => {
+                (describe(error), Some(Resource::Balancing(key.clone(), Arc::default())))
+            }
+            ResourceKey::Zones(key) => (describe(error), Some(Resource::Zones(key.clone(), Arc::default()))),
             // No request depends on them.
             ResourceKey::Tracing(_) | ResourceKey::AccessLog(_) => {
                 // Other messages may quote a header for the collector.
@@ -104,6 +109,8 @@ impl Resource {
                 Self::Certificate(key.clone(), certificate.into())
             }
             Self::Authority(key, _) => Self::Authority(key.clone(), Arc::default()),
+            Self::Balancing(key, _) => Self::Balancing(key.clone(), Arc::default()),
+            Self::Zones(key, _) => Self::Zones(key.clone(), Arc::default()),
             // They claim nothing, and are never large.
             Self::SessionKey(..)
             | Self::Tracing(..)

@@ -116,6 +116,11 @@ impl Health {
         self.is_unreachable.load(Relaxed)
     }
 
+    /// Returns whether the endpoint is in service and serves most of its requests.
+    pub(super) fn is_working(&self) -> bool {
+        !self.is_ejected() && self.short_rate.load(Relaxed) < ALWAYS / 2
+    }
+
     /// Returns whether the endpoint has lost its traffic, and a trial or a probe has shown that it still fails.
     ///
     /// An ejected endpoint also has to fail its sessions: one that is full or draining turns away new clients only.

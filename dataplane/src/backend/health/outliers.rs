@@ -3,10 +3,11 @@
 //! Failures that requests provoke are spread over all endpoints, so they make none of them an outlier. A count of failures in a row
 //! would let any client that knows a bad request eject healthy endpoints.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::{ALWAYS, EjectionPolicy, Health, LONG_WINDOW};
-use crate::backend::balance::{Backend, Endpoint};
+use crate::backend::balance::{Backend, Endpoint, find};
 
 /// How many endpoints a failure may compare on average. Larger backends are compared after only some of their failures.
 const MAX_COMPARED: usize = 64;
@@ -19,7 +20,9 @@ pub(super) fn record_failure(backend: &Backend, endpoint: &Endpoint, now: u64) -
     if !fails_often || health.is_ejected() || fastrand::usize(..backend.endpoints().len()) >= MAX_COMPARED {
         return false;
     }
-    if are_enough(backend, |peer| is_working(peer) && is_outlier(health, peer, policy)) {
+    let [first, other] = backend.peer_groups();
+    let peers = if find(other, endpoint.address).is_some() { other } else { first };
+    if are_enough(peers, policy, |peer| peer.is_working() && is_outlier(health, peer, policy)) {
         return health.eject(policy, now);
     }
     readmit_if_too_few_work(backend, now);
@@ -28,24 +31,21 @@ pub(super) fn record_failure(backend: &Backend, endpoint: &Endpoint, now: u64) -
 
 /// Ends all ejections if the endpoints that would have to take the traffic are failing too, or are gone.
 pub(in crate::backend) fn readmit_if_too_few_work(backend: &Backend, now: u64) {
-    if !are_enough(backend, is_working) {
-        let ejected = backend.endpoints().iter().filter(|endpoint| endpoint.health.is_ejected());
-        ejected.for_each(|endpoint| endpoint.health.readmit(now));
+    for peers in backend.peer_groups() {
+        if !are_enough(peers, &backend.ejection, Health::is_working) {
+            let ejected = peers.iter().filter(|endpoint| endpoint.health.is_ejected());
+            ejected.for_each(|endpoint| endpoint.health.readmit(now));
+        }
     }
 }
 
 /// Returns whether the reachable endpoints that pass a test are at least the share that has to stay in service.
-fn are_enough(backend: &Backend, test: impl Fn(&Health) -> bool) -> bool {
-    let all = backend.endpoints().iter().map(|endpoint| &endpoint.health);
+fn are_enough(peers: &[Arc<Endpoint>], policy: &EjectionPolicy, test: impl Fn(&Health) -> bool) -> bool {
+    let all = peers.iter().map(|endpoint| &endpoint.health);
     let (reachable, passed) = all
         .filter(|health| !health.is_unreachable())
         .fold((0, 0), |(reachable, passed), health| (reachable + 1, passed + usize::from(test(health))));
-    passed > 0 && passed * 100 >= reachable * (100 - backend.ejection.max_ejected_percent)
-}
-
-/// Returns whether an endpoint is in service and serves most of its requests.
-fn is_working(health: &Health) -> bool {
-    !health.is_ejected() && health.short_rate.load(Relaxed) < ALWAYS / 2
+    passed > 0 && passed * 100 >= reachable * (100 - policy.max_ejected_percent)
 }
 
 /// Returns whether an endpoint has failed so much more often than a peer that chance does not explain it.

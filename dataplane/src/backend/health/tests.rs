@@ -22,7 +22,9 @@ impl Simulation {
         let mut counts = vec![0; percents.len()];
         for _ in 0..100 * seconds {
             self.now += 10;
-            let endpoint = self.backend.choose_by_health(self.backend.draw_two(), &[], || self.now);
+            let all = self.backend.endpoints();
+            let endpoint =
+                self.backend.choose_by_health(all, crate::backend::balance::draw_two(all), &[], || self.now);
             let at = self.backend.endpoints().iter().position(|it| Arc::ptr_eq(it, endpoint));
             let at = at.expect("one of the endpoints");
             counts[at] += 1;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use postern_config::{self as config, BackendKey, Config, SharedMap};
+use postern_config::{self as config, BackendKey, Balancing, Config, SharedMap};
 
 use super::persistence;
 use crate::backend::resolver::HostAddresses;
@@ -23,6 +23,9 @@ pub(super) struct Backends {
     tls: EndpointTlsSettings,
     /// What they were made of.
     wanted: SharedMap<BackendKey, Arc<config::Backend>>,
+    balancing: SharedMap<BackendKey, Arc<Balancing>>,
+    /// The zone of this data plane, if it is known.
+    zone: Option<String>,
     hosts: Arc<HostAddresses>,
 }
 
@@ -49,7 +52,9 @@ impl Backends {
     /// Begins anew. TLS settings keep their identities, by which connections are kept, and endpoints their health.
     pub(super) fn forget_indices(&mut self) {
         let (tls, wanted) = (std::mem::take(&mut self.tls), std::mem::take(&mut self.wanted));
-        let renumbered = Self { tls, wanted, hosts: Arc::clone(&self.hosts), ..Self::default() };
+        let (balancing, zone) = (std::mem::take(&mut self.balancing), self.zone.take());
+        let renumbered =
+            Self { tls, wanted, balancing, zone, hosts: Arc::clone(&self.hosts), ..Self::default() };
         let before = std::mem::replace(self, renumbered);
         for (key, backend) in &self.wanted.clone() {
             if let Some(kept) = before.index.get(key).map(|index| &before.all[*index]) {
@@ -61,15 +66,23 @@ impl Backends {
         }
     }
 
-    /// Updates the backends that changed, and those that depend on credentials or addresses of hostnames if these are new.
+    /// Updates the backends that changed, and those that depend on credentials, addresses of hostnames or the zone if these are new.
     pub(super) fn update(
         &mut self,
         config: &Config,
         (credentials, new_credentials): (&Credentials, bool),
         hosts: Arc<HostAddresses>,
+        zone: Option<&str>,
     ) {
         let before = std::mem::replace(&mut self.wanted, config.backends.clone());
         let mut changed: BTreeSet<&BackendKey> = before.changed_keys(&config.backends).collect();
+        let balanced = std::mem::replace(&mut self.balancing, config.balancing.clone());
+        changed.extend(balanced.changed_keys(&config.balancing));
+        if self.zone.as_deref() != zone {
+            tracing::info!(zone, "the zone of this data plane has changed");
+            self.zone = zone.map(str::to_owned);
+            changed.extend(config.balancing.keys());
+        }
         if std::mem::replace(&mut self.hosts, hosts) != self.hosts || new_credentials {
             let depends = |it: &config::Backend| it.tls.is_some() || it.external_hostname.is_some();
             changed.extend(config.backends.iter().filter(|(_, it)| depends(it)).map(|(key, _)| key));
@@ -114,7 +127,12 @@ impl Backends {
         let same_sessions = now.persistence.as_ref().map(|kept| kept.settings()) == sessions.as_ref();
         let same_settings =
             same_tls && same_budget && same_sessions && now.proxy_protocol == wanted.proxy_protocol;
-        if same_settings && now.endpoints().iter().map(|endpoint| &endpoint.address).eq(addresses.iter()) {
+        let balancing = self.balancing.get(key).map(Arc::as_ref);
+        let is_plain = balancing.is_none() && !now.has_preference();
+        if same_settings
+            && is_plain
+            && now.endpoints().iter().map(|endpoint| &endpoint.address).eq(addresses.iter())
+        {
             return None;
         }
         let budget = match same_budget {
@@ -130,6 +148,7 @@ impl Backends {
         let endpoints = addresses.iter().map(|address| {
             kept.get(address).map_or_else(|| Arc::new(Endpoint::new(*address)), |kept| Arc::clone(kept))
         });
-        Some(Backend::new(key, endpoints, tls.cloned(), budget, persistence, wanted.proxy_protocol))
+        let next = Backend::new(key, endpoints, tls.cloned(), budget, persistence, wanted.proxy_protocol);
+        Some(next.balanced(balancing, self.zone.as_deref()))
     }
 }

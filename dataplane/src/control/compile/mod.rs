@@ -22,6 +22,7 @@ use crate::backend::persistence::{Persistence, SessionKeys};
 use crate::backend::resolver::HostAddresses;
 use crate::backend::{BackendIndex, Weighted};
 use crate::filters::Filters;
+use crate::settings::Location;
 use crate::state::{
     Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
 };
@@ -33,6 +34,8 @@ use crate::tls::{Carries, Credentials, ServerConfigs, TlsPort};
 pub(crate) struct Compiler {
     /// The latest configuration.
     pub(crate) config: Arc<Config>,
+    /// Where this data plane runs.
+    pub(crate) location: Location,
     table: Arc<RouteTable<Arc<Action>>>,
     listener_filters: Arc<ListenerFilters>,
     layer4: Arc<Layer4Table<Arc<Forwarding>>>,
@@ -53,6 +56,7 @@ impl Compiler {
         let own_session_keys = Arc::new(SessionKeys::random()?);
         Ok(Self {
             config: Arc::default(),
+            location: Location::default(),
             table: Arc::default(),
             listener_filters: Arc::default(),
             layer4: State::empty().layer4,
@@ -96,7 +100,7 @@ impl Compiler {
             self.tls = Arc::new(self.tls(config));
             self.tcp = Arc::new(tcp(config));
         }
-        self.backends.update(config, (&self.credentials, new_credentials), hosts);
+        self.backends.update(config, (&self.credentials, new_credentials), hosts, self.location.zone(config));
         if before.session_keys != config.session_keys {
             self.session_keys = match config.session_keys.is_empty() {
                 true => Arc::clone(&self.own_session_keys),

@@ -3,6 +3,7 @@
 mod collectors;
 mod dns;
 mod ejection;
+mod preference;
 mod retries;
 
 use std::net::SocketAddr;
@@ -24,9 +25,13 @@ struct Server {
 
 impl Server {
     fn start(status: u16) -> Self {
+        Self::start_at("127.0.0.1:0", status)
+    }
+
+    fn start_at(address: &str, status: u16) -> Self {
         let status = Arc::new(AtomicU16::new(status));
         let current = Arc::clone(&status);
-        let backend = Backend::start(move |mut peer| {
+        let backend = Backend::start_at(address, move |mut peer| {
             while let Some(request) = peer.request() {
                 let status = match request.head.split(' ').nth(1) {
                     Some("/bad") => 500,

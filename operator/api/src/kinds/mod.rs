@@ -14,8 +14,8 @@ use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
 
 use crate::types::{
-    CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, OWN_GROUP, Object, ParentReference, ProtocolType, RouteSpec,
-    RouteStatus, X_GROUP,
+    CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, Object, ParentReference,
+    ProtocolType, RouteSpec, RouteStatus, X_GROUP,
 };
 use crate::{kinds, types};
 
@@ -291,10 +291,10 @@ impl KindInfo {
     /// Returns whether an operator that may not read the kind can serve everything else as if there were no object of it. What
     /// refers to one is refused then, and nothing is let through that one would have kept out.
     ///
-    /// This holds for experimental kinds, ClusterTrustBundles and our own. Without a BackendTLSPolicy, its backends would get
+    /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports and our own. Without a BackendTLSPolicy, its backends would get
     /// cleartext, and without a ListenerSet or a route, its requests would go to others.
     pub fn is_optional(&self) -> bool {
-        [CERTIFICATES_GROUP, OWN_GROUP, X_GROUP].contains(&self.group)
+        [CERTIFICATES_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP].contains(&self.group)
     }
 
     /// Returns whether a CustomResourceDefinition brings the kind. The others are built into Kubernetes.

@@ -39,6 +39,7 @@ macro_rules! kinds {
                 reference_grants: ReferenceGrant = GROUP "ReferenceGrant" ["v1", "v1beta1"] Namespaced reference_grant,
                 parameters: Parameters = OWN_GROUP "PosternParameters" ["v1alpha1"] Namespaced parameters,
                 services: Service = "" "Service" ["v1"] Namespaced,
+                service_imports: ServiceImport = MULTICLUSTER_GROUP "ServiceImport" ["v1beta1", "v1alpha1"] Namespaced,
                 endpoint_slices: EndpointSlice = "discovery.k8s.io" "EndpointSlice" ["v1"] Namespaced,
                 secrets: Secret = "" "Secret" ["v1"] Namespaced,
                 config_maps: ConfigMap = "" "ConfigMap" ["v1"] Namespaced,

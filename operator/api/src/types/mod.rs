@@ -16,6 +16,7 @@ mod open;
 mod parameters;
 mod policy;
 mod reference_grant;
+mod service_import;
 mod session_persistence;
 mod shared;
 mod status;
@@ -56,6 +57,7 @@ pub use parameters::{
     TracePropagation, TracingMode, TracingParameters, WhenUnsatisfiable, billionths, crd,
     has_field as has_parameter, is_network, is_safe_for_pods,
 };
+pub use parameters::{BackendParameters, SendTo, ZoneBalancing};
 pub use parameters::{DaemonSetParameters, PatchParameters};
 pub use policy::backend_tls::{
     BackendTlsPolicySpec, BackendTlsValidation, SubjectAltName, SubjectAltNameType,
@@ -68,11 +70,12 @@ pub use policy::telemetry::{
     TelemetryPolicySpec,
 };
 pub use policy::{AncestorStatus, MAX_ANCESTORS, PolicyStatus, PolicyTargetReference};
-use postern_config::RouteKind;
+use postern_config::{BackendKind, RouteKind};
 pub use reference_grant::{ReferenceGrantFrom, ReferenceGrantSpec, ReferenceGrantTo};
 use serde::de::DeserializeOwned;
 use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
+pub use service_import::ServiceImportSpec;
 pub use session_persistence::{
     CookieConfig, CookieLifetimeType, HeaderConfig, SessionPersistence, SessionPersistenceType,
 };
@@ -95,8 +98,17 @@ pub const X_GROUP: &str = "gateway.networking.x-k8s.io";
 /// The API group of ClusterTrustBundles. Clusters before Kubernetes 1.37 do not have them by default.
 pub const CERTIFICATES_GROUP: &str = "certificates.k8s.io";
 
+/// The API group of the Multi-Cluster Services API. Clusters have it only with an implementation of that API.
+pub const MULTICLUSTER_GROUP: &str = "multicluster.x-k8s.io";
+
 /// The API group of Ingresses. Its kinds are read where Ingresses are served, and nowhere else.
 pub const INGRESS_GROUP: &str = "networking.k8s.io";
+
+/// The labels by which an EndpointSlice names the Service and the ServiceImport that it is for.
+pub const SLICE_LABELS: [(BackendKind, &str); 2] = [
+    (BackendKind::Service, "kubernetes.io/service-name"),
+    (BackendKind::ServiceImport, "multicluster.kubernetes.io/service-name"),
+];
 
 /// Fields of a newer API, which we do not know.
 pub type UnknownFields = BTreeMap<String, serde_json::Value>;
@@ -127,6 +139,8 @@ pub type TelemetryPolicy = Object<TelemetryPolicySpec>;
 pub type XBackend = Object<XBackendSpec>;
 /// A `ReferenceGrant`
 pub type ReferenceGrant = Object<ReferenceGrantSpec>;
+/// A `ServiceImport`
+pub type ServiceImport = Object<ServiceImportSpec>;
 /// A `ClusterTrustBundle`
 pub type ClusterTrustBundle = Object<ClusterTrustBundleSpec>;
 

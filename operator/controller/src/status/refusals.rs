@@ -61,6 +61,8 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         }
         ResourceKey::Listener(_)
         | ResourceKey::Backend(_)
+        | ResourceKey::Balancing(_)
+        | ResourceKey::Zones(_)
         | ResourceKey::Certificate(_)
         | ResourceKey::Authority(_)
         | ResourceKey::AccessLog(_)

@@ -7,7 +7,9 @@ use futures::future::join_all;
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client, ResourceExt};
-use postern_translate::api::{CERTIFICATES_GROUP, GROUP, GatewaySpec, Kind, OWN_GROUP, X_GROUP};
+use postern_translate::api::{
+    CERTIFICATES_GROUP, GROUP, GatewaySpec, Kind, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP,
+};
 use postern_translate::kinds::{KINDS, KindInfo};
 use postern_translate::minor_version;
 use postern_translate::snapshot::Channel;
@@ -119,6 +121,7 @@ fn log_missing_kinds(
             let source = match info.group {
                 OWN_GROUP => Some("the chart postern-crds brings it"),
                 X_GROUP => Some("the experimental channel of the Gateway API has it"),
+                MULTICLUSTER_GROUP => Some("an implementation of the Multi-Cluster Services API brings it"),
                 CERTIFICATES_GROUP => Some("Kubernetes serves it by default from version 1.37 on"),
                 _ => None,
             };

@@ -1,11 +1,13 @@
 //! Trims objects to what is used of them before they are kept. Anybody who may create objects decides how large they are, and a few
 //! hundred Secrets of a mebibyte would otherwise fill the operator's memory.
 
+use std::collections::BTreeMap;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
 use kube::api::DynamicObject;
 use postern_translate::api::{Kind, ListenerSetSpec};
 use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
-use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION};
+use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION, GATEWAY_LABEL};
 use postern_translate::{
     AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_CERTIFICATE_ENTRY,
 };
@@ -64,7 +66,10 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
             if !["EndpointSlice", "Namespace"].contains(&kind) {
                 metadata.labels = None;
             }
-            trim_input(kind, data);
+            match kind {
+                "EndpointSlice" => trim_endpoints(metadata.labels.as_ref(), data),
+                _ => trim_input(kind, data),
+            }
         }
     }
     if let Some(annotations) = &mut metadata.annotations {
@@ -102,13 +107,29 @@ fn status_writers(written: Vec<ManagedFieldsEntry>) -> Vec<ManagedFieldsEntry> {
     kept
 }
 
+/// Keeps the first address, the conditions and the zone hints of each endpoint. Of data planes, it also keeps the pod's name and zone.
+fn trim_endpoints(labels: Option<&BTreeMap<String, String>>, data: &mut Value) {
+    // An EndpointSlice has the labels of its Service.
+    let is_of_data_planes = labels.is_some_and(|labels| labels.contains_key(GATEWAY_LABEL));
+    let fields: &[&str] = match is_of_data_planes {
+        true => &["addresses", "conditions", "hints", "targetRef", "zone"],
+        false => &["addresses", "conditions", "hints"],
+    };
+    for endpoint in data.get_mut("endpoints").and_then(Value::as_array_mut).into_iter().flatten() {
+        keep(endpoint, fields);
+        endpoint
+            .get_mut("addresses")
+            .and_then(Value::as_array_mut)
+            .into_iter()
+            .for_each(|all| all.truncate(1));
+        endpoint.get_mut("hints").into_iter().for_each(|hints| keep(hints, &["forZones"]));
+        endpoint.get_mut("targetRef").into_iter().for_each(|pod| keep(pod, &["name"]));
+    }
+}
+
 fn trim_input(kind: &str, data: &mut Value) {
     match kind {
-        "EndpointSlice" => {
-            for endpoint in data.get_mut("endpoints").and_then(Value::as_array_mut).into_iter().flatten() {
-                keep(endpoint, &["addresses", "conditions"]);
-            }
-        }
+        "ServiceImport" => keep(data, &["spec"]),
         // Its labels say it all.
         "Namespace" => *data = Value::Object(Map::new()),
         "Secret" => {

@@ -3,6 +3,7 @@
 mod addresses;
 mod api_server;
 mod availability;
+mod backends;
 mod bundles;
 mod channel;
 mod classes;

@@ -121,13 +121,13 @@ fn backends(input: &Input) -> Check {
             && backend.endpoints.is_empty()
     });
     let problems = empty.map(|(key, _)| {
-        let service = match key.kind {
-            BackendKind::XBackend => pod_selector_name(&input.snapshot.settings.controller_name, &key.object),
+        let (kind, service) = match key.kind {
+            BackendKind::XBackend => (BackendKind::Service, pod_selector_name(&input.snapshot.settings.controller_name, &key.object)),
             _ => service_of(key),
         };
         let message = format!(
-            "no endpoint is ready, so requests get 503: see `kubectl get endpointslices --namespace {} --selector kubernetes.io/service-name={}`",
-            service.namespace, service.name
+            "no endpoint is ready, so requests get 503: see `kubectl get endpointslices --namespace {} --selector {}={}`",
+            service.namespace, crate::input::slices::label(kind), service.name
         );
         Problem::new(key.to_string(), message)
     });

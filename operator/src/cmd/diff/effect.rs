@@ -30,6 +30,8 @@ pub fn tables(config: &Config) -> (RouteTable<Effect>, Layer4Table<Effect>) {
     config.backends.for_each_mut(|_, backend| {
         *backend = Arc::new(Backend { endpoints: endpoints.clone(), ..Backend::clone(backend) })
     });
+    // Nor are their families and hints.
+    config.balancing.retain(|_, balancing| balancing.is_cluster_ip);
     let rules = RouteTable::build(&config, |_, _, rule| Effect::of_rule(&config, rule));
     (rules, Layer4Table::build(&config, |_, route| Effect::of_layer4_route(&config, route)))
 }
@@ -94,7 +96,8 @@ fn backend_parts(share: &Share) -> Vec<String> {
     let persistence = share.session_persistence.iter().map(|it| format!("SessionPersistence: {it}"));
     let budget = share.retry_budget.iter().map(|budget| format!("retries: {budget}"));
     let proxy = share.proxy_protocol.iter().map(|version| format!("PROXY protocol: {version}"));
-    let all = filters.chain(tls).chain(persistence).chain(budget).chain(proxy);
+    let cluster_ip = share.preferred.is_cluster_ip.then(|| "at its cluster IP".to_owned());
+    let all = filters.chain(cluster_ip).chain(tls).chain(persistence).chain(budget).chain(proxy);
     all.map(|part| format!("{name} {part}")).collect()
 }
 

@@ -6,6 +6,7 @@ mod external_auth;
 mod grants;
 mod hostnames;
 mod matches;
+mod sessions;
 mod ties;
 
 use postern_config::routing::RouteTable;
@@ -75,8 +76,14 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut findings = matches::check(&linted, &audited);
     findings.extend(ties::check(&linted, &audited));
-    let others: [fn(&Linted) -> Vec<Finding>; 5] =
-        [expressions::check, hostnames::check, certificates::check, grants::check, external_auth::check];
+    let others: [fn(&Linted) -> Vec<Finding>; 6] = [
+        expressions::check,
+        hostnames::check,
+        certificates::check,
+        grants::check,
+        external_auth::check,
+        sessions::check,
+    ];
     findings.extend(others.iter().flat_map(|check| check(&linted)));
     findings.retain(|finding| args.origin.shows(&finding.namespace));
     output::print(args.output, || &findings, || text(&findings))?;

@@ -9,6 +9,7 @@ use postern_config::{Config, ObjectKey, Port};
 use super::explain::connection_refused;
 use super::view::{Asked, CandidateView, ConnectionView, Explained, ListenerView, Winner};
 use crate::describe::{self, Answer};
+use crate::input::slices::ServiceKey;
 
 /// A connection as a client would open it, or a datagram.
 pub struct ExplainConnection {
@@ -31,7 +32,7 @@ impl ExplainConnection {
     }
 
     /// Explains what happens to the connection at one Gateway.
-    pub fn explain(&self, gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ObjectKey>) -> Explained {
+    pub fn explain(&self, gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ServiceKey>) -> Explained {
         let Self { port, server_name } = self;
         let mut explained = Explained::new(self.asked());
         explained.gateway = Some(gateway.to_string());

@@ -11,6 +11,7 @@ use postern_dataplane::{Preview, PreviewRequest};
 use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
 use crate::describe::{self, Answer, Forwarded, Share};
+use crate::input::slices::ServiceKey;
 
 const FILTER_RESPONDS: &str = "a filter responds";
 
@@ -18,7 +19,7 @@ const FILTER_RESPONDS: &str = "a filter responds";
 pub fn explain(
     gateway: &ObjectKey,
     config: &Config,
-    unknown: &BTreeSet<ObjectKey>,
+    unknown: &BTreeSet<ServiceKey>,
     request: &ExplainRequest,
 ) -> Explained {
     let mut explained = Explained::new(Asked::request(request));

@@ -282,6 +282,7 @@ impl Explained {
                 (None, None) => paint(DIM, "endpoints unknown: the input has no EndpointSlice for it"),
             };
             columns.row([share.backend.as_deref().unwrap_or("invalid reference"), &weight, &to]);
+            share.preferred.lines().into_iter().for_each(|line| columns.line(line));
             share.tls.iter().for_each(|tls| columns.line(format!("TLS: {tls}")));
             share
                 .proxy_protocol
@@ -291,7 +292,11 @@ impl Explained {
             share.filters.iter().for_each(|filter| columns.line(filter.as_str()));
             share.forwarded.iter().for_each(|changes| columns.line(format!("forward as {changes}")));
             if let Some(persistence) = &share.session_persistence {
-                columns.line(format!("SessionPersistence: {persistence}; a client stays on one endpoint"));
+                let effect = match share.preferred.is_cluster_ip {
+                    true => "it has no effect behind a cluster IP",
+                    false => "a client stays on one endpoint",
+                };
+                columns.line(format!("SessionPersistence: {persistence}; {effect}"));
             }
         }
         columns.render()

@@ -18,7 +18,7 @@ use futures::{StreamExt, stream};
 use kube::api::{Api, DynamicObject};
 use kube::core::discovery::ApiResource;
 use kube::{Client, ResourceExt};
-use postern_config::ObjectKey;
+use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ReferenceGrantSpec};
 use postern_translate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
@@ -257,9 +257,8 @@ impl Reading {
         lines.extend(self.operator_warnings.iter().map(output::as_warning));
         lines.extend(self.limits.iter().map(|(kind, limit)| {
             let consequence = match *kind {
-                "ClusterTrustBundle" | "PosternParameters" | "ReferenceGrant" | "Service" => {
-                    "references to others are taken to be valid"
-                }
+                "ClusterTrustBundle" | "PosternParameters" | "ReferenceGrant" | "Service"
+                | "ServiceImport" => "references to others are taken to be valid",
                 "EndpointSlice" => "endpoints of other Services are unknown",
                 "GatewayClass" => "every Gateway is taken for one of Postern",
                 "Namespace" => "selectors see the names of namespaces and no other label",
@@ -306,15 +305,20 @@ impl Reading {
     }
 
     /// Returns the Services whose endpoints may not be read. Any other without EndpointSlices has none.
-    fn unknown_endpoints(&self) -> BTreeSet<ObjectKey> {
-        let made_up = self.unreadable.iter().filter(|reference| reference.kind == "Service");
+    fn unknown_endpoints(&self) -> BTreeSet<slices::ServiceKey> {
+        let made_up = [BackendKind::Service, BackendKind::ServiceImport].into_iter().flat_map(|kind| {
+            let references = self.unreadable.iter().filter(move |reference| reference.kind == kind.as_str());
+            references.map(move |reference| (kind, reference.key.clone()))
+        });
         let unread = slices::services_without_slices(&self.objects).into_iter();
-        let unread = unread.filter(|service| !self.may_read("EndpointSlice", &service.namespace));
-        let mut unknown = BTreeSet::from_iter(made_up.map(|reference| reference.key.clone()).chain(unread));
+        let unread = unread.filter(|(_, service)| !self.may_read("EndpointSlice", &service.namespace));
+        let mut unknown = BTreeSet::from_iter(made_up.chain(unread));
         // Commands look up the Service of an XBackend by the name that it has under the default controller name.
         for key in self.objects.x_backends.keys() {
-            if unknown.contains(&pod_selector_name(&self.settings.controller_name, key)) {
-                unknown.insert(pod_selector_name(CONTROLLER_NAME, key));
+            if unknown
+                .contains(&(BackendKind::Service, pod_selector_name(&self.settings.controller_name, key)))
+            {
+                unknown.insert((BackendKind::Service, pod_selector_name(CONTROLLER_NAME, key)));
             }
         }
         unknown

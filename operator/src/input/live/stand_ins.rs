@@ -38,6 +38,10 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
                 json!({ "type": "kubernetes.io/tls", "data": data })
             }
             "Service" => json!({ "spec": { "ports": Vec::from_iter(ports.iter().flat_map(service_ports)) } }),
+            "ServiceImport" => {
+                let ports = Vec::from_iter(ports.iter().flat_map(service_ports));
+                json!({ "spec": { "type": "Headless", "ports": ports } })
+            }
             _ => continue,
         };
         object["metadata"] = json!({ "namespace": key.namespace, "name": key.name });

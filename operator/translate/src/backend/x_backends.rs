@@ -7,8 +7,11 @@ use postern_api::kinds;
 use postern_api::types::{
     Kind, Service, XBackend, XBackendProtocol, XBackendSpec, XBackendTls, XBackendTlsMode, XBackendType,
 };
-use postern_config::{Backend, BackendTls, CertificateKey, ExternalHostname, Hostname, ObjectKey, Transport};
+use postern_config::{
+    Backend, BackendKind, BackendTls, CertificateKey, ExternalHostname, Hostname, ObjectKey, Transport,
+};
 
+use super::endpoints::{self, Reach};
 use super::session_persistence;
 use crate::inputs::grants::Referrer;
 use crate::inputs::{Changes, Inputs, Memo};
@@ -55,13 +58,15 @@ pub(crate) struct Destination {
 }
 
 impl Destination {
-    /// Returns the backend with its endpoints.
-    pub(crate) fn backend(&self, inputs: &Inputs<'_>) -> Arc<Backend> {
+    /// Returns the backend with its endpoints, and their zones.
+    pub(crate) fn backend(&self, inputs: &Inputs<'_>) -> (Arc<Backend>, Reach) {
         let Some(service) = self.pod_selector.as_ref().filter(|_| self.refusal.is_none()) else {
-            return self.backend.clone();
+            return (self.backend.clone(), Reach::default());
         };
-        let endpoints = backend::endpoints(inputs, &kinds::key(&service.metadata), "", Transport::Tcp);
-        Arc::new(Backend { endpoints, ..Backend::clone(&self.backend) })
+        let service = kinds::key(&service.metadata);
+        let (endpoints, reach) =
+            endpoints::of_port(inputs, BackendKind::Service, &service, "", Transport::Tcp);
+        (Arc::new(Backend { endpoints, ..Backend::clone(&self.backend) }), reach)
     }
 
     /// Returns the authorities and the certificate that the backend refers to.

@@ -11,7 +11,7 @@ mod unsupported;
 
 use std::sync::Arc;
 
-use postern_api::types::{Gateway, GatewaySpec, Kind, ParametersReference, ProtocolType};
+use postern_api::types::{BackendParameters, Gateway, GatewaySpec, Kind, ParametersReference, ProtocolType};
 use postern_config::{CertificateKey, Config, ObjectKey};
 
 use self::listener_sets::{ListenerSets, OurListenerSet};
@@ -25,7 +25,7 @@ use crate::stage::{Context, Stage};
 use crate::tls::certificates;
 use crate::tls::certificates::Pair;
 use crate::translation::Plan;
-use crate::{parameters, telemetry, workload};
+use crate::{backend, parameters, telemetry, workload};
 
 /// All Gateways by name, with what follows from those that are ours.
 pub(crate) type Gateways = Memo<ObjectKey, Option<OurGateway>>;
@@ -66,6 +66,8 @@ pub(crate) struct OurGateway {
     pub(crate) warning: Option<String>,
     /// The certificate that it presents to backends.
     pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
+    /// How it reaches its backends.
+    pub(crate) backends: BackendParameters,
     /// Its listeners, in the order of the object, each name once.
     pub(crate) listeners: Vec<Arc<OurListener>>,
     /// The ListenerSets that name it as their parent, in the order of precedence.
@@ -143,6 +145,11 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         Ok(parameters) => (parameters, None),
         Err(refusal) => (GatewayParameters::fallback(class.clone()), Some(refusal)),
     };
+    let own = reference(spec).filter(|_| invalid.is_some());
+    let backends = own.and_then(|own| {
+        parameters::backends::despite_errors(inputs, &key.namespace, own, class.clone().ok()?)
+    });
+    let backends = backends.or(parameters.spec.backends).unwrap_or_default();
     // A Gateway that already runs is left as it is while its parameters are invalid: nobody loses requests by them.
     let keeps_on = invalid.is_some() && inputs.settings.infrastructure.is_some();
     // Nobody knows then which ports its pods leave to listeners, and its Service gets no new ones.
@@ -169,6 +176,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let (listeners, listener_sets) =
         listener_sets::merge(own, &sets.collect::<Vec<_>>(), of_pods, is_served, refusal.as_ref());
     let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
+    backend::zones::add_to(&mut config, inputs, (key, spec), backends);
     let (no_collector, telemetry_policy) = telemetry::add_to(&mut config, context, key, &parameters);
     let unresolved =
         unresolved.or_else(|| unresolved_clients(inputs, key, spec, &listener_sets)).or(no_collector);
@@ -199,6 +207,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         unresolved,
         warning: (!warnings.is_empty()).then(|| warnings.join("; ")),
         client_certificate,
+        backends,
         listeners,
         listener_sets,
         telemetry_policy,

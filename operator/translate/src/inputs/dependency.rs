@@ -20,7 +20,7 @@ pub(super) enum Subject<'a> {
     Kind(&'static str),
     /// The ListenerSets that name a Gateway.
     ListenerSets(&'a ObjectKey),
-    /// The EndpointSlices of a Service.
+    /// The EndpointSlices of the Service and of the ServiceImport with this name.
     EndpointSlices(&'a ObjectKey),
     /// The policies of a kind that name a target.
     Policies(&'static str, &'a Target),

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::{KindInfo, Objects};
-use postern_api::types::{GROUP, Kind, ReferenceGrant, ReferenceGrantFrom, ReferenceGrantSpec};
+use postern_api::types::{
+    GROUP, Kind, ReferenceGrant, ReferenceGrantFrom, ReferenceGrantSpec, ServiceImportSpec,
+};
 use postern_config::ObjectKey;
 
 use crate::notes::Note;
@@ -25,6 +27,9 @@ pub(crate) struct TargetKind {
 
 /// A core Service.
 pub(crate) const SERVICE: TargetKind = TargetKind { group: "", kind: "Service" };
+/// A ServiceImport of the Multi-Cluster Services API.
+pub(crate) const SERVICE_IMPORT: TargetKind =
+    TargetKind { group: ServiceImportSpec::GROUP, kind: ServiceImportSpec::KIND };
 /// A core ConfigMap.
 pub(crate) const CONFIG_MAP: TargetKind = TargetKind { group: "", kind: "ConfigMap" };
 /// A core Secret.

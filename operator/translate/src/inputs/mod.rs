@@ -29,7 +29,7 @@ use postern_api::kinds::{AnyRoute, ObjectSet, Objects};
 use postern_api::nearest::nearest;
 use postern_api::types::{EndpointSlice, Kind, ListenerSet, Object};
 use postern_api::{kinds, types};
-use postern_config::{ObjectKey, RouteName};
+use postern_config::{BackendKind, ObjectKey, RouteName};
 use quotas::Usage;
 use serde_json::Value;
 use slices::Slices;
@@ -139,10 +139,17 @@ impl<'a> Inputs<'a> {
         all.get(gateway).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the EndpointSlices of a Service.
-    pub(crate) fn endpoint_slices(&self, service: &ObjectKey) -> impl Iterator<Item = &EndpointSlice> {
+    /// Returns the EndpointSlices of a Service or a ServiceImport.
+    pub(crate) fn endpoint_slices(
+        &self,
+        kind: BackendKind,
+        service: &ObjectKey,
+    ) -> impl Iterator<Item = &EndpointSlice> {
         self.read(Subject::EndpointSlices(service));
-        self.slices.of(service).filter_map(|key| self.objects.endpoint_slices.get(&key)).map(Arc::as_ref)
+        self.slices
+            .of(kind, service)
+            .filter_map(|key| self.objects.endpoint_slices.get(&key))
+            .map(Arc::as_ref)
     }
 
     /// Returns each `targetRef` of the policies of a kind that names a target, with its policy. The result depends on these policies

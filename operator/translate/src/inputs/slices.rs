@@ -1,37 +1,36 @@
-//! EndpointSlices by the Service that they are for.
+//! EndpointSlices by the Service or ServiceImport that they are for.
 
 use postern_api::kinds::Objects;
-use postern_api::types::EndpointSlice;
-use postern_config::{ObjectKey, SharedMap};
+use postern_api::types::{EndpointSlice, SLICE_LABELS};
+use postern_config::{BackendKind, ObjectKey, SharedMap};
 
-/// The label by which an EndpointSlice names its Service.
-const SERVICE_NAME_LABEL: &str = "kubernetes.io/service-name";
-
-/// The names of all EndpointSlices, each after that of its Service.
+/// The names of all EndpointSlices, each after the kind and the name of what it is for. One may be for both kinds.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Slices(SharedMap<(ObjectKey, String), ()>);
+pub(super) struct Slices(SharedMap<(BackendKind, ObjectKey, String), ()>);
 
 impl Slices {
-    /// Follows the changes between two states. Returns the Services that changed EndpointSlices are for, or were before.
+    /// Follows the changes between two states. Returns the names of what changed EndpointSlices are for, or were before.
     pub(super) fn refresh(&mut self, [old, new]: [&Objects<EndpointSlice>; 2]) -> Vec<ObjectKey> {
         let mut services = Vec::new();
         for change in old.changes(new) {
             for (slice, entry) in [(change.old, None), (change.new, Some(()))] {
-                let name = slice.and_then(|slice| slice.metadata.labels.as_ref()?.get(SERVICE_NAME_LABEL));
-                let Some(service) = name.map(|name| ObjectKey::new(&change.key.namespace, name)) else {
-                    continue;
-                };
-                self.0.set(&(service.clone(), change.key.name.clone()), entry);
-                services.push(service);
+                for (kind, label) in SLICE_LABELS {
+                    let name = slice.and_then(|slice| slice.metadata.labels.as_ref()?.get(label));
+                    let Some(service) = name.map(|name| ObjectKey::new(&change.key.namespace, name)) else {
+                        continue;
+                    };
+                    self.0.set(&(kind, service.clone(), change.key.name.clone()), entry);
+                    services.push(service);
+                }
             }
         }
         services
     }
 
-    /// Returns the names of those of a Service.
-    pub(super) fn of(&self, service: &ObjectKey) -> impl Iterator<Item = ObjectKey> {
-        let rest = self.0.range((service.clone(), String::new())..).map(|(names, ())| names);
-        rest.take_while(move |(other, _)| other == service)
-            .map(|(_, name)| ObjectKey::new(&service.namespace, name))
+    /// Returns the names of those of a Service or a ServiceImport.
+    pub(super) fn of(&self, kind: BackendKind, service: &ObjectKey) -> impl Iterator<Item = ObjectKey> {
+        let rest = self.0.range((kind, service.clone(), String::new())..).map(|(names, ())| names);
+        rest.take_while(move |(of_kind, other, _)| *of_kind == kind && other == service)
+            .map(|(.., name)| ObjectKey::new(&service.namespace, name))
     }
 }

@@ -4,9 +4,9 @@ use std::fmt;
 
 use postern_api::kinds::ObjectSet;
 use postern_api::types::{GROUP, GatewaySpec, Kind, ListenerSetSpec, PolicyTargetReference, XBackendSpec};
-use postern_config::{ObjectKey, RouteKind, SharedMap};
+use postern_config::{BackendKind, ObjectKey, RouteKind, SharedMap};
 
-use super::grants::SERVICE;
+use super::grants::{SERVICE, SERVICE_IMPORT};
 
 /// A kind of object that policies can target.
 #[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
@@ -19,8 +19,20 @@ pub(crate) enum ObjectKind {
     Route(RouteKind),
     /// Its sections are the TCP ports that have a name.
     Service,
+    /// Its sections are like those of a Service.
+    ServiceImport,
     /// It has no sections.
     XBackend,
+}
+
+impl From<BackendKind> for ObjectKind {
+    fn from(kind: BackendKind) -> Self {
+        match kind {
+            BackendKind::Service => Self::Service,
+            BackendKind::ServiceImport => Self::ServiceImport,
+            BackendKind::XBackend => Self::XBackend,
+        }
+    }
 }
 
 impl ObjectKind {
@@ -29,6 +41,7 @@ impl ObjectKind {
         match self {
             Self::Gateway | Self::ListenerSet | Self::Route(_) => GROUP,
             Self::Service => SERVICE.group,
+            Self::ServiceImport => SERVICE_IMPORT.group,
             Self::XBackend => XBackendSpec::GROUP,
         }
     }
@@ -40,6 +53,7 @@ impl ObjectKind {
             Self::ListenerSet => ListenerSetSpec::KIND,
             Self::Route(kind) => kind.as_str(),
             Self::Service => SERVICE.kind,
+            Self::ServiceImport => SERVICE_IMPORT.kind,
             Self::XBackend => XBackendSpec::KIND,
         }
     }
@@ -49,7 +63,7 @@ impl ObjectKind {
         match self {
             Self::Gateway | Self::ListenerSet => "listener",
             Self::Route(_) => "rule",
-            Self::Service => "port",
+            Self::Service | Self::ServiceImport => "port",
             Self::XBackend => "section",
         }
     }
@@ -65,8 +79,13 @@ pub(crate) struct Target {
 impl Target {
     /// Returns the object that a reference of a policy in `namespace` names; `None` if no policy can target its kind.
     pub(crate) fn named(reference: &PolicyTargetReference, namespace: &str) -> Option<Self> {
-        let others =
-            [ObjectKind::Gateway, ObjectKind::ListenerSet, ObjectKind::Service, ObjectKind::XBackend];
+        let others = [
+            ObjectKind::Gateway,
+            ObjectKind::ListenerSet,
+            ObjectKind::Service,
+            ObjectKind::ServiceImport,
+            ObjectKind::XBackend,
+        ];
         let mut kinds = others.into_iter().chain(RouteKind::ALL.iter().copied().map(ObjectKind::Route));
         let kind = kinds.find(|kind| reference.group == kind.group() && reference.kind == kind.as_str())?;
         Some(Self { kind, key: ObjectKey::new(namespace, &*reference.name) })

@@ -1,5 +1,6 @@
 //! `PosternParameters` of GatewayClasses and Gateways: found, validated and merged, the Gateway's over the class's.
 
+pub(crate) mod backends;
 mod data_plane;
 pub(crate) mod limits;
 mod locked;

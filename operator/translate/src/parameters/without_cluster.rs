@@ -76,8 +76,9 @@ pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -
     let spec = inputs.get::<Parameters>(&object).filter(|_| inputs.settings.infrastructure.is_none());
     let Some(spec) = spec else { return Vec::new() };
     let fields = spec.as_object().into_iter().flat_map(|fields| fields.keys().cloned());
-    let of_cluster =
-        fields.filter(|field| !["dataPlane", "listenerSets", "locked", TELEMETRY].contains(&field.as_str()));
+    let of_cluster = fields.filter(|field| {
+        !["backends", "dataPlane", "listenerSets", "locked", TELEMETRY].contains(&field.as_str())
+    });
     let of_pods = ["dataPlane.adminPort", DEPRECATED_LOG_LEVEL, "dataPlane.shutdownDelaySeconds"].into_iter();
     let of_cluster =
         of_cluster.chain(of_pods.filter(|it| locked::value(spec, it).is_some()).map(String::from));

@@ -37,9 +37,9 @@ impl Assembly {
     pub(super) fn set_base(&mut self, base: Arc<Config>) {
         let before = std::mem::replace(&mut self.base, base.clone());
         self.refer(own_backends(&before), own_backends(&base));
-        let Config { routes, layer4_routes, backends, .. } = std::mem::take(&mut self.config);
-        self.config = Config { routes, layer4_routes, backends, ..Config::clone(&base) };
-        // Backends have the client certificate of the Gateway.
+        let Config { routes, layer4_routes, backends, balancing, .. } = std::mem::take(&mut self.config);
+        self.config = Config { routes, layer4_routes, backends, balancing, ..Config::clone(&base) };
+        // Backends depend on the parameters and the client certificate of the Gateway.
         self.outdated.backends.extend(self.backends.keys().cloned());
         self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
         self.outdated.credentials = true;
@@ -109,8 +109,9 @@ impl Assembly {
     ) -> Config {
         for key in std::mem::take(&mut self.outdated.backends) {
             let backend = backends.peek(&key).filter(|_| self.backends.contains_key(&key));
-            let (backend, credentials) =
-                backend.map(|it| it.at_gateway(&key, gateway.client_certificate.as_ref())).unzip();
+            let served = backend.map(|it| it.at_gateway(&key, gateway));
+            self.config.balancing.set(&key, served.as_ref().and_then(|it| it.balancing.clone()));
+            let (backend, credentials) = served.map(|it| (it.backend, it.credentials)).unzip();
             self.config.backends.set(&key, backend);
             self.set_credentials(ResourceKey::Backend(key), credentials);
         }

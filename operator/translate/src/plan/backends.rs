@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use postern_config::{Backend, BackendKey, BackendKind, BackendTls, CertificateKey, Resource};
+use postern_api::types::{BackendParameters, SendTo, ZoneBalancing};
+use postern_config::{Backend, BackendKey, BackendKind, BackendTls, Balancing, CertificateKey, Resource};
 
-use crate::backend;
+use crate::backend::endpoints::{self, Reach};
 use crate::backend::x_backends::Destinations;
+use crate::gateway::OurGateway;
 use crate::inputs::Memo;
 use crate::policy::backend_tls::TlsSetting;
 use crate::policy::{Scope, backend_tls, backend_traffic};
@@ -20,9 +22,19 @@ pub(crate) type ServedBackends = Memo<BackendKey, ServedBackend>;
 #[derive(Debug)]
 pub(crate) struct ServedBackend {
     backend: Arc<Backend>,
+    reach: Reach,
     authorities: Vec<Found>,
     /// The certificate that every Gateway presents to it. Without one, each presents its own.
     certificate: Option<(CertificateKey, Pair)>,
+}
+
+/// A backend as the data planes of one Gateway get it.
+pub(crate) struct AtGateway {
+    pub(crate) backend: Arc<Backend>,
+    /// `None` if all of its endpoints are equal.
+    pub(crate) balancing: Option<Arc<Balancing>>,
+    /// The certificate and the authorities for TLS with it.
+    pub(crate) credentials: Vec<Resource>,
 }
 
 impl ServedBackend {
@@ -32,34 +44,35 @@ impl ServedBackend {
         if key.kind == BackendKind::XBackend {
             let destination = context.results::<Destinations>().get(inputs, &key.object)?;
             let (authorities, certificate) = destination.references();
+            let (backend, reach) = destination.backend(inputs);
             return Some(Self {
-                backend: destination.backend(inputs),
+                backend,
+                reach,
                 authorities: authorities.to_vec(),
                 certificate: certificate.cloned(),
             });
         }
         let scope = Scope::backend(inputs, key);
         let setting = backend_tls::setting(context, &scope);
-        let backend = with_tls(backend::with_endpoints(inputs, key), setting);
+        let (backend, reach) = endpoints::of_backend(inputs, key);
+        let backend = with_tls(backend, setting);
         let honored = setting.filter(|setting| setting.tls.is_ok());
         Some(Self {
+            // A backend that may get nothing has no cluster IP either.
+            reach: if backend.fault.is_none() { reach } else { Reach::default() },
             backend: Arc::new(backend_traffic::apply(inputs, &scope, backend)),
             authorities: honored.map(|setting| setting.authorities.found.clone()).unwrap_or_default(),
             certificate: None,
         })
     }
 
-    /// Returns the backend and the credentials for it, as a Gateway gets them that may have a certificate for backends. Data planes
-    /// get its private key only if a backend can ask for it.
-    pub(crate) fn at_gateway(
-        &self,
-        key: &BackendKey,
-        of_gateway: Option<&(CertificateKey, Pair)>,
-    ) -> (Arc<Backend>, Vec<Resource>) {
-        let mut backend = self.backend.clone();
+    /// Returns the backend as a Gateway gets it, by its parameters and its certificate for backends. Data planes get the private key
+    /// of that only if a backend can ask for it.
+    pub(crate) fn at_gateway(&self, key: &BackendKey, gateway: &OurGateway) -> AtGateway {
+        let (mut backend, balancing) = self.reached(gateway.backends);
         let mut certificate = self.certificate.as_ref();
-        if let (BackendKind::Service, Some(tls), Some((name, _))) = (key.kind, &self.backend.tls, of_gateway)
-        {
+        let of_gateway = gateway.client_certificate.as_ref().filter(|_| key.kind != BackendKind::XBackend);
+        if let (Some(tls), Some((name, _))) = (&self.backend.tls, of_gateway) {
             let tls = BackendTls { client_certificate: Some(name.clone()), ..tls.clone() };
             backend = Arc::new(Backend { tls: Some(tls), ..Backend::clone(&backend) });
             certificate = of_gateway;
@@ -67,7 +80,22 @@ impl ServedBackend {
         let authorities = self.authorities.iter().cloned().map(|(name, it)| Resource::Authority(name, it));
         let certificate =
             certificate.map(|(name, pair)| Resource::Certificate(name.clone(), pair.certificate.clone()));
-        (backend, authorities.chain(certificate).collect())
+        let balancing = (balancing != Balancing::default()).then(|| Arc::new(balancing));
+        AtGateway { backend, balancing, credentials: authorities.chain(certificate).collect() }
+    }
+
+    /// Returns the backend with the addresses that the parameters of a Gateway choose, and which of them to prefer.
+    fn reached(&self, parameters: BackendParameters) -> (Arc<Backend>, Balancing) {
+        if parameters.send_to == Some(SendTo::ClusterIp)
+            && let Some((endpoints, balancing)) = self.reach.by_cluster_ip()
+        {
+            return (Arc::new(Backend { endpoints, ..Backend::clone(&self.backend) }), balancing);
+        }
+        let mut balancing = Balancing { family: self.reach.family, ..Balancing::default() };
+        if parameters.zones == Some(ZoneBalancing::FollowHints) {
+            balancing.zones.clone_from(&self.reach.zones);
+        }
+        (self.backend.clone(), balancing)
     }
 }
 

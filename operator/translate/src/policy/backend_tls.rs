@@ -46,7 +46,7 @@ pub(crate) struct TlsSetting {
 
 impl Policy for BackendTlsPolicy {
     type Object = Self;
-    const TARGETS: &[ObjectKind] = &[ObjectKind::Service];
+    const TARGETS: &[ObjectKind] = &[ObjectKind::Service, ObjectKind::ServiceImport];
     const MERGE: Merge = Merge::Exclusive;
 }
 

@@ -17,7 +17,7 @@ use crate::refusal::{Reason, Refusal};
 
 impl Policy for BackendTrafficPolicy {
     type Object = Self;
-    const TARGETS: &[ObjectKind] = &[ObjectKind::Service];
+    const TARGETS: &[ObjectKind] = &[ObjectKind::Service, ObjectKind::ServiceImport];
     const MERGE: Merge = Merge::Exclusive;
 }
 

@@ -39,8 +39,8 @@ impl<'s> Scope<'s> {
     pub(crate) fn backend(inputs: &'s Inputs<'_>, key: &BackendKey) -> Self {
         match key.kind {
             BackendKind::XBackend => Self::default().then(ObjectKind::XBackend, &key.object, None),
-            BackendKind::Service => match tcp_port_name(inputs, key) {
-                Some(port) => Self::default().then(ObjectKind::Service, &key.object, Some(port)),
+            BackendKind::Service | BackendKind::ServiceImport => match tcp_port_name(inputs, key) {
+                Some(port) => Self::default().then(key.kind.into(), &key.object, Some(port)),
                 None => Self::default(),
             },
         }
@@ -58,5 +58,5 @@ impl<'s> Scope<'s> {
 }
 
 fn tcp_port_name<'a>(inputs: &Inputs<'a>, key: &BackendKey) -> Option<&'a str> {
-    (key.port.transport == Transport::Tcp).then(|| backend::port_name(inputs, key))?
+    (key.port.transport == Transport::Tcp).then(|| backend::services::port_name(inputs, key))?
 }

@@ -2,13 +2,13 @@
 
 use postern_api::kinds::RouteObject;
 use postern_api::types::{
-    Gateway, GrpcRoute, HttpRoute, Listener, ListenerSet, PolicyTargetReference, Service, TcpRoute, TlsRoute,
-    UdpRoute, XBackend,
+    Gateway, GrpcRoute, HttpRoute, Listener, ListenerSet, PolicyTargetReference, Service, ServiceImport,
+    TcpRoute, TlsRoute, UdpRoute, XBackend,
 };
-use postern_config::{RouteKind, RouteName};
+use postern_config::{BackendKind, RouteKind, RouteName};
 
 use super::Policy;
-use crate::backend;
+use crate::backend::services::ServiceView;
 use crate::inputs::Inputs;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::refusal::{Reason, Refusal, quoted};
@@ -21,7 +21,8 @@ pub(super) fn sections<'a>(inputs: &Inputs<'a>, target: &Target) -> Option<Vec<&
         ObjectKind::Gateway => names(&inputs.get::<Gateway>(key)?.listeners),
         ObjectKind::ListenerSet => names(&inputs.get::<ListenerSet>(key)?.listeners),
         ObjectKind::Route(kind) => rule_names(inputs.route(&RouteName { key: key.clone(), kind })?.object),
-        ObjectKind::Service => inputs.get::<Service>(key).map(|_| backend::port_names(inputs, key))?,
+        ObjectKind::Service => ServiceView::get(inputs, BackendKind::Service, key)?.port_names(),
+        ObjectKind::ServiceImport => ServiceView::get(inputs, BackendKind::ServiceImport, key)?.port_names(),
         ObjectKind::XBackend => inputs.get::<XBackend>(key).map(|_| Vec::new())?,
     };
     sections.retain(|name| !name.is_empty());
@@ -107,6 +108,7 @@ fn missing(inputs: &Inputs<'_>, Target { kind, key }: &Target) -> (&'static str,
         ObjectKind::Route(RouteKind::Tls) => inputs.missing::<TlsRoute>(key),
         ObjectKind::Route(RouteKind::Udp) => inputs.missing::<UdpRoute>(key),
         ObjectKind::Service => inputs.missing::<Service>(key),
+        ObjectKind::ServiceImport => inputs.missing::<ServiceImport>(key),
         ObjectKind::XBackend => inputs.missing::<XBackend>(key),
     }
 }

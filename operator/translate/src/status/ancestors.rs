@@ -58,6 +58,7 @@ fn served_sections<'c>(context: &'c Context<'_>, target: &'c Target, named: &[&'
         }
         ObjectKind::Route(kind) => of_route(context, &RouteName { key: key.clone(), kind }),
         ObjectKind::Service => return served_ports(context, BackendKind::Service, key),
+        ObjectKind::ServiceImport => return served_ports(context, BackendKind::ServiceImport, key),
         ObjectKind::XBackend => return served_ports(context, BackendKind::XBackend, key),
     };
     if gateways.is_empty() {

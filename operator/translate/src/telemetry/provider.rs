@@ -30,7 +30,7 @@ pub(super) fn resolve(
     let secret = provider.headers_secret_name.as_ref().map(|name| ObjectKey::new(namespace, name));
     let destination = match collector.kind {
         BackendKind::XBackend => destinations.get(inputs, &collector.object),
-        BackendKind::Service => None,
+        BackendKind::Service | BackendKind::ServiceImport => None,
     };
     let client_certificate = destination.and_then(|it| it.client_certificate.as_ref()).map(|(key, _)| key);
     // Whoever has the namespace of a Gateway can read what its data planes get.

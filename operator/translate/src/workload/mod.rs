@@ -178,8 +178,9 @@ const LONGEST: usize = 63;
 /// Returns the hash of what the infrastructure and the parameters of a class say about pods.
 fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     /// Parameters that replace no pod.
-    const OTHERS: [&str; 7] = [
+    const OTHERS: [&str; 9] = [
         "autoscaling",
+        "backends",
         "disruption",
         "listenerSets",
         "locked",

@@ -22,6 +22,7 @@ const TARGETS: &[(&str, &str, &[&str])] = &[
     ("v1", "ConfigMap", &["ConfigMap `default/it`"]),
     ("v1", "Service", &["Rule 0: Service `default/it`", "the target Service `default/it`"]),
     ("certificates.k8s.io/v1beta1", "ClusterTrustBundle", &["ClusterTrustBundle `it`"]),
+    ("multicluster.x-k8s.io/v1beta1", "ServiceImport", &["ServiceImport `default/it`"]),
     ("gateway.networking.x-k8s.io/v1alpha1", "XBackend", &["XBackend `default/it`"]),
     ("gateway.networking.k8s.io/v1", "GatewayClass", &["GatewayClass `it`"]),
     (

@@ -111,3 +111,10 @@ metadata: {name: without-target}
 spec:
   targetRefs: [{group: "", kind: Service, name: it}]
   validation: {hostname: a.test, caCertificateRefs: [{group: "", kind: ConfigMap, name: unused}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: BackendTLSPolicy
+metadata: {name: without-import}
+spec:
+  targetRefs: [{group: multicluster.x-k8s.io, kind: ServiceImport, name: it}]
+  validation: {hostname: a.test, wellKnownCACertificates: System}

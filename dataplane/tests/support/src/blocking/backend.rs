@@ -47,7 +47,12 @@ pub struct Peer {
 impl Backend {
     /// Runs `handler` for each connection, in a thread of its own.
     pub fn start(handler: impl Fn(Peer) + Send + Sync + 'static) -> Self {
-        let listener = Arc::new(TcpListener::bind("127.0.0.1:0").expect("a free port"));
+        Self::start_at("127.0.0.1:0", handler)
+    }
+
+    /// The same at another address of this machine.
+    pub fn start_at(address: &str, handler: impl Fn(Peer) + Send + Sync + 'static) -> Self {
+        let listener = Arc::new(TcpListener::bind(address).expect("a free port"));
         let address = listener.local_addr().expect("a bound port");
         let (log, handler) = (Arc::<Log>::default(), Arc::new(handler));
         let (of_thread, accepting) = (Arc::clone(&log), Arc::clone(&listener));

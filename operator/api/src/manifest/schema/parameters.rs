@@ -31,6 +31,7 @@ pub(super) fn spec() -> Schema {
         optional("service", service()),
         optional("listenerSets", listener_sets()),
         optional("dataPlane", data_plane()),
+        optional("backends", backends()),
         optional("telemetry", telemetry()),
         optional("locked", list(string().max(64).pattern(&FIELD)).max(32)),
     ])
@@ -64,6 +65,13 @@ fn rollout() -> Schema {
         optional("maxSurge", amount(&PERCENTAGE)),
         optional("maxUnavailable", amount(&PERCENTAGE)),
         optional("minReadySeconds", int32().min(0).max(600)),
+    ])
+}
+
+fn backends() -> Schema {
+    object([
+        optional("sendTo", string_enum(&["Endpoints", "ClusterIP"])),
+        optional("zones", string_enum(&["Ignore", "FollowHints"])),
     ])
 }
 

@@ -1,6 +1,7 @@
 //! `PosternParameters`: settings for the data planes of a GatewayClass or a Gateway. Its CRD is generated
 //! from these types.
 
+mod backends;
 mod checks;
 mod data_plane;
 mod listener_sets;
@@ -14,6 +15,7 @@ mod workload;
 
 use std::collections::BTreeMap;
 
+pub use backends::{BackendParameters, SendTo, ZoneBalancing};
 pub use checks::{is_network, is_safe_for_pods};
 pub use data_plane::{
     AccessLog, BufferedBodiesParameters, ClientAddressParameters, ClientAddressSource, DataPlaneParameters,
@@ -114,6 +116,9 @@ pub struct PosternParametersSpec {
     /// The data plane in the pods. A change replaces them one by one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data_plane: Option<DataPlaneParameters>,
+    /// How data planes reach Services and ServiceImports. A change restarts no pod.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backends: Option<BackendParameters>,
     /// What data planes tell about requests and themselves. A change restarts no pod.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub telemetry: Option<TelemetryParameters>,

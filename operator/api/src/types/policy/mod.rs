@@ -6,7 +6,7 @@ pub(super) mod telemetry;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Condition, ParentReference, SectionName, UnknownFields};
+use super::{Condition, Kind, ParentReference, SectionName, ServiceImportSpec, UnknownFields};
 
 /// The target of a policy, which is in the policy's own namespace.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -27,9 +27,11 @@ pub struct PolicyTargetReference {
 }
 
 impl PolicyTargetReference {
-    /// Returns the name of the Service that it targets, if it does.
-    pub fn service(&self) -> Option<&str> {
-        (self.group.is_empty() && self.kind == "Service").then_some(&self.name)
+    /// Returns the kind and the name of the Service or ServiceImport that it targets, if it does.
+    pub fn service(&self) -> Option<(&'static str, &str)> {
+        let kinds = [("", "Service"), (ServiceImportSpec::GROUP, ServiceImportSpec::KIND)];
+        let (_, kind) = kinds.into_iter().find(|(group, kind)| self.group == *group && self.kind == *kind)?;
+        Some((kind, &self.name))
     }
 
     /// Returns the part that it targets; `None` is all of the target.

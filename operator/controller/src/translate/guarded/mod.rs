@@ -165,7 +165,7 @@ fn replace(snapshot: &Snapshot, some: &[ObjectRef], other: &ObjectSet) -> Snapsh
     snapshot
 }
 
-/// Leaves out the Services of BackendTLSPolicies that are left out: nothing may go to their backends in cleartext.
+/// Leaves out the Services and ServiceImports of BackendTLSPolicies that are left out: nothing may go to them in cleartext.
 fn without_cleartext(harmless: Snapshot, all: &ObjectSet, poisoned: &[ObjectRef]) -> Snapshot {
     let kept = &harmless.objects.backend_tls_policies;
     let left_out =
@@ -173,7 +173,7 @@ fn without_cleartext(harmless: Snapshot, all: &ObjectSet, poisoned: &[ObjectRef]
     let policies = left_out.filter_map(|(_, key)| all.backend_tls_policies.get_key_value(key));
     let services = policies.flat_map(|(key, policy)| {
         let names = policy.spec.target_refs.iter().filter_map(PolicyTargetReference::service);
-        names.map(|name| ("Service", ObjectKey::new(key.namespace.as_str(), name)))
+        names.map(|(kind, name)| (kind, ObjectKey::new(key.namespace.as_str(), name)))
     });
     replace(&harmless, &services.collect::<Vec<_>>(), &ObjectSet::default())
 }

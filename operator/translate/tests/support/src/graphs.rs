@@ -100,6 +100,8 @@ fn parameters() -> impl Strategy<Value = Value> {
         json!({ "autoscaling": { "minReplicas": 20 }, "disruption": {}, "locked": ["replicas", "service.type"] }),
         json!({ "service": { "type": "ClusterIP" }, "pod": { "labels": { "a": "b" } } }),
         json!({ "service": { "loadBalancerSourceRanges": ["everywhere"] } }),
+        json!({ "backends": { "sendTo": "ClusterIP" } }),
+        json!({ "backends": { "zones": "FollowHints" } }),
         json!({ "surprise": 1 }),
     ];
     select(specs).prop_map(
@@ -335,7 +337,10 @@ fn rule() -> impl Strategy<Value = (&'static str, Vec<Value>, Option<Value>)> {
     let external = (0..4_usize).prop_map(|number| {
         json!({ "group": "gateway.networking.x-k8s.io", "kind": "XBackend", "name": format!("t{number}") })
     });
-    let backend = prop_oneof![4 => service, 1 => external];
+    let imported = (0..4_usize).prop_map(|number| {
+        json!({ "group": "multicluster.x-k8s.io", "kind": "ServiceImport", "name": format!("s{number}"), "port": 80 })
+    });
+    let backend = prop_oneof![4 => service, 1 => external, 1 => imported];
     let filter = prop::option::weighted(0.3, filter_with_backend());
     (select(&["/one", "/two", "/three"][..]), prop::collection::vec(backend, 0..3), filter)
 }
@@ -354,18 +359,25 @@ fn filter_with_backend() -> impl Strategy<Value = Value> {
 
 fn service() -> impl Strategy<Value = Value> {
     let app_protocol = select(&["", "kubernetes.io/h2c", "kubernetes.io/wss", "x.test/y"][..]);
-    (app_protocol, select(&["TCP", "TCP", "TCP", "UDP"][..])).prop_map(|(app_protocol, protocol)| {
-        json!({ "apiVersion": "v1", "kind": "Service",
-            "spec": { "ports": [{ "port": 80, "appProtocol": app_protocol, "protocol": protocol }] } })
+    let is_imported = prop::bool::weighted(0.2);
+    (app_protocol, select(&["TCP", "TCP", "TCP", "UDP"][..]), is_imported).prop_map(|(app_protocol, protocol, is_imported)| {
+        let ports = json!([{ "port": 80, "appProtocol": app_protocol, "protocol": protocol }]);
+        match is_imported {
+            true => json!({ "apiVersion": "multicluster.x-k8s.io/v1beta1", "kind": "ServiceImport",
+                "spec": { "type": "ClusterSetIP", "ips": ["10.97.0.1"], "ports": ports } }),
+            false => json!({ "apiVersion": "v1", "kind": "Service", "spec": { "clusterIP": "10.96.0.1", "ports": ports } }),
+        }
     })
 }
 
-/// The EndpointSlice of a Service.
+/// The EndpointSlice of a Service or a ServiceImport.
 fn slice(service: &Value) -> Value {
     let mut metadata = service["metadata"].clone();
-    metadata["labels"] = json!({ "kubernetes.io/service-name": metadata["name"] });
+    let domain = if service["kind"] == "Service" { "kubernetes.io" } else { "multicluster.kubernetes.io" };
+    metadata["labels"] = json!({ format!("{domain}/service-name"): metadata["name"] });
     json!({ "apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": metadata, "addressType": "IPv4",
-        "ports": [{ "port": 8080, "protocol": service["spec"]["ports"][0]["protocol"] }], "endpoints": [{ "addresses": ["10.0.0.1"] }] })
+        "ports": [{ "port": 8080, "protocol": service["spec"]["ports"][0]["protocol"] }],
+        "endpoints": [{ "addresses": ["10.0.0.1"], "hints": { "forZones": [{ "name": "a" }] } }] })
 }
 
 fn grant() -> impl Strategy<Value = Value> {

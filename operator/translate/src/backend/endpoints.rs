@@ -1,0 +1,139 @@
+//! The addresses of a backend: the ready endpoints in its EndpointSlices with their zone hints, or its cluster IPs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+
+use k8s_openapi::api::discovery::v1::Endpoint;
+use postern_api::types::EndpointSlice;
+use postern_config::{Backend, BackendKey, BackendKind, Balancing, IpFamily, ObjectKey, Transport};
+
+use super::proxy_protocol;
+use super::services::{ServiceView, is_over, name_of};
+use crate::inputs::Inputs;
+
+/// The ways to reach a backend beside its `endpoints` as equals. The parameters of each Gateway decide which of them count.
+#[derive(Debug, Default)]
+pub(crate) struct Reach {
+    /// The family to prefer, if there are endpoints of both.
+    pub(crate) family: Option<IpFamily>,
+    /// The endpoints that are hinted for each zone, in ascending order.
+    pub(crate) zones: BTreeMap<String, Vec<SocketAddr>>,
+    /// The port at the cluster IPs, the preferred one first.
+    cluster_ips: Vec<SocketAddr>,
+}
+
+impl Reach {
+    /// Returns the cluster IPs as the endpoints of a backend, and how to choose among them; `None` if there are none.
+    pub(crate) fn by_cluster_ip(&self) -> Option<(Vec<SocketAddr>, Balancing)> {
+        let family = IpFamily::of(self.cluster_ips.first()?);
+        let endpoints = Vec::from_iter(BTreeSet::from_iter(self.cluster_ips.iter().copied()));
+        let family = Some(family).filter(|_| has_both_families(&endpoints));
+        Some((endpoints, Balancing { family, is_cluster_ip: true, ..Balancing::default() }))
+    }
+}
+
+/// Returns a port of a Service or a ServiceImport with its endpoints. Headless Services and those without a selector are no different.
+pub(crate) fn of_backend(inputs: &Inputs<'_>, key: &BackendKey) -> (Backend, Reach) {
+    let service = ServiceView::get(inputs, key.kind, &key.object).unwrap_or_default();
+    let Some(port) = service.port(key.port) else { return Default::default() };
+    let (endpoints, reach) = of_port(inputs, key.kind, &key.object, name_of(port), key.port.transport);
+    let family = service.family().filter(|_| has_both_families(&endpoints));
+    let reach = Reach { family, cluster_ips: service.cluster_ips(inputs, key.port.number), ..reach };
+    let proxy_protocol = proxy_protocol(port).unwrap_or_default();
+    (Backend { endpoints, proxy_protocol, ..Backend::default() }, reach)
+}
+
+/// Returns the endpoints of a port by its name, which can be empty, and their zones.
+///
+/// As with kube-proxy, terminating endpoints that still serve are used when there are no others, and their hints do not count.
+pub(crate) fn of_port(
+    inputs: &Inputs<'_>,
+    kind: BackendKind,
+    service: &ObjectKey,
+    name: &str,
+    transport: Transport,
+) -> (Vec<SocketAddr>, Reach) {
+    let (mut ready, mut terminating) = (BTreeSet::new(), BTreeSet::new());
+    let mut hints = Hints::default();
+    let slices = inputs.endpoint_slices(kind, service);
+    for (slice, number) in slices.filter_map(|slice| Some((slice, slice_port(slice, name, transport)?))) {
+        for endpoint in &slice.endpoints {
+            // "No semantics are defined for additional addresses beyond the first, and kube-proxy does not look at them."
+            let Some(Ok(ip)) = endpoint.addresses.first().map(|address| address.parse()) else { continue };
+            let address = SocketAddr::new(ip, number);
+            match state(endpoint) {
+                State::Ready => {
+                    ready.insert(address);
+                    hints.add(address, endpoint);
+                }
+                State::Terminating => _ = terminating.insert(address),
+                State::NotReady => {}
+            }
+        }
+    }
+    let used = if ready.is_empty() { terminating } else { ready };
+    let zones = hints.complete(&used);
+    (used.into_iter().collect(), Reach { zones, ..Reach::default() })
+}
+
+/// The zones that ready endpoints are hinted for.
+#[derive(Default)]
+struct Hints<'a>(BTreeMap<SocketAddr, BTreeSet<&'a str>>);
+
+impl<'a> Hints<'a> {
+    fn add(&mut self, address: SocketAddr, endpoint: &'a Endpoint) {
+        for zone in endpoint.hints.iter().flat_map(|hints| hints.for_zones.iter().flatten()) {
+            self.0.entry(address).or_default().insert(&zone.name);
+        }
+    }
+
+    /// Returns the endpoints for each zone. The hints of a family count only if all of its endpoints have one: while Kubernetes is
+    /// adding or removing them, a few endpoints would get all traffic.
+    fn complete(self, all: &BTreeSet<SocketAddr>) -> BTreeMap<String, Vec<SocketAddr>> {
+        let is_complete = |is_ipv4: bool| {
+            all.iter().filter(|it| it.is_ipv4() == is_ipv4).all(|address| self.0.contains_key(address))
+        };
+        let (has_ipv4, has_ipv6) = (is_complete(true), is_complete(false));
+        let mut by_zone: BTreeMap<&str, Vec<SocketAddr>> = BTreeMap::new();
+        for (address, zones) in self.0.iter().filter(|(it, _)| if it.is_ipv4() { has_ipv4 } else { has_ipv6 })
+        {
+            zones.iter().for_each(|zone| by_zone.entry(zone).or_default().push(*address));
+        }
+        by_zone.into_iter().map(|(zone, addresses)| (zone.to_owned(), addresses)).collect()
+    }
+}
+
+fn has_both_families(endpoints: &[SocketAddr]) -> bool {
+    endpoints.iter().any(SocketAddr::is_ipv4) && endpoints.iter().any(SocketAddr::is_ipv6)
+}
+
+/// The state of an endpoint.
+enum State {
+    Ready,
+    /// It is terminating and still serves.
+    Terminating,
+    NotReady,
+}
+
+/// Returns the state of an endpoint. Of `ready`, "a nil value should be interpreted as true".
+fn state(endpoint: &Endpoint) -> State {
+    let conditions = endpoint.conditions.as_ref();
+    let ready = conditions.and_then(|c| c.ready).unwrap_or(true);
+    let serving = conditions.and_then(|c| c.serving).unwrap_or(ready);
+    let terminating = conditions.and_then(|c| c.terminating).unwrap_or(false);
+    match (ready, serving, terminating) {
+        (true, ..) => State::Ready,
+        (false, true, true) => State::Terminating,
+        (false, ..) => State::NotReady,
+    }
+}
+
+/// Returns the number of the port that has the Service port's name. Slices of host names have none that we use.
+fn slice_port(slice: &EndpointSlice, name: &str, transport: Transport) -> Option<u16> {
+    IpFamily::named(&slice.address_type)?;
+    let mut ports = slice.ports.iter().flatten();
+    let port = ports.find(|port| {
+        port.name.as_deref().unwrap_or_default() == name && is_over(transport, port.protocol.as_deref())
+    })?;
+    u16::try_from(port.port?).ok()
+}

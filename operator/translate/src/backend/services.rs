@@ -1,0 +1,166 @@
+//! Services and ServiceImports (GEP-1748), which routes treat alike: both have ports, EndpointSlices and possibly cluster IPs.
+
+use std::net::{IpAddr, SocketAddr};
+
+use k8s_openapi::api::core::v1::ServicePort;
+use postern_api::types::{Kind, ObjectReference, Service, ServiceImport, ServiceImportSpec};
+use postern_config::{BackendKey, BackendKind, IpFamily, ObjectKey, Port, Transport};
+
+use crate::inputs::Inputs;
+use crate::inputs::grants::{Referrer, SERVICE, SERVICE_IMPORT};
+use crate::refusal::{Reason, Refusal};
+use crate::snapshot::Absence;
+
+/// What is read of a Service or a ServiceImport.
+#[derive(Default)]
+pub(crate) struct ServiceView<'a> {
+    ports: &'a [ServicePort],
+    /// `None` for a headless Service, as Kubernetes writes it.
+    cluster_ips: &'a [String],
+    ip_families: &'a [String],
+    is_external_name: bool,
+}
+
+impl<'a> ServiceView<'a> {
+    /// Looks one up. Returns `None` if it does not exist, and for an XBackend.
+    pub(crate) fn get(inputs: &Inputs<'a>, kind: BackendKind, key: &ObjectKey) -> Option<Self> {
+        match kind {
+            BackendKind::Service => {
+                let Some(spec) = inputs.get::<Service>(key)? else { return Some(Self::default()) };
+                let both = spec.cluster_ips.as_deref().filter(|all| !all.is_empty());
+                Some(Self {
+                    ports: spec.ports.as_deref().unwrap_or_default(),
+                    cluster_ips: both.unwrap_or(spec.cluster_ip.as_slice()),
+                    ip_families: spec.ip_families.as_deref().unwrap_or_default(),
+                    is_external_name: spec.type_.as_deref() == Some("ExternalName"),
+                })
+            }
+            BackendKind::ServiceImport => inputs.get::<ServiceImport>(key).map(|spec| Self {
+                ports: &spec.ports,
+                cluster_ips: if spec.kind == "ClusterSetIP" { &spec.ips } else { &[] },
+                ip_families: &spec.ip_families,
+                is_external_name: false,
+            }),
+            BackendKind::XBackend => None,
+        }
+    }
+
+    /// Returns the port with this number and transport.
+    pub(crate) fn port(&self, port: Port) -> Option<&'a ServicePort> {
+        self.ports(port.transport).find(|found| found.port == i32::from(port.number))
+    }
+
+    /// Returns the names of all ports for TCP.
+    pub(crate) fn port_names(&self) -> Vec<&'a str> {
+        self.ports(Transport::Tcp).map(name_of).collect()
+    }
+
+    /// Returns the family that it prefers, if it says so.
+    pub(crate) fn family(&self) -> Option<IpFamily> {
+        IpFamily::named(self.ip_families.first()?)
+    }
+
+    /// Returns a port at the cluster IPs, the preferred one first. Empty if there are none.
+    ///
+    /// No API server validates the IPs of a ServiceImport. On a cluster, those that an EndpointSlice may not have are left out: they
+    /// would lead to the data plane's own admin port, or to the metadata service of its node.
+    pub(crate) fn cluster_ips(&self, inputs: &Inputs<'_>, port: u16) -> Vec<SocketAddr> {
+        let ips = self.cluster_ips.iter().take(2).filter_map(|ip| ip.parse::<IpAddr>().ok());
+        let is_allowed = |ip: &IpAddr| inputs.settings.infrastructure.is_none() || !is_special(*ip);
+        ips.filter(is_allowed).map(|ip| SocketAddr::new(ip, port)).collect()
+    }
+
+    fn ports(&self, transport: Transport) -> impl Iterator<Item = &'a ServicePort> + use<'a> {
+        self.ports.iter().filter(move |port| is_over(transport, port.protocol.as_deref()))
+    }
+
+    /// Lists the ports for a message.
+    fn list_ports(&self, transport: Transport) -> String {
+        let ports: Vec<String> = self.ports(transport).map(|port| port.port.to_string()).collect();
+        if ports.is_empty() { "it has none".into() } else { format!("it has {}", ports.join(", ")) }
+    }
+}
+
+/// Follows a reference to a port. The grant is checked before the object is looked up.
+pub(super) fn resolve<'a>(
+    inputs: &Inputs<'a>,
+    from: Referrer<'_>,
+    reference: &ObjectReference,
+    transport: Transport,
+) -> Result<(BackendKey, &'a ServicePort), Refusal> {
+    let ObjectReference { group, kind, name, .. } = reference;
+    let kinds = [(BackendKind::Service, SERVICE), (BackendKind::ServiceImport, SERVICE_IMPORT)];
+    let Some((kind, target)) = kinds.into_iter().find(|(_, it)| it.group == group && it.kind == kind) else {
+        return Err(Reason::InvalidKind.because(format!(
+            "the backend `{name}` is a {kind} of group `{group}`: only core Services, ServiceImports and XBackends are supported"
+        )));
+    };
+    let object = ObjectKey::new(reference.namespace.as_deref().unwrap_or(from.namespace), name.as_str());
+    inputs.permit(from, target, &object)?;
+    let service = ServiceView::get(inputs, kind, &object).ok_or_else(|| missing(inputs, kind, &object))?;
+    // An external name may lead anywhere, also to where the author of the route may not go.
+    if service.is_external_name {
+        let message =
+            format!("Service `{object}` is of type ExternalName, which is not followed: use endpoints");
+        return Err(Reason::InvalidKind.because(message));
+    }
+    let number = reference.port.ok_or_else(|| {
+        let ports = service.list_ports(transport);
+        Reason::BackendNotFound.because(format!("the reference to {kind} `{object}` names no port: {ports}"))
+    })?;
+    let port = Port { number, transport };
+    let found = service.port(port).ok_or_else(|| {
+        let (name, ports) = (protocol_of(transport), service.list_ports(transport));
+        Reason::BackendNotFound.because(format!("{kind} `{object}` has no port {number} for {name}: {ports}"))
+    })?;
+    Ok((BackendKey { kind, object, port }, found))
+}
+
+fn missing(inputs: &Inputs<'_>, kind: BackendKind, key: &ObjectKey) -> Refusal {
+    let why = match (kind, inputs.absent_kinds.get(ServiceImportSpec::KIND)) {
+        (BackendKind::ServiceImport, Some(Absence::NotInstalled)) => {
+            return Reason::InvalidKind.because(format!(
+                "the backend `{key}` is a ServiceImport, and this cluster does not have the kind: install an implementation of the Multi-Cluster Services API"
+            ));
+        }
+        (BackendKind::ServiceImport, Some(absence)) => absence.why().into(),
+        (BackendKind::ServiceImport, None) => inputs
+            .why_missing::<ServiceImport>(key, "does not exist: export the Service with a ServiceExport"),
+        _ => inputs.why_missing::<Service>(key, "does not exist: create it"),
+    };
+    Reason::BackendNotFound.because(format!("{kind} `{key}` {why}"))
+}
+
+/// Returns the name of the port of a backend, which can be empty; `None` if there is no such port.
+pub(crate) fn port_name<'a>(inputs: &Inputs<'a>, backend: &BackendKey) -> Option<&'a str> {
+    ServiceView::get(inputs, backend.kind, &backend.object)?.port(backend.port).map(name_of)
+}
+
+/// Returns the name of a port, which can be empty.
+pub(super) fn name_of(port: &ServicePort) -> &str {
+    port.name.as_deref().unwrap_or_default()
+}
+
+/// Returns whether the `protocol` of a port is this one. TCP is the default.
+pub(super) fn is_over(transport: Transport, protocol: Option<&str>) -> bool {
+    let protocol = protocol.filter(|protocol| !protocol.is_empty()).unwrap_or("TCP");
+    protocol == protocol_of(transport)
+}
+
+/// Returns the name of a transport in the `protocol` of a port.
+fn protocol_of(transport: Transport) -> &'static str {
+    match transport {
+        Transport::Tcp => "TCP",
+        Transport::Udp => "UDP",
+    }
+}
+
+/// Returns whether an address is unspecified, loopback, link-local or multicast.
+fn is_special(ip: IpAddr) -> bool {
+    let ip = ip.to_canonical();
+    let is_link_local = match ip {
+        IpAddr::V4(ip) => ip.is_link_local(),
+        IpAddr::V6(ip) => ip.is_unicast_link_local(),
+    };
+    ip.is_unspecified() || ip.is_loopback() || ip.is_multicast() || is_link_local
+}

@@ -1,0 +1,31 @@
+//! Tells the data planes of a Gateway which zones they are in.
+//!
+//! A pod cannot read the labels of its node. But the EndpointSlices of the Gateway's own Service have the zone of each data plane pod
+//! from the moment that it has an address, whether it is ready or not.
+
+use std::sync::Arc;
+
+use postern_api::types::{BackendParameters, GatewaySpec, ZoneBalancing};
+use postern_config::{BackendKind, Config, ObjectKey, PodZones};
+
+use crate::inputs::Inputs;
+use crate::workload;
+
+/// Adds the zones of a Gateway's pods to its configuration, if it follows hints. Other Gateways do not depend on their own pods.
+pub(crate) fn add_to(
+    config: &mut Config,
+    inputs: &Inputs<'_>,
+    (key, spec): (&ObjectKey, &GatewaySpec),
+    parameters: BackendParameters,
+) {
+    if parameters.zones != Some(ZoneBalancing::FollowHints) {
+        return;
+    }
+    let service = ObjectKey::new(&key.namespace, workload::name(&key.name, &spec.gateway_class_name));
+    let pods = inputs.endpoint_slices(BackendKind::Service, &service).flat_map(|slice| &slice.endpoints);
+    let zones: PodZones =
+        pods.filter_map(|pod| Some((pod.target_ref.as_ref()?.name.clone()?, pod.zone.clone()?))).collect();
+    if !zones.is_empty() {
+        config.zones.insert("pods".into(), Arc::new(zones));
+    }
+}

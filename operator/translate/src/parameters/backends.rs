@@ -1,0 +1,26 @@
+//! The `backends` of a Gateway whose parameters are invalid.
+//!
+//! Such a Gateway keeps serving. In a service mesh it can do so only while it sends to cluster IPs, so a mistake in another field
+//! must not undo that.
+
+use postern_api::types::{BackendParameters, Parameters, ParametersReference};
+use postern_config::ObjectKey;
+use serde_json::json;
+
+use super::{Found, check, merged, ours};
+use crate::inputs::Inputs;
+
+/// Returns the `backends` of the parameters that a Gateway refers to, merged over those of its class. Returns `None` if the Gateway's
+/// have none, or if the field itself is malformed or locked.
+pub(crate) fn despite_errors(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    reference: &ParametersReference,
+    class: Option<Found<'_>>,
+) -> Option<BackendParameters> {
+    ours(reference).ok()?;
+    let whole = inputs.get::<Parameters>(&ObjectKey::new(namespace, &*reference.name))?;
+    let spec = json!({ "backends": whole.get("backends")? });
+    check(&spec).ok()?;
+    merged(class, Some(Found { namespace: namespace.into(), spec: &spec })).ok()?.spec.backends
+}
