@@ -6,3 +6,7 @@ gatewayClass:
       annotations:
         service.beta.kubernetes.io/aws-load-balancer-scheme: internet-facing
         service.beta.kubernetes.io/aws-load-balancer-nlb-target-type: ip
+    dataPlane:
+      shutdownDelaySeconds: 150
+    rollout:
+      minReadySeconds: 120

@@ -1,3 +1,7 @@
 # Values of the chart postern for k3s with ServiceLB. k3s.md explains them.
-dataPlane:
-  serviceType: LoadBalancer
+gatewayClass:
+  parameters:
+    dataPlane:
+      shutdownDelaySeconds: 3
+    rollout:
+      minReadySeconds: 0

@@ -1,5 +1,11 @@
 # Values of the chart postern for kind without a load balancer. kind.md explains them.
 operator:
   replicas: 1
-dataPlane:
-  serviceType: ClusterIP
+gatewayClass:
+  parameters:
+    replicas: 1
+    service:
+      type: NodePort
+      nodePorts:
+        - { port: 80, protocol: TCP, nodePort: 30080 }
+        - { port: 443, protocol: TCP, nodePort: 30443 }
