@@ -3,7 +3,7 @@
 //! `POSTERN_TEST_REQUESTS=100000` runs the full size.
 
 use std::fs;
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::sync::Arc;
@@ -13,7 +13,9 @@ use std::time::{Duration, Instant};
 use http::Request;
 use postern_config::AppProtocol;
 use postern_dataplane_support::builder::rule_to;
-use postern_dataplane_support::{ConfigBuilder, Http2, client, report, serve, settings, within};
+use postern_dataplane_support::{
+    ConfigBuilder, Http2, client, report, reserved_address, serve, settings, within,
+};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
@@ -32,7 +34,7 @@ impl Nginx {
     async fn start(folder: &str, directives: &str) -> Self {
         let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(folder);
         fs::create_dir_all(&folder).expect("a folder for tests");
-        let address = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port");
+        let address = reserved_address();
         let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
             .map(|name| format!("{name}_temp_path {name};"));
         let config = format!(

@@ -194,13 +194,9 @@ mod tests {
     use std::sync::Arc;
 
     use postern_dataplane::{AccessLogOutput, Binds, Channel, Plane, Settings, Subscriber, install_crypto};
+    use postern_dataplane_support::reserved_address;
 
     use super::*;
-
-    fn free_port() -> u16 {
-        let socket = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
-        socket.local_addr().expect("an address").port()
-    }
 
     #[tokio::test]
     async fn data_plane_refuses_features_of_the_next_version_and_fails_closed() {
@@ -219,7 +215,7 @@ mod tests {
         let address = format!("https://{}", operator.address).parse().expect("an address");
         let run = tokio::spawn(Subscriber::new(plane).run(Channel { address, ca, token }));
         let mut report = Report::default();
-        let ports = Ports { http: free_port(), https: free_port() };
+        let ports = Ports { http: reserved_address().port(), https: reserved_address().port() };
         let checked = features::check(&mut report, &mut operator, ip, ports).await;
         run.abort();
         let _ = std::fs::remove_dir_all(&folder);

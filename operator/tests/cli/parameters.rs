@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
@@ -138,7 +138,7 @@ fn address_moves_to_another_gateway_in_one_reload() {
         )
     };
     replace(&folder, &gateway("c", 80));
-    let address = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port");
+    let address = postern_dataplane_support::reserved_address();
     let bind = format!("80={address}");
     let mut server =
         Server::start_in(&folder.0, ["-f", "shop.yaml", "--bind", &bind, "--bind", "81=127.0.0.1:0"]);

@@ -384,8 +384,8 @@ fn serve_leaves_gateways_of_another_controller_alone() {
 
 #[test]
 fn port_conflict_moves_the_second_gateway() {
-    // Both Gateways ask for a port that was free a moment ago, so one has to move.
-    let free = TcpListener::bind("127.0.0.1:0").and_then(|socket| socket.local_addr()).expect("a free port");
+    // Both Gateways ask for the same port, so one has to move.
+    let free = postern_dataplane_support::reserved_address();
     let bind = format!("80={free}");
     let mut server =
         Server::start_in(&fixtures(), ["-f", "edge.yaml", "--bind", &bind, "--bind", "443=127.0.0.1:0"]);

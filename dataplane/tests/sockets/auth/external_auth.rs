@@ -168,7 +168,7 @@ fn path_that_the_service_could_read_as_outside_of_the_prefix_is_rejected() {
 
 #[test]
 fn request_without_a_decision_fails() {
-    let gone = std::net::TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
+    let gone = postern_dataplane_support::reserved_address();
     let slow = Backend::start(|mut peer| {
         peer.request();
         std::thread::sleep(Duration::from_secs(2));
@@ -191,7 +191,7 @@ fn request_without_a_decision_fails() {
         })
     });
     let addresses = services.iter().chain(&closing).chain([&slow]).map(Backend::address);
-    for (case, address) in addresses.chain(gone).enumerate() {
+    for (case, address) in addresses.chain([gone]).enumerate() {
         let (gateway, backend) = guarded(address, json!({}));
         let answer = gateway.ask(GET);
         assert_eq!(

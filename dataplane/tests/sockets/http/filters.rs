@@ -219,13 +219,10 @@ fn request_mirror_that_fails_does_not_affect_the_request() {
         peer.head();
         std::thread::sleep(std::time::Duration::from_secs(2));
     });
-    let gone = std::net::TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
+    let gone = postern_dataplane_support::reserved_address();
     let filters = json!([mirror_to("shop/stuck:80", 100), mirror_to("shop/gone:80", 100)]);
-    let backends = [
-        ("shop/web:80", backend.address()),
-        ("shop/stuck:80", stuck.address()),
-        ("shop/gone:80", gone.expect("a free port")),
-    ];
+    let backends =
+        [("shop/web:80", backend.address()), ("shop/stuck:80", stuck.address()), ("shop/gone:80", gone)];
     let gateway = Gateway::start(&[filtered("/", "shop/web:80", filters)], &backends);
     let body = "x".repeat(16 << 20);
     let answer =
@@ -265,8 +262,8 @@ fn request_mirror_reads_no_more_than_is_worth_a_connection() {
 #[test]
 fn request_mirror_leaves_out_an_endpoint_that_has_just_refused() {
     let backend = Backend::echo();
-    let gone = std::net::TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
-    let backends = [("shop/web:80", backend.address()), ("shop/gone:80", gone.expect("a free port"))];
+    let gone = postern_dataplane_support::reserved_address();
+    let backends = [("shop/web:80", backend.address()), ("shop/gone:80", gone)];
     let filters = json!([mirror_to("shop/gone:80", 100)]);
     let gateway = Gateway::start(&[filtered("/", "shop/web:80", filters)], &backends);
     for _ in 0..50 {

@@ -88,7 +88,7 @@ fn grpc_bidirectional_stream() {
 
 #[test]
 fn grpc_status_of_local_replies() {
-    let gone = std::net::TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
+    let gone = postern_dataplane_support::reserved_address();
     let mut failed = h2c_rule("/failed", "shop/gone:80");
     failed["action"] = json!({ "type": "fail", "reason": "UnsupportedValue", "message": "no such filter" });
     // GRPCRouteRule.backendRefs: "requests that would have otherwise been routed to an invalid backend" get UNAVAILABLE.
@@ -100,7 +100,7 @@ fn grpc_status_of_local_replies() {
     zero["action"]["backends"][0]["weight"] = json!(0);
     let rules =
         [failed, h2c_rule("/gone", "shop/gone:80"), h2c_rule("/none", "shop/none:80"), invalid, empty, zero];
-    let mut config = blocking::config(&rules, &[("shop/gone:80", gone.expect("a free port"))]);
+    let mut config = blocking::config(&rules, &[("shop/gone:80", gone)]);
     config["backends"]["shop/none:80"] = json!({ "endpoints": [] });
     let gateway = Gateway::with(|_| (), config);
     gateway.runtime().block_on(async {

@@ -384,8 +384,8 @@ fn invalid_upstream_response_is_502() {
 
 #[test]
 fn unreachable_backend_is_502() {
-    let gone = std::net::TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
-    let gateway = Gateway::start(&[rule("/", "shop/web:80")], &[("shop/web:80", gone.expect("a free port"))]);
+    let gone = postern_dataplane_support::reserved_address();
+    let gateway = Gateway::start(&[rule("/", "shop/web:80")], &[("shop/web:80", gone)]);
     let mut client = gateway.client();
     for _ in 0..2 {
         client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");

@@ -6,6 +6,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use postern_dataplane_support::blocking::{Backend, Gateway, Peer, TIMEOUT, config, gateway_with, h2c, rule};
+use postern_dataplane_support::reserved_address;
 use serde_json::{Value, json};
 
 /// Responds to the first request of each connection, reads the second one and closes without a response.
@@ -103,7 +104,7 @@ fn unsolicited_bytes_close_a_pooled_connection() {
 #[test]
 fn connect_failure_is_retried_on_another_endpoint() {
     let backend = Backend::echo();
-    let gateway = gateway_to(json!({}), json!([unused_address(), backend.address()]));
+    let gateway = gateway_to(json!({}), json!([reserved_address(), backend.address()]));
     for _ in 0..20 {
         let answer = gateway.ask("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc");
         assert_eq!(answer.status, 200);
@@ -123,12 +124,6 @@ fn config_to(action: Value, endpoints: Value) -> Value {
     let mut config = config(&[rule], &[]);
     config["backends"] = json!({ "shop/web:80": { "endpoints": endpoints } });
     config
-}
-
-/// Returns an address that refuses connections.
-fn unused_address() -> std::net::SocketAddr {
-    let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
-    listener.local_addr().expect("a bound port")
 }
 
 /// Responds with 503 to the first requests, and with 200 to all later ones.
@@ -198,7 +193,7 @@ fn retry_goes_to_another_endpoint() {
 fn retry_uses_endpoints_that_have_come_meanwhile() {
     let backend = flaky(0);
     let retry = json!({ "retry": { "attempts": 20, "backoff": 50 } });
-    let mut gateway = gateway_to(retry.clone(), json!([unused_address()]));
+    let mut gateway = gateway_to(retry.clone(), json!([reserved_address()]));
     let mut client = gateway.client();
     client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
     sleep(Duration::from_millis(100));
@@ -211,7 +206,7 @@ fn retry_uses_endpoints_that_have_come_meanwhile() {
 #[test]
 fn retry_covers_connection_failures_but_no_request_that_may_have_been_processed() {
     let retry = json!({ "retry": { "attempts": 3, "backoff": 1 } });
-    let gateway = gateway_to(retry.clone(), json!([unused_address()]));
+    let gateway = gateway_to(retry.clone(), json!([reserved_address()]));
     assert_eq!(gateway.ask("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc").status, 502);
     assert!(gateway.metrics().contains("postern_endpoint_connects_failed_total 4"), "{}", gateway.metrics());
 

@@ -380,10 +380,9 @@ impl Pair {
     }
 }
 
-/// Returns a port that is free at the moment.
+/// Returns a port that no other test gets.
 pub fn free_port() -> u16 {
-    let socket = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
-    socket.local_addr().expect("an address").port()
+    postern_dataplane_support::reserved_address().port()
 }
 
 /// Returns the status code of a request that no route matches.
