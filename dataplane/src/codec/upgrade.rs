@@ -3,34 +3,20 @@
 use http::{HeaderMap, Version, header};
 
 use super::RequestHeader;
-use super::body::Framing;
 use super::headers::{has_connection_option, list};
 
 /// Returns whether a request asks for an upgrade that is passed on.
 #[inline]
-fn is_requested(request: &RequestHeader) -> bool {
+pub(crate) fn is_requested(request: &RequestHeader) -> bool {
     request.version == Version::HTTP_11
         && request.headers.contains_key(header::UPGRADE)
         && has_connection_option(&request.headers, b"upgrade")
         && offered(&request.headers).next().is_some()
 }
 
-/// Returns whether a request makes sense only with its upgrade. That to TLS (RFC 2817) is optional, and some HTTP libraries offer
-/// it with every request.
-pub(crate) fn is_needed(request: &RequestHeader) -> bool {
-    is_requested(request) && offered(&request.headers).any(|it| !name(it).eq_ignore_ascii_case(b"tls"))
-}
-
-/// Returns whether the upgrade of a request is offered to an HTTP/1 backend. An optional one is not worth the body, which some
-/// servers drop when they see `Upgrade`.
-#[inline]
-pub(crate) fn is_offered(request: &RequestHeader, body: Framing) -> bool {
-    is_requested(request) && (body == Framing::None || is_needed(request))
-}
-
 /// Returns whether the headers of a 101 switch to a protocol that is never offered.
 pub(crate) fn is_forbidden(response: &HeaderMap) -> bool {
-    protocols(response).any(is_http)
+    protocols(response).any(carries_http)
 }
 
 /// Writes the headers that offer the protocols of a request to a backend.
@@ -54,18 +40,19 @@ pub(super) fn write_offer(request: &HeaderMap, has_body: bool, out: &mut Vec<u8>
 
 /// Returns the protocols that are passed on, in the client's order of preference.
 fn offered(request: &HeaderMap) -> impl Iterator<Item = &[u8]> {
-    protocols(request).filter(|it| !it.is_empty() && it.iter().all(u8::is_ascii_graphic) && !is_http(it))
+    protocols(request).filter(|it| !it.is_empty() && it.iter().all(u8::is_ascii_graphic) && !carries_http(it))
 }
 
 fn protocols(headers: &HeaderMap) -> impl Iterator<Item = &[u8]> {
     headers.get_all(header::UPGRADE).iter().flat_map(list)
 }
 
-/// Returns whether a protocol is a version of HTTP, or a draft of HTTP/2. Its requests would bypass routing and filters.
-fn is_http(protocol: &[u8]) -> bool {
+/// Returns whether a protocol carries HTTP requests, which would bypass routing and filters: a version of HTTP, a draft of HTTP/2,
+/// or TLS (RFC 2817), which some HTTP libraries offer with every request.
+fn carries_http(protocol: &[u8]) -> bool {
     let name = name(protocol);
     let without_draft = name.split(|byte| matches!(byte, b'-' | b';')).next().unwrap_or(name);
-    name.eq_ignore_ascii_case(b"http")
+    [&b"http"[..], b"tls"].iter().any(|it| name.eq_ignore_ascii_case(it))
         || [&b"h2"[..], b"h2c"].iter().any(|it| without_draft.eq_ignore_ascii_case(it))
 }
 

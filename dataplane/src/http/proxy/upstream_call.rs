@@ -75,7 +75,7 @@ impl UpstreamCall<'_> {
         let mut held = self.session.and_then(Session::endpoint).or_else(|| self.login.as_ref()?.endpoint());
         if self.protocol == AppProtocol::H2c
             && downstream.upgradable().is_some()
-            && upgrade::is_needed(downstream.request())
+            && upgrade::is_requested(downstream.request())
         {
             // HTTP/2 has no upgrades. Most of its servers also speak HTTP/1.1 on the same port, and few enable RFC 8441.
             (self.protocol, self.is_tentative) = (AppProtocol::Http1, true);
@@ -288,7 +288,7 @@ impl UpstreamCall<'_> {
             original_host: target::authority(request),
             path_and_query: rewrites.path_and_query(request),
             body,
-            upgrade: is_http1 && upgrade::is_offered(request, body) && downstream.upgradable().is_some(),
+            upgrade: is_http1 && upgrade::is_requested(request) && downstream.upgradable().is_some(),
             expect: is_http1 && body != Framing::None && downstream.expects_continue(),
             forwarding: rewrites.forwarding(&self.context.forwarding),
             trace,

@@ -112,6 +112,10 @@ fn all_protocols_but_http_are_offered() {
         ("Upgrade: a\r\nUpgrade: H2C,b", 101, Some("a, b")),
         ("Upgrade: h2, h2c-14, HTTP/2.0, h2c/1", 426, None),
         ("Upgrade: websocket\r\nX-Switch: h2c", 502, None),
+        // HTTP continues inside of it (RFC 2817).
+        ("Upgrade: TLS/1.2, tls, websocket", 101, Some("websocket")),
+        ("Upgrade: TLS/1.0, HTTP/1.1", 426, None),
+        ("Upgrade: websocket\r\nX-Switch: TLS/1.2", 502, None),
     ] {
         let mut client = gateway.client();
         client.send(format!(
