@@ -34,10 +34,16 @@ pub(super) fn is_allowed(address: IpAddr, allow_loopback: bool) -> bool {
     is_external && !METADATA.contains(&address) && (allow_loopback || !address.is_loopback())
 }
 
-/// Returns the IPv4 address that an address with the well-known prefix of NAT64 leads to (RFC 6052), and any other one as it is.
+/// Returns the IPv4 address that an address of NAT64 leads to, and any other one as it is. That is known for the well-known prefix
+/// (RFC 6052), and for the usual prefixes of 96 bits in the range for local use (RFC 8215).
 fn without_nat64(address: IpAddr) -> IpAddr {
     match address {
-        IpAddr::V6(v6) if v6.segments().starts_with(&[0x64, 0xff9b, 0, 0, 0, 0]) => {
+        IpAddr::V6(v6)
+            if matches!(
+                v6.segments(),
+                [0x64, 0xff9b, 0, 0, 0, 0, ..] | [0x64, 0xff9b, 1, _, 0, 0, 1..=u16::MAX, _]
+            ) =>
+        {
             let [.., a, b, c, d] = v6.octets();
             Ipv4Addr::new(a, b, c, d).into()
         }
@@ -66,6 +72,8 @@ mod tests {
             "169.254.169.254",
             "::ffff:169.254.169.254",
             "64:ff9b::169.254.169.254",
+            "64:ff9b:1::169.254.169.254",
+            "64:ff9b:1:abcd::100.100.100.200",
             "100.100.100.200",
             "::ffff:100.100.100.200",
             "168.63.129.16",
@@ -84,7 +92,7 @@ mod tests {
             ["127.0.0.1", "::1", "192.0.2.1"].map(allowed),
             [[false, true], [false, true], [true, true]]
         );
-        for text in ["100.100.100.201", "10.0.0.1", "fd00::1", "64:ff9b::192.0.2.1"] {
+        for text in ["100.100.100.201", "10.0.0.1", "fd00::1", "64:ff9b::192.0.2.1", "64:ff9b:1::192.0.2.1"] {
             assert_eq!(allowed(text), [true, true], "{text}");
         }
     }
