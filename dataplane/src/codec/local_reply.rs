@@ -4,7 +4,7 @@ use std::future::poll_fn;
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::{HeaderMap, HeaderValue, StatusCode, header};
+use http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use tokio::time::timeout;
 
 use super::downstream::Downstream;
@@ -23,6 +23,8 @@ pub(crate) struct LocalReply {
     pub(crate) reason: Option<&'static str>,
     /// Whether it reports a fault or a denial, which some filters leave unchanged.
     pub(crate) is_fault: bool,
+    /// Whether it is a backend's response that was kept. In response to HEAD, its `Content-Length` is not that of `body`.
+    pub(crate) is_of_backend: bool,
 }
 
 /// How long a client may take to receive a local reply.
@@ -35,7 +37,14 @@ pub(super) const ALLOWED_METHODS: HeaderValue =
 impl LocalReply {
     /// Creates a response without headers and body.
     pub(crate) fn new(status: StatusCode) -> Self {
-        Self { status, headers: HeaderMap::new(), body: Bytes::new(), reason: None, is_fault: false }
+        Self {
+            status,
+            headers: HeaderMap::new(),
+            body: Bytes::new(),
+            reason: None,
+            is_fault: false,
+            is_of_backend: false,
+        }
     }
 
     /// Creates the response to a request that an authorization service has denied, with what that service says. It passes
@@ -43,7 +52,8 @@ impl LocalReply {
     pub(crate) fn denied(status: StatusCode, headers: HeaderMap, body: Bytes, request: &HeaderMap) -> Self {
         const PERMISSION_DENIED: u16 = 7;
         const UNAUTHENTICATED: u16 = 16;
-        let reply = Self { status, headers, body, reason: Some("auth_denied"), is_fault: true };
+        let reply =
+            Self { status, headers, body, reason: Some("auth_denied"), is_fault: true, is_of_backend: false };
         if !is_grpc(request) {
             return reply;
         }
@@ -64,7 +74,14 @@ impl LocalReply {
         }
         headers.insert(header::CONTENT_TYPE, TEXT);
         let body = Bytes::from(format!("{fault}\n"));
-        let reply = Self { status, headers, body, reason: Some(fault.reason()), is_fault: true };
+        let reply = Self {
+            status,
+            headers,
+            body,
+            reason: Some(fault.reason()),
+            is_fault: true,
+            is_of_backend: false,
+        };
         if is_grpc(request) {
             reply.into_grpc(fault.grpc_status().into(), &fault.to_string(), request)
         } else {
@@ -84,8 +101,10 @@ impl LocalReply {
 
     /// Sends the response. Returns its status.
     pub(crate) async fn send(self, downstream: &mut Downstream, route: Option<&str>) -> u16 {
-        let Self { status, mut headers, body, .. } = self;
-        headers.insert(header::CONTENT_LENGTH, body.len().into());
+        let Self { status, mut headers, body, is_of_backend, .. } = self;
+        if !is_of_backend || downstream.request().method != Method::HEAD {
+            headers.insert(header::CONTENT_LENGTH, body.len().into());
+        }
         let response = ResponseHead { route, ..ResponseHead::new(status, &headers) };
         // A client that has disconnected needs no response.
         if let Ok(mut writer) = downstream.respond(&response, body.is_empty(), false) {

@@ -159,7 +159,7 @@ async fn read_response(upstream: &mut Upstream) -> Result<CalloutResponse, Fault
     let (status, headers) = (upstream.head().status, upstream.head().headers.clone());
     let mut body = BytesMut::new();
     let trailers = loop {
-        if upstream.is_done()? {
+        if upstream.is_done() {
             break None;
         }
         let Some(chunk) = upstream.read_body().await? else {

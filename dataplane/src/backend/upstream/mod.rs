@@ -94,10 +94,10 @@ impl Upstream {
     }
 
     /// Returns whether all of the response was read.
-    pub(crate) fn is_done(&mut self) -> Result<bool, Fault> {
+    pub(crate) fn is_done(&self) -> bool {
         match self {
-            Self::H1(upstream) => Ok(upstream.is_done()),
-            Self::H2(upstream) => Ok(upstream.is_done()),
+            Self::H1(upstream) => upstream.is_done(),
+            Self::H2(upstream) => upstream.is_done(),
         }
     }
 
@@ -131,7 +131,7 @@ impl Upstream {
         let announced = self.head().headers.get(header::CONTENT_LENGTH);
         let announced = announced.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());
         let (mut read, mut expected) = (0, announced.unwrap_or(0));
-        while !self.is_done()? {
+        while !self.is_done() {
             if expected > MAX_DISCARDED {
                 return Err(Fault::Upstream("the response is too large to be discarded".into()));
             }

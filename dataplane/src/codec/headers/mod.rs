@@ -39,7 +39,7 @@ pub(crate) fn list(value: &HeaderValue) -> impl Iterator<Item = &[u8]> {
     value.as_bytes().split(|byte| *byte == b',').map(<[u8]>::trim_ascii)
 }
 
-pub(super) fn has_connection_option(headers: &HeaderMap, option: &[u8]) -> bool {
+pub(crate) fn has_connection_option(headers: &HeaderMap, option: &[u8]) -> bool {
     let mut options = headers.get_all(header::CONNECTION).iter().flat_map(list);
     options.any(|it| it.eq_ignore_ascii_case(option))
 }

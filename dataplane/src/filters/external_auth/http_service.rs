@@ -9,7 +9,7 @@ use super::{FilteredRequest, cookies, names};
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 use crate::codec::forwarding::is_forwarding_header;
-use crate::codec::headers::list;
+use crate::codec::headers::has_connection_option;
 use crate::codec::identity::Identity;
 use crate::codec::local_reply::LocalReply;
 use crate::filters::callout::{Callout, CalloutResponse};
@@ -134,8 +134,7 @@ impl HttpService {
 }
 
 fn is_named_by_connection(headers: &HeaderMap, name: &HeaderName) -> bool {
-    let mut options = headers.get_all(header::CONNECTION).iter().flat_map(list);
-    options.any(|option| option.eq_ignore_ascii_case(name.as_str().as_bytes()))
+    has_connection_option(headers, name.as_str().as_bytes())
 }
 
 /// Returns whether a header of the service's response could be meant for the backend. The others are about the response itself, and

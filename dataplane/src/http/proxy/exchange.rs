@@ -131,7 +131,7 @@ async fn copy_response(
     deadlines: &Deadlines,
     progress: &mut ResponseProgress,
 ) -> Result<(), Fault> {
-    let ended = upstream.is_done()?;
+    let ended = upstream.is_done();
     let mut transforms = Transforms::default();
     let mut writer = write_head(downstream, &upstream.head(), ended, options, &mut transforms)?;
     progress.status = Some(upstream.head().status);
@@ -218,7 +218,7 @@ async fn copy_response_body(
     }
     let trailers = loop {
         // Checked before flushing, so that the last chunk and the end of the body leave in one write.
-        if writer.is_complete() || upstream.is_done()? {
+        if writer.is_complete() || upstream.is_done() {
             break None;
         }
         if writer.is_full() {

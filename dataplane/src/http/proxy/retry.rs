@@ -80,7 +80,7 @@ impl<'a> Retries<'a> {
         let (status, mut headers) = (upstream.head().status, upstream.head().headers.clone());
         let announced = headers.get(header::CONTENT_LENGTH).and_then(|it| it.to_str().ok()?.parse().ok());
         let mut body = BytesMut::new();
-        while !upstream.is_done().ok()? {
+        while !upstream.is_done() {
             if body.len().max(announced.unwrap_or(0)) > MAX_KEPT {
                 return None;
             }
@@ -89,7 +89,12 @@ impl<'a> Retries<'a> {
         }
         upstream.return_to_pool(limits);
         headers.remove(header::TRANSFER_ENCODING);
-        self.kept = Some(Box::new(LocalReply { headers, body: body.freeze(), ..LocalReply::new(status) }));
+        self.kept = Some(Box::new(LocalReply {
+            headers,
+            body: body.freeze(),
+            is_of_backend: true,
+            ..LocalReply::new(status)
+        }));
         Some(())
     }
 

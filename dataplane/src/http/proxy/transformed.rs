@@ -31,9 +31,8 @@ impl TransformedBody<'_> {
     pub(super) async fn copy(mut self, upstream: &mut Upstream) -> Result<(), Fault> {
         let mut in_turn = 0;
         let ended = loop {
-            match upstream.is_done() {
-                Ok(false) => {}
-                done => break done.map(|_| None),
+            if upstream.is_done() {
+                break Ok(None);
             }
             let mut chunk = match self.read(upstream).await? {
                 Ok(Some(chunk)) => chunk,

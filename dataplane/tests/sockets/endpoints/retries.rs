@@ -57,6 +57,23 @@ fn client_gets_the_last_response_if_later_attempts_get_none() {
 }
 
 #[test]
+fn last_response_to_head_keeps_its_length() {
+    for (field, length) in [("Content-Length: 70000", Some("70000")), ("Retry-After: 7", None)] {
+        let backend = Backend::start(move |mut peer| {
+            peer.request();
+            if peer.number == 1 {
+                peer.send(format!("HTTP/1.1 503 \r\nConnection: close\r\n{field}\r\n\r\n"));
+            }
+        });
+        let gateway = gateway_to(json!({ "retry": { "attempts": 1, "codes": [503] } }), &[backend.address()]);
+        let mut client = gateway.client();
+        client.send("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n");
+        let answer = client.answer_to("HEAD");
+        assert_eq!((answer.status, answer.header("content-length")), (503, length));
+    }
+}
+
+#[test]
 fn grpc_call_that_is_rejected_as_unavailable_is_retried_only_if_the_rule_lists_503() {
     assert_eq!(grpc_status_with(json!({ "attempts": 2, "codes": [503] })), "13");
     assert_eq!(grpc_status_with(json!({ "attempts": 2, "codes": [502] })), "14");

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, mpsc};
 use std::thread::sleep;
 use std::time::Duration;
 
-use postern_dataplane_support::blocking::{Gateway, config, h2c_rule};
+use postern_dataplane_support::TIMEOUT;
+use postern_dataplane_support::blocking::{Gateway, config, echo, filtered, h2c_rule};
 use postern_dataplane_support::frames::{
     DATA, END_HEADERS, END_STREAM_AND_HEADERS, GET, HEADERS, POST, RST_STREAM, SETTINGS, WINDOW_UPDATE, frame,
 };
@@ -132,6 +133,25 @@ fn refused_request_is_sent_ten_more_times_and_prefers_other_endpoints() {
         assert_eq!(gateway.ask(SUBMIT).status, 200);
         assert!(count.swap(0, SeqCst) <= 1);
     }
+}
+
+#[test]
+fn mirrored_request_without_a_body_is_sent_again() {
+    let (processed, arrivals) = mpsc::channel();
+    let (_, mirror) = wire::gateway(move |mut wire, number| {
+        let stream = wire.until(HEADERS).stream;
+        if number > 2 {
+            processed.send(number).expect("the test waits");
+        }
+        wire.send(if number > 2 { ok(stream) } else { go_away(0, 0) });
+        while wire.read().is_some() {}
+    });
+    let (_, backend) = echo();
+    let filter = json!({ "type": "requestMirror", "backend": "shop/copy:80", "protocol": "h2c", "numerator": 1, "denominator": 1 });
+    let backends = [("shop/web:80", backend.address()), ("shop/copy:80", mirror.address())];
+    let gateway = Gateway::start(&[filtered("/", "shop/web:80", json!([filter]))], &backends);
+    assert_eq!(gateway.ask(ASK).status, 200);
+    assert_eq!(arrivals.recv_timeout(TIMEOUT), Ok(3));
 }
 
 #[test]

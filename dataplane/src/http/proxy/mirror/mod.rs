@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 pub(super) use self::queue::MirrorBody;
 use self::queue::Queue;
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Caller, InFlight, Outcome, Purpose, User};
+use crate::backend::{self, Backend, Caller, InFlight, Outcome, Purpose, Resends, User};
 use crate::codec::RequestHeader;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
@@ -151,12 +151,12 @@ impl MirroredRequest {
 
     async fn run(mut self, queue: Option<Arc<Queue>>) {
         let outcome = match queue {
-            None => self.exchange(None).await,
+            None => self.deliver(None).await,
             Some(queue) => tokio::select! {
                 biased;
                 () = queue.overflowed() => Err(Fault::BufferFull),
                 () = queue.aborted() => Err(Fault::ClientGone),
-                outcome = self.exchange(Some(&queue)) => outcome,
+                outcome = self.deliver(Some(&queue)) => outcome,
             },
         };
         self.context.shared.metrics.mirrors_skipped(usize::from(!self.is_sent.load(Relaxed)));
@@ -173,12 +173,28 @@ impl MirroredRequest {
         }
     }
 
-    /// Sends the request. Returns the status of the response, once all of it was read.
-    async fn exchange(&self, queue: Option<&Queue>) -> Result<StatusCode, Fault> {
+    /// Sends the request, and again if the endpoint has not processed it while the queue still has all of its body.
+    async fn deliver(&self, queue: Option<&Queue>) -> Result<StatusCode, Fault> {
+        let mut resends = Resends::new(&self.backend);
+        loop {
+            match self.exchange(queue, resends.needs_own_connection(self.protocol)).await {
+                Err(ref fault @ Fault::Unprocessed(_))
+                    if self.sent.load(Relaxed) == 0 && resends.take(fault, self.slot.0.address, false) =>
+                {
+                    self.is_sent.store(false, Relaxed);
+                }
+                outcome => return outcome,
+            }
+        }
+    }
+
+    /// Sends the request once, on a connection of its own if `is_alone`. Returns the status of the response, once all of it was read.
+    async fn exchange(&self, queue: Option<&Queue>, is_alone: bool) -> Result<StatusCode, Fault> {
         let login =
             self.context.caller().login_for(&self.backend, Purpose::Mirror, self.user, &self.head.headers);
         let caller = Caller { login: login.as_ref(), ..self.context.caller() };
-        let connection = backend::connect(&self.backend, &self.slot.0, self.protocol, false, caller).await?;
+        let connection =
+            backend::connect(&self.backend, &self.slot.0, self.protocol, is_alone, caller).await?;
         let head =
             RequestHead::new(&self.head, &self.host, &self.path_and_query, self.framing, self.trace.as_ref());
         let (mut upstream, writer) = Upstream::start(connection, &head)?;
@@ -230,7 +246,7 @@ impl MirroredRequest {
         mut sending: Pin<&mut impl Future<Output = Result<(), Fault>>>,
     ) -> Result<(), Fault> {
         let mut received = 0;
-        while !upstream.is_done()? {
+        while !upstream.is_done() {
             let chunk = tokio::select! {
                 biased;
                 sent = &mut sending => return sent,
