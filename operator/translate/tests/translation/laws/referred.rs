@@ -1,4 +1,5 @@
 //! Translation reads no Secret or ConfigMap but those that [`Referred`] finds.
+#![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
 use std::collections::BTreeSet;
 use std::path::Path;
