@@ -66,6 +66,22 @@ spec:
                 x-kubernetes-validations:
                 - message: minReplicas cannot be greater than maxReplicas
                   rule: "!has(self.minReplicas) || !has(self.maxReplicas) || self.minReplicas <= self.maxReplicas"
+              backends:
+                description: How data planes reach Services and ServiceImports. A change restarts no pod.
+                properties:
+                  sendTo:
+                    description: "`Endpoints` (the default) balances over the pods of a Service. `ClusterIP` sends to its cluster IP and leaves the balancing to the cluster, which service meshes need. Headless Services are always reached at their endpoints."
+                    enum:
+                    - Endpoints
+                    - ClusterIP
+                    type: string
+                  zones:
+                    description: "`Ignore` (the default) balances over all endpoints. `FollowHints` prefers those that EndpointSlices hint for the zone of the data plane, and uses all where there are no such hints or those endpoints fail."
+                    enum:
+                    - Ignore
+                    - FollowHints
+                    type: string
+                type: object
               daemonSet:
                 description: >-
                   Runs each Gateway as a DaemonSet with host ports instead of a Deployment, if it
@@ -365,10 +381,39 @@ spec:
                     minimum: 1
                     type: integer
                 type: object
+              listenerSets:
+                description: >-
+                  Limits for the listeners of ListenerSets. Only the parameters of a GatewayClass
+                  may have this.
+                properties:
+                  ports:
+                    description: The ports that listeners of ListenerSets may have; all by default.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 256
+                    type: array
+                  protocols:
+                    description: The protocols that listeners of ListenerSets may have; all by default.
+                    items:
+                      description: The protocol of a listener.
+                      enum:
+                      - HTTP
+                      - HTTPS
+                      - TLS
+                      - TCP
+                      - UDP
+                      type: string
+                    maxItems: 5
+                    type: array
+                type: object
               locked:
                 description: >-
                   Fields that the parameters of single Gateways may not set, such as `replicas`
-                  or `service.type`. This counts in the parameters of a GatewayClass only.
+                  or `service.type`. The entry `infrastructure` forbids the labels and annotations
+                  in that field of Gateways. This counts in the parameters of a GatewayClass only.
                 items:
                   maxLength: 64
                   pattern: ^[A-Za-z]+(\.[A-Za-z]+)*$
@@ -610,6 +655,11 @@ spec:
                   The Service through which a Gateway is reached. A change restarts no pod,
                   unless a new type changes the default of `dataPlane.shutdownDelaySeconds`.
                 properties:
+                  allocateLoadBalancerNodePorts:
+                    description: >-
+                      Whether a Service of the type LoadBalancer gets ports of the nodes; true by
+                      default. Load balancers that send to pods do not need them.
+                    type: boolean
                   annotations:
                     additionalProperties:
                       maxLength: 4096
@@ -626,6 +676,17 @@ spec:
                       rule: >-
                         self.all(key,
                         key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
+                  externalIPs:
+                    description: >-
+                      Addresses that the network routes to the nodes, at which the Gateway is
+                      reached. Since they can capture the traffic of others, only Gateways in the namespace of
+                      their GatewayClass's parameters get them.
+                    items:
+                      maxLength: 45
+                      pattern: ^[0-9A-Fa-f:.]+$
+                      type: string
+                    maxItems: 16
+                    type: array
                   externalTrafficPolicy:
                     description: >-
                       Whether nodes forward connections to pods on other nodes (`Cluster`) or only to
@@ -673,6 +734,45 @@ spec:
                       type: string
                     maxItems: 64
                     type: array
+                  nodePorts:
+                    description: >-
+                      Fixed ports of the nodes for the ports of listeners. Kubernetes chooses those
+                      of all other ports. An entry for a port without a listener has no effect.
+                    items:
+                      description: The port of the nodes that leads to a port of listeners.
+                      properties:
+                        nodePort:
+                          description: >-
+                            The port of the nodes. It has to be free, and in the cluster's range, which is
+                            30000 to 32767 by default.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                        port:
+                          description: The port of the listeners.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                        protocol:
+                          description: The transport protocol of a port; `TCP` by default.
+                          enum:
+                          - TCP
+                          - UDP
+                          type: string
+                      required:
+                      - nodePort
+                      - port
+                      type: object
+                    maxItems: 256
+                    type: array
+                  omitLoadBalancerIP:
+                    description: >-
+                      Whether the address in `spec.addresses` of the Gateway is left out of
+                      `loadBalancerIP`; false by default. Set it for load balancers that are asked for addresses
+                      by annotations.
+                    type: boolean
                   type:
                     description: "How the Gateway is reached: at addresses of a load balancer, at a cluster IP, at that and at ports of the nodes, or at the IPs of the pods. The default is set when the operator is installed: LoadBalancer unless changed."
                     enum:
@@ -689,6 +789,12 @@ spec:
                   rule: "!has(self.loadBalancerClass) || !has(self.type) || self.type == 'LoadBalancer'"
                 - message: loadBalancerSourceRanges needs the type LoadBalancer
                   rule: "!has(self.loadBalancerSourceRanges) || !has(self.type) || self.type == 'LoadBalancer'"
+                - message: nodePorts needs the type LoadBalancer or NodePort
+                  rule: "!has(self.nodePorts) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort']"
+                - message: externalIPs cannot be set for the type Headless
+                  rule: "!has(self.externalIPs) || !has(self.type) || self.type != 'Headless'"
+                - message: allocateLoadBalancerNodePorts needs the type LoadBalancer
+                  rule: "!has(self.allocateLoadBalancerNodePorts) || !has(self.type) || self.type == 'LoadBalancer'"
               telemetry:
                 description: What data planes tell about requests and themselves. A change restarts no pod.
                 properties:

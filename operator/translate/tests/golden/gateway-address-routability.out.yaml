@@ -93,7 +93,7 @@ gateways:
   infra/both:
     addresses: 10.96.0.6 Cluster, 192.0.2.6
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
       Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -141,7 +141,7 @@ gateways:
   infra/hostname:
     addresses: lb.example.com, 10.96.0.14 Cluster
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
       Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -189,7 +189,7 @@ gateways:
   infra/outside-of-the-cluster-and-empty:
     addresses: "192.0.2.11"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
       AddressesAssigned: "False/PartiallyAssigned: `addresses[0]`: the API server rejects Service `infra/x`: the provided IP is not in the valid range"
       Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -205,7 +205,7 @@ gateways:
   infra/pending-and-cluster:
     addresses: 10.96.0.12 Cluster
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
       AddressesAssigned: "False/PartiallyAssigned: `addresses[0]`: no address has been assigned yet"
       Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -237,7 +237,7 @@ gateways:
   infra/static:
     addresses: 192.0.2.7, 10.96.0.7 Cluster, 10.96.0.77 Cluster
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
       Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -317,7 +317,7 @@ gateways:
   infra/unsupported-and-empty:
     addresses: "192.0.2.9"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
       AddressesAssigned: "False/PartiallyAssigned: `addresses[0]`: the routability `testing.x-k8s.io/other` is not supported: use `Cluster`, or remove it; `addresses[1]`: a hostname has no routability here: remove it, or use the type IPAddress"
       Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

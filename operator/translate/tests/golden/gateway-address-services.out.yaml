@@ -9,7 +9,7 @@ gateways:
   shop/web:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
       Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:

@@ -278,15 +278,8 @@ workloads:
       spec:
         ingress:
         - ports:
-          - endPort: 15020
-            port: 1
+          - port: 80
             protocol: TCP
-          - endPort: 65535
-            port: 15022
-            protocol: TCP
-          - endPort: 65535
-            port: 1
-            protocol: UDP
         - from:
           - namespaceSelector:
               matchLabels:
@@ -601,15 +594,8 @@ workloads:
       spec:
         ingress:
         - ports:
-          - endPort: 15020
-            port: 1
+          - port: 80
             protocol: TCP
-          - endPort: 65535
-            port: 15022
-            protocol: TCP
-          - endPort: 65535
-            port: 1
-            protocol: UDP
         - from:
           - namespaceSelector:
               matchLabels:

@@ -76,13 +76,20 @@ workloads:
           kind: Gateway
           name: in-conflict
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: in-conflict-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 9b70a27204dd8e1c
+          postern.dev/revision: 0ab03cb563f3390a
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: in-conflict-postern
@@ -100,13 +107,14 @@ workloads:
           name: in-conflict
           uid: ""
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: in-conflict-postern
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -137,7 +145,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               image: example.com/postern:1
               name: postern
               ports:
@@ -147,13 +155,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -179,7 +187,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: in-conflict-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -233,15 +241,8 @@ workloads:
       spec:
         ingress:
         - ports:
-          - endPort: 15020
-            port: 1
+          - port: 80
             protocol: TCP
-          - endPort: 65535
-            port: 15022
-            protocol: TCP
-          - endPort: 65535
-            port: 1
-            protocol: UDP
         - from:
           - podSelector: {}
           ports:
@@ -331,13 +332,20 @@ workloads:
           kind: Gateway
           name: moved
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: moved-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 9b70a27204dd8e1c
+          postern.dev/revision: 0ab03cb563f3390a
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: moved-postern
@@ -355,13 +363,14 @@ workloads:
           name: moved
           uid: ""
       spec:
+        minReadySeconds: 40
         selector:
           matchLabels:
             app.kubernetes.io/instance: moved-postern
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -392,7 +401,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               - name: POSTERN_ADMIN
                 value: "[::]:9021"
               image: example.com/postern:1
@@ -404,13 +413,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -436,7 +445,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: moved-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -490,15 +499,8 @@ workloads:
       spec:
         ingress:
         - ports:
-          - endPort: 9020
-            port: 1
+          - port: 15021
             protocol: TCP
-          - endPort: 65535
-            port: 9022
-            protocol: TCP
-          - endPort: 65535
-            port: 1
-            protocol: UDP
         - from:
           - podSelector: {}
           ports:

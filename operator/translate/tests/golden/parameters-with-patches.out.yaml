@@ -48,6 +48,13 @@ workloads:
           kind: Gateway
           name: web
           uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
     deployment:
       apiVersion: apps/v1
       kind: Deployment
@@ -55,7 +62,7 @@ workloads:
         annotations:
           example.com/owner: edge
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: eb92aa16e977ee8d
+          postern.dev/revision: 07194feecccd7891
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -73,6 +80,7 @@ workloads:
           name: web
           uid: ""
       spec:
+        minReadySeconds: 40
         revisionHistoryLimit: 2
         selector:
           matchLabels:
@@ -80,7 +88,7 @@ workloads:
             app.kubernetes.io/name: postern-dataplane
         strategy:
           rollingUpdate:
-            maxSurge: 1
+            maxSurge: 25%
             maxUnavailable: 0
           type: RollingUpdate
         template:
@@ -111,7 +119,7 @@ workloads:
               - name: POSTERN_STATE
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
-                value: "3"
+                value: "45"
               - name: NODE
                 valueFrom:
                   fieldRef:
@@ -125,13 +133,13 @@ workloads:
               readinessProbe:
                 failureThreshold: 3
                 httpGet:
-                  path: /healthz/ready
+                  path: /healthz/ready?serving
                   port: admin
                   scheme: HTTP
                 periodSeconds: 5
               resources:
                 requests:
-                  cpu: 10m
+                  cpu: 50m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -157,7 +165,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 57
             topologySpreadConstraints: []
             volumes:
             - configMap:

@@ -1,0 +1,321 @@
+configs:
+  infra/web:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+      shop/team/allowed:
+        port: 8080
+        protocol:
+          type: http
+      ssh:
+        port: 22
+        protocol:
+          type: tcp
+  shop/open:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+gatewayClasses:
+  postern:
+    Accepted: "True/Accepted: The class is served by this controller"
+gateways:
+  infra/web:
+    addresses: "127.0.0.1"
+    attachedListenerSets: 1
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+      ssh:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: TCPRoute
+  shop/open:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "False/InvalidParameters: PosternParameters `shop/open` sets `spec.listenerSets`, which only the parameters of a GatewayClass may set: remove it, or use a class that has it"
+      Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+listenerSets:
+  shop/team:
+    conditions:
+      Accepted: "True/ListenersNotValid: Listeners `udp`, `high` are not valid: see their conditions"
+      Programmed: "True/Programmed: Data planes serve the listeners"
+    listeners:
+      allowed:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+      high:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "False/PortUnavailable: The GatewayClass does not allow port 9090 in ListenerSets: use 80, 443 or 8080"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+      udp:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "False/UnsupportedProtocol: The GatewayClass does not allow the protocol UDP in ListenerSets: use HTTP or HTTPS"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: UDPRoute
+workloads:
+  infra/web:
+    ca:
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: trust
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: infra
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
+    deployment:
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+          postern.dev/revision: 0ab03cb563f3390a
+        labels:
+          app.kubernetes.io/component: data-plane
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: infra
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+      spec:
+        minReadySeconds: 40
+        selector:
+          matchLabels:
+            app.kubernetes.io/instance: web-postern
+            app.kubernetes.io/name: postern-dataplane
+        strategy:
+          rollingUpdate:
+            maxSurge: 25%
+            maxUnavailable: 0
+          type: RollingUpdate
+        template:
+          metadata:
+            annotations:
+              postern.dev/controller: postern.dev/gateway-controller
+            labels:
+              app.kubernetes.io/component: data-plane
+              app.kubernetes.io/instance: web-postern
+              app.kubernetes.io/managed-by: postern
+              app.kubernetes.io/name: postern-dataplane
+              app.kubernetes.io/part-of: postern
+              gateway.networking.k8s.io/gateway-class-name: postern
+              gateway.networking.k8s.io/gateway-name: web
+              sidecar.istio.io/inject: "false"
+          spec:
+            automountServiceAccountToken: false
+            containers:
+            - command:
+              - /postern-dataplane
+              env:
+              - name: POSTERN_CHANNEL
+                value: https://postern.postern-system.svc:15010
+              - name: POSTERN_CA
+                value: /etc/postern/ca.crt
+              - name: POSTERN_TOKEN
+                value: /var/run/secrets/postern/token
+              - name: POSTERN_STATE
+                value: /var/lib/postern/config.json
+              - name: POSTERN_LEAVE
+                value: "45"
+              image: example.com/postern:1
+              name: postern
+              ports:
+              - containerPort: 15021
+                name: admin
+                protocol: TCP
+              readinessProbe:
+                failureThreshold: 3
+                httpGet:
+                  path: /healthz/ready?serving
+                  port: admin
+                  scheme: HTTP
+                periodSeconds: 1
+              resources:
+                requests:
+                  cpu: 50m
+                  memory: 32Mi
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
+              volumeMounts:
+              - mountPath: /etc/postern
+                name: ca
+                readOnly: true
+              - mountPath: /var/run/secrets/postern
+                name: token
+                readOnly: true
+              - mountPath: /var/lib/postern
+                name: state
+            enableServiceLinks: false
+            securityContext:
+              runAsNonRoot: true
+              seccompProfile:
+                type: RuntimeDefault
+              sysctls:
+              - name: net.ipv4.ip_unprivileged_port_start
+                value: "0"
+            serviceAccountName: web-postern
+            terminationGracePeriodSeconds: 57
+            topologySpreadConstraints:
+            - labelSelector:
+                matchLabels:
+                  app.kubernetes.io/instance: web-postern
+                  app.kubernetes.io/name: postern-dataplane
+              matchLabelKeys:
+              - pod-template-hash
+              maxSkew: 1
+              topologyKey: kubernetes.io/hostname
+              whenUnsatisfiable: ScheduleAnyway
+            volumes:
+            - configMap:
+                items:
+                - key: ca.crt
+                  path: ca.crt
+                name: web-postern
+              name: ca
+            - name: token
+              projected:
+                sources:
+                - serviceAccountToken:
+                    audience: postern
+                    expirationSeconds: 3600
+                    path: token
+            - emptyDir:
+                medium: Memory
+                sizeLimit: 256Mi
+              name: state
+    service:
+      apiVersion: v1
+      kind: Service
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: address
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: infra
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""
+      spec:
+        ports:
+        - name: tcp-22
+          port: 22
+          protocol: TCP
+          targetPort: 22
+        - name: tcp-80
+          port: 80
+          protocol: TCP
+          targetPort: 80
+        - name: tcp-8080
+          port: 8080
+          protocol: TCP
+          targetPort: 8080
+        selector:
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/name: postern-dataplane
+        type: LoadBalancer
+    serviceAccount:
+      apiVersion: v1
+      automountServiceAccountToken: false
+      kind: ServiceAccount
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: identity
+          app.kubernetes.io/instance: web-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: web
+        name: web-postern
+        namespace: infra
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: web
+          uid: ""

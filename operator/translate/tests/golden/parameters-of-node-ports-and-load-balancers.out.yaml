@@ -1,0 +1,301 @@
+configs:
+  shop/fixed:
+    listeners:
+      dns:
+        port: 53/udp
+        protocol:
+          type: udp
+      dns-tcp:
+        port: 53
+        protocol:
+          type: tcp
+      http:
+        port: 80
+        protocol:
+          type: http
+  shop/twice:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+gatewayClasses:
+  postern:
+    Accepted: "True/Accepted: The class is served by this controller"
+gateways:
+  shop/fixed:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      dns:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: UDPRoute
+      dns-tcp:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: TCPRoute
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+  shop/twice:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "False/InvalidParameters: PosternParameters `shop/twice` is malformed: `spec.service.nodePorts[1]` has the port and protocol of an earlier entry: remove one of them"
+      Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+workloads:
+  shop/fixed:
+    ca:
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: trust
+          app.kubernetes.io/instance: fixed-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: fixed
+        name: fixed-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: fixed
+          uid: ""
+    defaultBudget:
+      maxUnavailable: 1
+      selector:
+        matchLabels:
+          app.kubernetes.io/instance: fixed-postern
+          app.kubernetes.io/name: postern-dataplane
+      unhealthyPodEvictionPolicy: AlwaysAllow
+    deployment:
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+          postern.dev/revision: 0ab03cb563f3390a
+        labels:
+          app.kubernetes.io/component: data-plane
+          app.kubernetes.io/instance: fixed-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: fixed
+        name: fixed-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: fixed
+          uid: ""
+      spec:
+        minReadySeconds: 40
+        selector:
+          matchLabels:
+            app.kubernetes.io/instance: fixed-postern
+            app.kubernetes.io/name: postern-dataplane
+        strategy:
+          rollingUpdate:
+            maxSurge: 25%
+            maxUnavailable: 0
+          type: RollingUpdate
+        template:
+          metadata:
+            annotations:
+              postern.dev/controller: postern.dev/gateway-controller
+            labels:
+              app.kubernetes.io/component: data-plane
+              app.kubernetes.io/instance: fixed-postern
+              app.kubernetes.io/managed-by: postern
+              app.kubernetes.io/name: postern-dataplane
+              app.kubernetes.io/part-of: postern
+              gateway.networking.k8s.io/gateway-class-name: postern
+              gateway.networking.k8s.io/gateway-name: fixed
+              sidecar.istio.io/inject: "false"
+          spec:
+            automountServiceAccountToken: false
+            containers:
+            - command:
+              - /postern-dataplane
+              env:
+              - name: POSTERN_CHANNEL
+                value: https://postern.postern-system.svc:15010
+              - name: POSTERN_CA
+                value: /etc/postern/ca.crt
+              - name: POSTERN_TOKEN
+                value: /var/run/secrets/postern/token
+              - name: POSTERN_STATE
+                value: /var/lib/postern/config.json
+              - name: POSTERN_LEAVE
+                value: "45"
+              image: example.com/postern:1
+              name: postern
+              ports:
+              - containerPort: 15021
+                name: admin
+                protocol: TCP
+              readinessProbe:
+                failureThreshold: 3
+                httpGet:
+                  path: /healthz/ready?serving
+                  port: admin
+                  scheme: HTTP
+                periodSeconds: 1
+              resources:
+                requests:
+                  cpu: 50m
+                  memory: 32Mi
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
+              volumeMounts:
+              - mountPath: /etc/postern
+                name: ca
+                readOnly: true
+              - mountPath: /var/run/secrets/postern
+                name: token
+                readOnly: true
+              - mountPath: /var/lib/postern
+                name: state
+            enableServiceLinks: false
+            securityContext:
+              runAsNonRoot: true
+              seccompProfile:
+                type: RuntimeDefault
+              sysctls:
+              - name: net.ipv4.ip_unprivileged_port_start
+                value: "0"
+            serviceAccountName: fixed-postern
+            terminationGracePeriodSeconds: 57
+            topologySpreadConstraints:
+            - labelSelector:
+                matchLabels:
+                  app.kubernetes.io/instance: fixed-postern
+                  app.kubernetes.io/name: postern-dataplane
+              matchLabelKeys:
+              - pod-template-hash
+              maxSkew: 1
+              topologyKey: kubernetes.io/hostname
+              whenUnsatisfiable: ScheduleAnyway
+            volumes:
+            - configMap:
+                items:
+                - key: ca.crt
+                  path: ca.crt
+                name: fixed-postern
+              name: ca
+            - name: token
+              projected:
+                sources:
+                - serviceAccountToken:
+                    audience: postern
+                    expirationSeconds: 3600
+                    path: token
+            - emptyDir:
+                medium: Memory
+                sizeLimit: 256Mi
+              name: state
+    service:
+      apiVersion: v1
+      kind: Service
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: address
+          app.kubernetes.io/instance: fixed-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: fixed
+        name: fixed-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: fixed
+          uid: ""
+      spec:
+        allocateLoadBalancerNodePorts: false
+        ports:
+        - name: tcp-53
+          port: 53
+          protocol: TCP
+          targetPort: 53
+        - name: udp-53
+          nodePort: 30053
+          port: 53
+          protocol: UDP
+          targetPort: 53
+        - name: tcp-80
+          nodePort: 30080
+          port: 80
+          protocol: TCP
+          targetPort: 80
+        selector:
+          app.kubernetes.io/instance: fixed-postern
+          app.kubernetes.io/name: postern-dataplane
+        type: LoadBalancer
+    serviceAccount:
+      apiVersion: v1
+      automountServiceAccountToken: false
+      kind: ServiceAccount
+      metadata:
+        annotations:
+          postern.dev/controller: postern.dev/gateway-controller
+        labels:
+          app.kubernetes.io/component: identity
+          app.kubernetes.io/instance: fixed-postern
+          app.kubernetes.io/managed-by: postern
+          app.kubernetes.io/name: postern-dataplane
+          app.kubernetes.io/part-of: postern
+          gateway.networking.k8s.io/gateway-class-name: postern
+          gateway.networking.k8s.io/gateway-name: fixed
+        name: fixed-postern
+        namespace: shop
+        ownerReferences:
+        - apiVersion: gateway.networking.k8s.io/v1
+          controller: true
+          kind: Gateway
+          name: fixed
+          uid: ""

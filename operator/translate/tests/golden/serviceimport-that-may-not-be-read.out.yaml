@@ -1,0 +1,50 @@
+configs:
+  infra/web:
+    listeners:
+      http:
+        port: 80
+        protocol:
+          type: http
+    routes:
+      HTTPRoute/infra/app:
+        attachments:
+        - listener: http
+        created: 0
+        rules:
+        - action:
+            backends:
+            - protocol: http1
+              target:
+                invalid:
+                  message: "ServiceImport `infra/store` cannot be read: permit the operator to list and watch the kind"
+                  reason: BackendNotFound
+              weight: 1
+            timeouts: {}
+            type: forward
+          index: 0
+          matches:
+          - path:
+              type: PathPrefix
+              value: /
+gateways:
+  infra/web:
+    addresses: "127.0.0.1"
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      http:
+        attachedRoutes: 1
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: Data planes serve the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: GRPCRoute, HTTPRoute
+httpRoutes:
+  infra/app:
+  - conditions:
+      Accepted: "True/Accepted: The route is attached"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: ServiceImport `infra/store` cannot be read: permit the operator to list and watch the kind"
+    parent: Gateway infra/web
