@@ -1,5 +1,6 @@
 {{- if .Values.admissionPolicy.enabled }}
 {{- $name := include "postern.clusterName" . | replace ":" "." }}
+{{- $parameters := .Values.gatewayClass.parameters | default dict }}
 {{- /* Rights cannot say which objects of a kind may be written. These policies do, for the operator alone. */}}
 # The operator writes only what belongs to a Gateway or an XBackend.
 apiVersion: admissionregistration.k8s.io/v1
@@ -36,7 +37,7 @@ spec:
         object == null || has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(owner,
         owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
       message: Postern creates only what belongs to a Gateway or an XBackend
-    {{- $ofClass := dig "service" "externalIPs" list (.Values.gatewayClass.parameters | default dict) }}
+    {{- $ofClass := ($parameters.service | default dict).externalIPs | default list }}
     # Nodes send the traffic for an external IP to the Service that names it, whoever has the address (CVE-2020-8554).
     - expression: >-
         object == null || !has(object.spec) || !has(object.spec.externalIPs) || object.spec.externalIPs.all(address,
@@ -82,7 +83,7 @@ spec:
         && !(has(variables.pod.volumes) && variables.pod.volumes.exists(it, has(it.hostPath)))
       message: data planes use nothing of their node
     {{- $hostPorts := list }}
-    {{- range concat (dig "hostPorts" (list 80 443) .Values.admissionPolicy) (dig "daemonSet" "ports" list (.Values.gatewayClass.parameters | default dict)) }}
+    {{- range concat (dig "hostPorts" (list 80 443) .Values.admissionPolicy) (($parameters.daemonSet | default dict).ports | default list) }}
     {{- $hostPorts = append $hostPorts (int .) }}
     {{- end }}
     - expression: >-
