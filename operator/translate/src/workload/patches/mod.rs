@@ -166,6 +166,7 @@ mod tests {
             (json!({ "spec": { "selector": { "a": "b" } } }), "spec.selector"),
             (json!({ "spec": { "type": "ExternalName" } }), "spec.type"),
             (json!({ "spec": { "clusterIP": "None" } }), "spec.clusterIP"),
+            (json!({ "spec": { "externalIPs": ["203.0.113.7"] } }), "spec.externalIPs"),
             (json!({ "spec": { "ports": [{ "name": "a" }] } }), "needs the field `port`"),
         ] {
             let error = error(&json!({ "service": patch }));

@@ -80,6 +80,9 @@ pub(super) fn of_service(before: &Value, after: &Value) -> Result<(), Violation>
     metadata(&service.at("metadata"))?;
     service.keeps(&["spec.selector", "status"], PINNED)?;
     service.at("spec.type").stays("cannot be changed by a patch: set `spec.service.type` instead")?;
+    // A patch reaches the Gateways of all namespaces, and only one namespace may have external IPs.
+    let why = "cannot be changed by a patch: set `spec.service.externalIPs` instead";
+    service.at("spec.externalIPs").stays(why)?;
     let why = "cannot be changed by a patch: ask for the address in `spec.addresses` of the Gateway instead";
     service.keeps(&["spec.clusterIP", "spec.clusterIPs"], why)
 }
