@@ -103,8 +103,7 @@ impl Queue {
             } else if has_revision {
                 match progress {
                     Progress::Complete => {
-                        begun.revisions.entry(revision).or_default().works |=
-                            present.data["spec"]["replicas"] != 0;
+                        begun.revisions.entry(revision).or_default().works |= wants_pods(present);
                     }
                     _ if annotation(&present.metadata, WATCHED).is_none() => {}
                     Progress::UnderWay => under_way.push((name.1, revision)),
@@ -194,6 +193,11 @@ impl Progress {
     }
 }
 
+/// Returns whether a Deployment or a DaemonSet should have any pod. One without is complete whatever its revision.
+fn wants_pods(object: &DynamicObject) -> bool {
+    object.data["spec"]["replicas"] != 0 && object.data["status"]["desiredNumberScheduled"] != 0
+}
+
 /// Marks a Deployment that is about to be applied, if a failure of its rollout is to stop those of others.
 pub fn mark(present: &DynamicObject, drift: &[Drift], desired: &mut Value) {
     let annotations = &mut desired["metadata"]["annotations"];
@@ -212,4 +216,24 @@ pub fn mark(present: &DynamicObject, drift: &[Drift], desired: &mut Value) {
 
 fn annotation<'a>(metadata: &'a ObjectMeta, name: &str) -> Option<&'a str> {
     metadata.annotations.as_ref()?.get(name).map(String::as_str)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn object_without_pods_proves_nothing_about_a_revision() {
+        for (object, expected) in [
+            (json!({ "metadata": {}, "spec": { "replicas": 0 } }), false),
+            (json!({ "metadata": {}, "spec": { "replicas": 2 } }), true),
+            (json!({ "metadata": {}, "status": { "desiredNumberScheduled": 0 } }), false),
+            (json!({ "metadata": {}, "status": { "desiredNumberScheduled": 3 } }), true),
+        ] {
+            let object: DynamicObject = serde_json::from_value(object).expect("an object");
+            assert_eq!(wants_pods(&object), expected, "{}", object.data);
+        }
+    }
 }
