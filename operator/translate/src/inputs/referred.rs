@@ -6,7 +6,9 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::ObjectSet;
-use postern_api::types::{AuthorityReference, ClientValidationMode, Listener, SecretObjectReference};
+use postern_api::types::{
+    AuthorityReference, ClientValidationMode, Listener, SecretObjectReference, XBackendTlsMode,
+};
 use postern_config::ObjectKey;
 use serde_json::Value;
 
@@ -123,6 +125,15 @@ impl Referred {
                     });
                     after && !before
                 })
+            }
+            "XBackend" => {
+                let [before, after] = [before, after].map(|objects| {
+                    let backend = objects.x_backends.get(key);
+                    backend
+                        .map(|it| it.spec.tls.as_ref().is_some_and(|tls| tls.mode != XBackendTlsMode::None))
+                });
+                // A new one need not hurry: routes to it fail closed while it is left out.
+                before == Some(false) && after == Some(true)
             }
             _ => false,
         }

@@ -10,7 +10,7 @@ use postern_translate::snapshot::{Infrastructure, Snapshot};
 use postern_translate::{Referred, translate};
 use postern_translate_support::graphs::graph;
 use proptest::prelude::*;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::snapshot;
 
@@ -54,6 +54,32 @@ fn golden_inputs_translate_the_same_without_what_nothing_refers_to() {
         dropped += whole.objects.secrets.len() - fewer.objects.secrets.len();
     }
     assert!(kept > 10 && dropped > 0, "{kept} and {dropped}");
+}
+
+#[test]
+fn external_backend_that_turns_to_tls_adds_a_guard() {
+    let with_mode = |mode: &str| {
+        let info = KindInfo::find("XBackend").expect("a kind");
+        let document = json!({
+            "metadata": { "namespace": "shop", "name": "bank" },
+            "spec": {
+                "type": "ExternalHostname", "externalHostname": { "hostname": "bank.test" },
+                "port": { "number": 443 }, "tls": { "mode": mode },
+            },
+        });
+        let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &document) else {
+            panic!("it is no XBackend")
+        };
+        let mut objects = ObjectSet::default();
+        objects.insert(object);
+        objects
+    };
+    let name = ("XBackend", ObjectKey::new("shop", "bank"));
+    let (cleartext, tls) = (with_mode("None"), with_mode("ServerOnly"));
+    assert!(Referred::adds_guard(&cleartext, &tls, &name));
+    assert!(!Referred::adds_guard(&tls, &tls, &name));
+    assert!(!Referred::adds_guard(&tls, &cleartext, &name));
+    assert!(!Referred::adds_guard(&ObjectSet::default(), &tls, &name));
 }
 
 proptest! {
