@@ -276,8 +276,7 @@ async fn report_to_others(
         let now = *followed.borrow_and_update();
         let mut others = BTreeSet::new();
         if let Some(now) = now {
-            others.extend(channel.addresses().await.unwrap_or_default());
-            others.remove(&now);
+            others = other_replicas(channel.addresses().await.unwrap_or_default(), now);
         }
         reporters.retain(|address, task| others.contains(address) && !task.0.is_finished());
         for address in others {
@@ -291,6 +290,12 @@ async fn report_to_others(
             return;
         }
     }
+}
+
+/// Returns one address of each replica except the followed one. Behind a dual-stack Service, a replica has an address of each
+/// family, and a second connection to it would end the first.
+fn other_replicas(addresses: Vec<SocketAddr>, followed: SocketAddr) -> BTreeSet<SocketAddr> {
+    addresses.into_iter().filter(|it| *it != followed && it.is_ipv4() == followed.is_ipv4()).collect()
 }
 
 /// Aborts a task when dropped.
@@ -327,4 +332,17 @@ async fn try_report_to(
     let mut updates = client.subscribe(request).await?.into_inner();
     while updates.message().await?.is_some() {}
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn replicas_with_addresses_of_both_families_get_one_connection_each() {
+        let all = ["10.0.0.1:15010", "10.0.0.2:15010", "[fd00::1]:15010", "[fd00::2]:15010"]
+            .map(|address| address.parse::<SocketAddr>().expect("an address"));
+        assert_eq!(other_replicas(all.to_vec(), all[0]), BTreeSet::from([all[1]]));
+        assert_eq!(other_replicas(all.to_vec(), all[3]), BTreeSet::from([all[2]]));
+    }
 }
