@@ -30,7 +30,8 @@ pub async fn start(cluster: &Cluster, count: usize) -> Result<(), Error> {
     cluster.create_all(objects.into_iter().flatten()).await?;
     let has_pods = async || {
         sleep(Duration::from_secs(5)).await;
-        Ok(cluster.pods(NAMESPACE).list_metadata(&ListParams::default()).await?.items.len() > count + 3)
+        // The other three pods are the data plane of `web` and its two backends.
+        Ok(cluster.pods(NAMESPACE).list_metadata(&ListParams::default()).await?.items.len() >= count + 3)
     };
     if !poll(TIMEOUT, has_pods).await? {
         return Err(format!("not all Gateways have a pod after {TIMEOUT:?}").into());

@@ -1,5 +1,6 @@
-# Everything that the operator can generate in a namespace: two Gateways, a Service for an address of the cluster, an autoscaler,
-# a disruption budget, and the Service of an XBackend. The suite adds the backend, the certificate and the second class.
+# Everything that the operator can generate in a namespace: Gateways with and without parameters, a Service for an address of the
+# cluster, an autoscaler, disruption budgets, and the Service of an XBackend. The suite adds the backend, the certificate, the
+# second class and the Gateway `moved`.
 apiVersion: postern.dev/v1alpha1
 kind: PosternParameters
 metadata: { name: web }
@@ -25,7 +26,7 @@ spec:
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
-metadata: { name: moved }
+metadata: { name: plain }
 spec:
   gatewayClassName: postern
   listeners:
@@ -43,7 +44,7 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: { name: shop }
 spec:
-  parentRefs: [{ name: web }, { name: moved }]
+  parentRefs: [{ name: web }, { name: plain }, { name: moved }]
   rules:
     - backendRefs: [{ name: echo, port: 80 }]
     - matches: [{ path: { value: /pods } }]

@@ -61,6 +61,8 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
 async fn save(cluster: &Cluster, report: &mut Report, file: &Path) -> Result<(), Error> {
     cluster.create_one(Certificate::generate()?.secret(NAMESPACE)).await?;
     cluster.apply(NAMESPACE, &(include_str!("fixture.yaml").to_owned() + &echo("echo", 80, 1))).await?;
+    // The move replaces its pods, which takes over two minutes with the default parameters.
+    cluster.apply(NAMESPACE, &manifests::quick_gateway("moved")).await?;
     all_serve(cluster, report, "before the backup").await?;
 
     let services = Api::<Service>::namespaced(cluster.client.clone(), NAMESPACE);
@@ -145,7 +147,8 @@ async fn successor_adopts_orphans(cluster: &Cluster, report: &mut Report) -> Res
     gateways.delete("moved", &DeleteParams::orphan()).await?;
     let is_gone = async || Ok(gateways.get_opt("moved").await?.is_none());
     report.eventually("a Gateway is deleted without its objects", TIMEOUT, true, is_gone).await?;
-    cluster.apply(NAMESPACE, &manifests::gateway("moved", NAMESPACE).to_string()).await?;
+    let successor = manifests::gateway("moved", NAMESPACE);
+    cluster.apply(NAMESPACE, &manifests::with_parameters(successor, &manifests::quick_parameters())).await?;
     all_serve(cluster, report, "after a Gateway was created again").await?;
     report.equal(
         "it has the Service of its predecessor",
@@ -155,12 +158,12 @@ async fn successor_adopts_orphans(cluster: &Cluster, report: &mut Report) -> Res
     Ok(())
 }
 
-/// Checks that both Gateways are programmed, and that requests at all of their addresses reach both backends.
+/// Checks that all Gateways are programmed, and that requests at all of their addresses reach both backends.
 async fn all_serve(cluster: &Cluster, report: &mut Report, when: &str) -> Result<(), Error> {
     let gateways = cluster.gateway_api("Gateway", NAMESPACE);
     let problems = async || -> Result<_, Error> {
         let mut problems = Vec::new();
-        for name in ["web", "moved"] {
+        for name in ["web", "plain", "moved"] {
             let gateway = gateways.get(name).await?;
             let status = &gateway.data["status"];
             let Some(address) = status["addresses"][0]["value"].as_str().filter(|_| is_programmed(&gateway))
@@ -181,7 +184,7 @@ async fn all_serve(cluster: &Cluster, report: &mut Report, when: &str) -> Result
         }
         Ok(problems)
     };
-    report.eventually(format!("both Gateways serve {when}"), TIMEOUT, Vec::<String>::new(), problems).await
+    report.eventually(format!("all Gateways serve {when}"), TIMEOUT, Vec::<String>::new(), problems).await
 }
 
 fn is_generated(object: &Value) -> bool {

@@ -3,6 +3,7 @@ kind: PosternParameters
 metadata: { name: web }
 spec:
   # What the tenant's own data plane has to do is not to slow down the node.
+  replicas: 1
   pod: { resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { cpu: 250m } } }
 ---
 apiVersion: gateway.networking.k8s.io/v1
