@@ -78,6 +78,8 @@ struct Begun<'a> {
 impl Queue {
     /// Lets as many Deployments have their new revision as fill up `limit`. The namespace with the fewest rollouts under way is
     /// next. Deployments that are not complete come last: their pods would prove nothing about the revision.
+    ///
+    /// While one namespace holds all of several turns, the others share an additional one.
     pub fn new(
         desired: &DesiredState,
         records: &BTreeMap<ObjectRef, ApplyRecord>,
@@ -126,6 +128,17 @@ impl Queue {
             let Some(next) = begun.next(&due, limit) else { break };
             let Due { key, revision, .. } = due.swap_remove(next);
             begun.add(&key, revision);
+        }
+        // A team can keep rollouts under way without end, such as by scaling its Deployments one after the other.
+        if limit > 1 && begun.turns.len() == 1 {
+            let (own, mut others): (Vec<_>, Vec<_>) =
+                due.into_iter().partition(|it| begun.turns.contains_key(&it.key.namespace));
+            if let Some(next) = begun.next(&others, limit) {
+                let Due { key, revision, .. } = others.swap_remove(next);
+                begun.add(&key, revision);
+            }
+            others.extend(own);
+            due = others;
         }
         due.extend(paused.into_iter().filter(|it| begun.obstacle(it, limit).is_some()));
         let failed = due.iter().filter_map(|it| begun.obstacle(it, limit)).min().cloned();

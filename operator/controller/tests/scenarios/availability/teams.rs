@@ -86,6 +86,19 @@ async fn namespace_with_many_gateways_does_not_take_all_turns() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn namespace_that_holds_all_turns_does_not_stop_others() {
+    let (cluster, running) = upgrade(&["a/one", "a/two", "b/one", "b/two", "b/three"]).await;
+    end_rollout(&cluster, "a/one", true);
+    running.until("`a` keeps its turn", |it| upgraded(it) == ["a/one", "a/two", "b/one"]).await;
+    // A Deployment that lacks a pod after its rollout takes a turn again.
+    cluster.change("deployments", "a", "one-postern", |it| it["status"]["availableReplicas"] = 0.into());
+    running.at_rest().await;
+    end_rollout(&cluster, "b/one", true);
+    sleep(Duration::from_secs(60)).await;
+    assert_eq!(upgraded(&cluster), ["a/one", "a/two", "b/one", "b/three"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn rollouts_that_neither_end_nor_fail_lose_their_turns() {
     let (cluster, _running) = upgrade(&["a/one", "b/one", "c/one", "d/one"]).await;
     end_rollout(&cluster, "a/one", true);
