@@ -13,7 +13,7 @@ use crate::gateway::Gateways;
 use crate::inputs::{Changes, Inputs};
 use crate::plan::backends::{ServedBackend, ServedBackends};
 use crate::route::RouteResults;
-use crate::route::owners::Owners;
+use crate::route::owners::{Owners, guards};
 use crate::stage::{Context, Stage};
 use crate::translation::Plan;
 
@@ -53,7 +53,10 @@ impl Plans {
         }
         for (key, names) in touched.iter() {
             let assembly = self.assembly(key);
-            names.iter().for_each(|name| assembly.set_route(name, owners.rest(key, name, routes)));
+            for name in names {
+                assembly.set_route(name, owners.rest(key, name, routes));
+                assembly.set_route(&guards::name(name), owners.guard(key, name));
+            }
         }
         let mut outdated: BTreeSet<ObjectKey> =
             changed.iter().copied().chain(touched.keys()).cloned().collect();

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use postern_config::{Attachment, Hostname, ObjectKey, Route, RouteName};
 
+use super::guards::{self, Guards};
 use super::solvers::Settled;
 use crate::acme;
 use crate::ingress::live::ingress_of;
@@ -61,7 +62,7 @@ type Claimant<'a> = (bool, &'a str);
 pub(super) struct Claim<'a> {
     created: i64,
     pub(super) is_route: bool,
-    name: &'a RouteName,
+    pub(super) name: &'a RouteName,
 }
 
 /// The oldest claim of each claimant, by host. `None` is all hosts that nobody names.
@@ -133,14 +134,14 @@ impl fmt::Display for Claim<'_> {
     }
 }
 
-/// Returns what the routes of a Gateway do not get.
+/// Returns what the routes of a Gateway do not get, and the guards that their hosts need.
 pub(super) fn losses(
     hosts: Hosts,
     gateway: &ObjectKey,
     listeners: &Listeners<'_>,
     routes: &[(&RouteName, &Arc<Route>)],
     is_protective: impl Fn(&RouteName) -> bool,
-) -> BTreeMap<RouteName, Loss> {
+) -> (BTreeMap<RouteName, Loss>, Guards) {
     let (mut claims, mut protected) = (Claims::new(), Protected::new());
     let (solvers, routes): (Vec<_>, Vec<_>) =
         routes.iter().copied().partition(|(_, route)| acme::is_solver(route));
@@ -163,6 +164,15 @@ pub(super) fn losses(
         Some(((*name).clone(), loss))
     });
     let mut losses: BTreeMap<RouteName, Loss> = losses.collect();
+    let guards = if hosts.have_owners && !hosts.cross_namespace_paths {
+        let served = routes.iter().filter_map(|(name, route)| match losses.get(*name) {
+            Some(loss) => Some((*name, loss.rest.as_ref()?.http()?)),
+            None => Some((*name, *route)),
+        });
+        guards::of_owners(&gateway.namespace, listeners, &winners(&claims, &lost), &Vec::from_iter(served))
+    } else {
+        Guards::new()
+    };
     if !solvers.is_empty() {
         let served = routes.iter().filter_map(|(name, route)| match losses.get(*name) {
             Some(loss) => loss.rest.as_ref()?.http(),
@@ -180,7 +190,7 @@ pub(super) fn losses(
         let of_solvers = Vec::from_iter(of_solvers);
         losses.extend(of_solvers);
     }
-    losses
+    (losses, guards)
 }
 
 /// Returns the claims that have not lost, for each host that has any.

@@ -3,6 +3,7 @@
 //! A route can lose only to routes with one of its hosts, or a wildcard above one. So a change is settled among these alone.
 
 mod claims;
+pub(crate) mod guards;
 mod solvers;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_config::{Hostname, ObjectKey, RouteName};
 
 use self::claims::{Loss, is_route};
+use self::guards::Guards;
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Inputs};
 use crate::route::host_listeners::{Listeners, wildcards_above};
@@ -32,6 +34,8 @@ struct OfGateway {
     ingresses: usize,
     /// What routes do not get. Those that get everything are not here.
     losses: BTreeMap<RouteName, Loss>,
+    /// The routes that keep ACME challenges from the wildcards of other namespaces.
+    guards: Guards,
 }
 
 impl Stage for Owners {
@@ -78,6 +82,11 @@ impl Owners {
         self.loss(gateway, route).map_or_else(|| routes.peek(route)?.at(gateway), |loss| loss.rest.as_ref())
     }
 
+    /// Returns the guard that a Gateway serves for the hosts of a route, if they need one.
+    pub(crate) fn guard(&self, gateway: &ObjectKey, route: &RouteName) -> Option<&ServedRoute> {
+        self.0.get(gateway)?.guards.get(route)
+    }
+
     /// Returns everything that routes do not get.
     pub(crate) fn losses(&self) -> impl Iterator<Item = (&ObjectKey, &RouteName, &Loss)> {
         self.0
@@ -118,20 +127,28 @@ impl OfGateway {
             return touched.extend(std::mem::take(&mut self.losses).into_keys());
         }
         changed.extend(self.hosts_of(touched));
-        if was_shared || changed.iter().flatten().any(Hostname::is_wildcard) {
+        // A route without a hostname takes no host from others, but decides whether they need guards.
+        let concerns_guards = hosts.have_owners && changed.contains(&None);
+        if was_shared || concerns_guards || changed.iter().flatten().any(Hostname::is_wildcard) {
             touched.extend(self.hosts.keys().cloned());
         } else {
             touched.extend(self.routes_of(changed).into_iter().cloned());
         }
         let mut contested = self.hosts_of(touched);
         contested.extend(Vec::from_iter(contested.iter().flatten().flat_map(wildcards_above).map(Some)));
+        if hosts.have_owners {
+            contested.insert(None);
+        }
         let rivals = self.routes_of(contested).into_iter().filter_map(|name| Some((name, route(name)?)));
         let is_protective = |name: &RouteName| routes.peek(name).is_some_and(|result| result.refuses_hosts);
         // Only those that are touched have met all of their rivals.
-        let mut losses = claims::losses(hosts, gateway, listeners, &Vec::from_iter(rivals), is_protective);
+        let (mut losses, mut guards) =
+            claims::losses(hosts, gateway, listeners, &Vec::from_iter(rivals), is_protective);
         for name in &*touched {
             self.losses.remove(name);
             self.losses.extend(losses.remove_entry(name));
+            self.guards.remove(name);
+            self.guards.extend(guards.remove_entry(name));
         }
     }
 

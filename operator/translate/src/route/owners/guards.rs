@@ -1,0 +1,104 @@
+//! Keeps the ACME challenges for a host that has an owner from the wildcards of other namespaces.
+//!
+//! Requests that the routes of a host do not match go on to the wildcards above it, and whoever answers a challenge there gets a
+//! certificate for the host. A guard is a route for the host that ends these requests with 500. The exact paths of solvers precede it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_config::{
+    Attachment, Fault, Hostname, ListenerName, ObjectKey, PathMatch, Route, RouteMatch, RouteName, RouteRule,
+    RuleAction,
+};
+
+use super::claims::{Claim, hostnames};
+use crate::acme;
+use crate::inputs::parents::listener_set_of;
+use crate::route::host_listeners::{Listeners, wildcards_above};
+use crate::route::rules::ServedRoute;
+
+/// The port on which an ACME server asks for a token.
+const HTTP: u16 = 80;
+/// The port to which an ACME server follows a redirect.
+const HTTPS: u16 = 443;
+
+/// The guards of a Gateway, each by the oldest route of its hosts.
+pub(super) type Guards = BTreeMap<RouteName, ServedRoute>;
+
+/// Returns the name under which the guard for the hosts of a route is served. No object has a colon in its name.
+pub(crate) fn name(route: &RouteName) -> RouteName {
+    let key = ObjectKey::new(route.key.namespace.as_str(), format!("{}:challenges", route.key.name));
+    RouteName { key, kind: route.kind }
+}
+
+/// Returns the guards of a Gateway of `namespace`. `owners` are the claims that have won, by host, and `served` is what is left of
+/// the routes that are no solvers.
+pub(super) fn of_owners(
+    namespace: &str,
+    listeners: &Listeners<'_>,
+    owners: &BTreeMap<&Option<Hostname>, BTreeSet<Claim<'_>>>,
+    served: &[(&RouteName, &Arc<Route>)],
+) -> Guards {
+    // For each listener and hostname: the namespace of its routes, and whether they match all challenges.
+    let mut present: BTreeMap<(&str, Option<Hostname>), (&str, bool)> = BTreeMap::new();
+    for (name, route) in served {
+        let takes_all = route.rules.iter().flat_map(|rule| &rule.matches).any(matches_all_challenges);
+        for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
+            if let Some((place, true)) = listeners.place(&attachment.listener, hostname) {
+                let key = (attachment.listener.as_str(), place.hosts);
+                present.entry(key).or_insert((name.key.namespace.as_str(), false)).1 |= takes_all;
+            }
+        }
+    }
+    let mut guarded: BTreeMap<RouteName, BTreeMap<ListenerName, Vec<Hostname>>> = BTreeMap::new();
+    for (hosts, claims) in owners {
+        let (Some(host), Some(owner)) = (Option::as_ref(*hosts), claims.first()) else { continue };
+        // Such a host of an Ingress has listeners to itself.
+        if !owner.is_route && !host.is_wildcard() {
+            continue;
+        }
+        let secure = listeners.taker(HTTPS.into(), Some(host));
+        for listener in listeners.taker(HTTP.into(), Some(host)).into_iter().chain(secure) {
+            let at = |hosts: Option<Hostname>| present.get(&(listener.as_str(), hosts)).copied();
+            if at(Some(host.clone())).is_some_and(|(_, takes_all)| takes_all) {
+                continue;
+            }
+            // If the nearest wildcard may answer, what it does not match meets the guard of that wildcard.
+            let Some((next, _)) = wildcards_above(host).map(Some).chain([None]).find_map(at) else {
+                continue;
+            };
+            let has = |listener: &ListenerName| match listener_set_of(listener) {
+                Some(set) => set.namespace == next,
+                None => namespace == next,
+            };
+            if next != owner.namespace() && !has(listener) && !secure.is_some_and(has) {
+                let attached = guarded.entry(owner.name.clone()).or_default();
+                attached.entry(listener.clone()).or_default().push(host.clone());
+            }
+        }
+    }
+    guarded.into_iter().map(|(name, attached)| (name, guard(attached))).collect()
+}
+
+/// Returns whether a match holds for every request of an ACME server.
+fn matches_all_challenges(wanted: &RouteMatch) -> bool {
+    let PathMatch::PathPrefix(prefix) = &wanted.path else { return false };
+    let rest = acme::CHALLENGES.strip_prefix(prefix.trim_end_matches('/'));
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        && wanted.method.as_deref().is_none_or(|method| method == "GET")
+        && wanted.headers.is_empty()
+        && wanted.query.is_empty()
+}
+
+/// Returns a route that answers 500 to the challenges for these hosts of these listeners.
+fn guard(attached: BTreeMap<ListenerName, Vec<Hostname>>) -> ServedRoute {
+    let attachments = attached.into_iter().map(|(listener, hostnames)| Attachment { listener, hostnames });
+    let wanted = RouteMatch { path: PathMatch::PathPrefix(acme::CHALLENGES.into()), ..RouteMatch::default() };
+    let fault = Fault {
+        reason: "HostnameConflict".into(),
+        message: "no solver has this ACME challenge, and the wildcard of another namespace may not answer it"
+            .into(),
+    };
+    let rule = RouteRule { index: 0, name: None, matches: vec![wanted], action: RuleAction::Fail(fault) };
+    ServedRoute::Http(Arc::new(Route { created: 0, attachments: attachments.collect(), rules: vec![rule] }))
+}
