@@ -21,7 +21,8 @@ pub(crate) fn add_to(
     if parameters.zones != Some(ZoneBalancing::FollowHints) {
         return;
     }
-    let service = ObjectKey::new(&key.namespace, workload::name(&key.name, &spec.gateway_class_name));
+    let usual = workload::name(&key.name, &spec.gateway_class_name);
+    let service = ObjectKey::new(key.namespace.as_str(), inputs.workload_name(key).unwrap_or(usual.as_str()));
     let pods = inputs.endpoint_slices(BackendKind::Service, &service).flat_map(|slice| &slice.endpoints);
     let zones: PodZones =
         pods.filter_map(|pod| Some((pod.target_ref.as_ref()?.name.clone()?, pod.zone.clone()?))).collect();

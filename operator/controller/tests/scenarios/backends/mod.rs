@@ -108,6 +108,28 @@ async fn data_planes_learn_their_zones_and_the_hints_without_being_replaced() {
 }
 
 #[tokio::test]
+async fn data_planes_learn_their_zones_after_a_move_to_another_class() {
+    let cluster = zonal_shop();
+    set_backends(&cluster, json!({ "zones": "FollowHints" }));
+    let running = start(&cluster);
+    running.until("the Gateway has its workload", has_workload).await;
+    running.at_rest().await;
+    let spec = cluster.get("gatewayclasses", "", "postern")["spec"].clone();
+    cluster.put_object(json!({ "apiVersion": "gateway.networking.k8s.io/v1", "kind": "GatewayClass",
+        "metadata": { "name": "other" }, "spec": spec }));
+    cluster.change("gateways", "shop", "web", |it| it["spec"]["gatewayClassName"] = "other".into());
+    let has_moved = |it: &Cluster| {
+        let service = it.get("services", "shop", "web-postern");
+        service["metadata"]["labels"]["gateway.networking.k8s.io/gateway-class-name"] == "other"
+    };
+    running.until("its Service has the new class", has_moved).await;
+    let labels = json!({ "kubernetes.io/service-name": "web-postern", GATEWAY_LABEL: "web" });
+    let pods = json!([{ "addresses": ["10.9.0.1"], "zone": "a", "targetRef": { "name": "one" } }]);
+    put_slice(&cluster, "web-postern-1", labels, pods);
+    until_config(&running, "/zones/pods", json!({ "one": "a" })).await;
+}
+
+#[tokio::test]
 async fn gateway_switches_between_endpoints_and_the_cluster_ip() {
     let cluster = zonal_shop();
     cluster.change("services", "shop", "app", |it| it["spec"]["clusterIP"] = "10.96.0.1".into());
