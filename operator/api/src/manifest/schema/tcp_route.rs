@@ -26,7 +26,7 @@ pub(super) fn rules() -> Schema {
     list(rule()).min(1).max(1)
 }
 
-/// Returns the schema of the rules in `v1alpha2`, which admits several. Translation refuses such a route in its status.
+/// Returns the schema of the rules in `v1alpha2`, which admits several.
 pub(super) fn alpha2_rules() -> Schema {
     list(rule()).min(1).max(16).rule("Rule name must be unique within the route", unique_names)
 }

@@ -8,7 +8,6 @@ use super::{Rules, ServedRules, http};
 use crate::backend;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
-use crate::refusal::Reason;
 
 /// Translates the rule. `unknown` are the fields of the spec that we do not know.
 ///
@@ -24,13 +23,7 @@ pub(super) fn translate(
     let transport = if route.kind == RouteKind::Udp { Transport::Udp } else { Transport::Tcp };
     let (mut refusals, mut unresolved, mut backends) = (Vec::new(), Vec::new(), Vec::new());
     http::unknown(&mut refusals, unknown);
-    if rules.len() > 1 {
-        // `v1alpha2` admits this and does not say what it means. Implementations take the first rule, merge all, or refuse.
-        refusals.push(Reason::UnsupportedValue.because(format!(
-            "the route has {} rules, and nothing tells their traffic apart: put all backendRefs into one rule",
-            rules.len()
-        )));
-    }
+    // `v1alpha2` admits several rules. They have no matches, so their backends share the traffic.
     for rule in rules {
         http::unknown(&mut refusals, &rule.unknown);
         for wanted in &rule.backend_refs {

@@ -1,5 +1,8 @@
 //! Routes in the versions that older bundles of the Gateway API serve, each with its own schema.
 
+use postern_translate::translate;
+use postern_translate_support::given;
+
 use super::{errors, loaded};
 
 const RULE: &str = "{backendRefs: [{name: db, port: 5432}]}";
@@ -36,4 +39,13 @@ fn only_v1alpha2_admits_several_rules_and_no_hostnames() {
         assert!(errors(&route(kind, "v1", spec)).concat().contains(field), "{kind}");
     }
     assert!(errors(&route("TLSRoute", "v1alpha3", &one)).concat().contains("spec.hostnames"));
+}
+
+/// Clusters show such a route with all of its rules in `v1`, too.
+#[test]
+fn backends_of_all_rules_are_served() {
+    let translation = translate(&given::snapshot(include_str!("../../golden/routes-of-v1alpha2.in.yaml")));
+    let config = &translation.plans.values().next().expect("the Gateway").config;
+    let backends = Vec::from_iter(config.backends.keys().map(ToString::to_string));
+    assert_eq!(backends, ["shop/db:5432", "shop/db:5433"]);
 }
