@@ -5,7 +5,7 @@ use std::error::Error;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use kube::Config;
-use kube::config::{Cluster, Context, KubeConfigOptions, Kubeconfig, KubeconfigError};
+use kube::config::{Cluster, Context, ExecAuthCluster, KubeConfigOptions, Kubeconfig, KubeconfigError};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
@@ -56,6 +56,10 @@ fn without_proxy(
     }
     let user = kubeconfig.auth_infos.iter().find(|it| Some(&it.name) == context.user.as_ref());
     config.auth_info = user.and_then(|it| it.auth_info.clone()).unwrap_or_default();
+    // kube does not run a plugin that asks for the cluster without it. That of GKE is one.
+    if let Some(exec) = config.auth_info.exec.as_mut().filter(|exec| exec.provide_cluster_info) {
+        exec.cluster = Some(ExecAuthCluster::try_from(cluster)?);
+    }
     config.default_namespace = context.namespace.clone().unwrap_or_default();
     config.accept_invalid_certs = cluster.insecure_skip_tls_verify.unwrap_or_default();
     config.disable_compression = cluster.disable_compression.unwrap_or_default();
@@ -76,15 +80,17 @@ mod tests {
             "server": "https://127.0.0.1:6443", "tls-server-name": "api.test",
             "certificate-authority-data": STANDARD.encode(authority.cert.pem()),
         });
+        let user = json!({ "username": "me", "exec": { "command": "plugin", "provideClusterInfo": true } });
         let kubeconfig: Kubeconfig = serde_json::from_value(json!({
             "current-context": "a",
             "contexts": [{ "name": "a", "context": { "cluster": "b", "user": "c", "namespace": "shop" } }],
             "clusters": [{ "name": "b", "cluster": cluster }],
-            "users": [{ "name": "other", "user": {} }, { "name": "c", "user": { "username": "me" } }],
+            "users": [{ "name": "other", "user": {} }, { "name": "c", "user": user }],
         }))
         .expect("a kubeconfig");
         let (context, cluster) = choose(&kubeconfig, None).expect("the context is complete");
         let ours = without_proxy(&kubeconfig, context, cluster).expect("it is valid");
+        assert!(ours.auth_info.exec.as_ref().is_some_and(|exec| exec.cluster.is_some()));
         let theirs = config(kubeconfig, None).await.expect("it is valid");
         assert_eq!(format!("{ours:?}"), format!("{theirs:?}"));
     }
