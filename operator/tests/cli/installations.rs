@@ -74,6 +74,34 @@ spec: {{selector: {{}}, template: {{spec: {{containers: [{{name: operator, args:
 }
 
 #[test]
+fn deployment_of_a_team_does_not_take_the_place_of_the_operator() {
+    const OURS: &str = "zone.example/gateway-controller";
+    let class = "kind: GatewayClass\nmetadata: {name: postern";
+    let of_chart = format!(
+        "{class}, labels: {{app.kubernetes.io/part-of: postern}}, annotations: {{meta.helm.sh/release-namespace: postern-system}}"
+    );
+    let installation = installed(OURS, "").replace(class, &of_chart);
+    // The first is the name of another class of the cluster.
+    for (name, controller) in
+        [("team-other", "gateway.nginx.org/nginx-gateway-controller"), ("team-same", OURS)]
+    {
+        let of_team = format!(
+            "apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: app
+  namespace: a-team
+  labels: {{app.kubernetes.io/part-of: postern, app.kubernetes.io/component: operator}}
+spec: {{selector: {{}}, template: {{spec: {{containers: [{{name: operator, args: [--controller-name={controller}, --routes-per-namespace=1]}}]}}}}}}
+---
+{installation}"
+        );
+        let (table, stderr) = ask(&Cluster::start(name, &of_team, |_| true), "table shop/web");
+        assert!(table.contains("shop/app rule") && table.contains("shop/cart rule"), "{table}{stderr}");
+    }
+}
+
+#[test]
 fn quotas_of_the_operator_apply() {
     let routes = |name, arguments| {
         let (table, _) =

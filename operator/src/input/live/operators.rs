@@ -14,6 +14,8 @@ use crate::settings::Settings;
 
 /// The label of everything that the chart creates.
 const PART_OF: (&str, &str) = ("app.kubernetes.io/part-of", "postern");
+/// The annotation in which Helm names the namespace of the release that an object belongs to.
+const RELEASE_NAMESPACE: &str = "meta.helm.sh/release-namespace";
 
 /// The operators of a cluster, oldest first.
 pub struct Operators(Vec<Operator>);
@@ -48,7 +50,8 @@ impl Operators {
     /// Returns the settings to translate with, and warnings for the user. `asked` is the controller name of the command line.
     ///
     /// Any team can label a Deployment of its own as an operator, but only administrators create GatewayClasses. So the classes
-    /// decide about the name, and of the Deployments with that name the oldest counts.
+    /// decide about the name, those of the chart first. Of the Deployments with that name, one in the namespace of the chart's
+    /// release counts, or else the oldest.
     pub fn settings(&self, asked: Option<&str>, objects: &ObjectSet) -> (snapshot::Settings, Vec<String>) {
         let understood = || self.0.iter().filter_map(|it| Some((&it.deployment, it.settings.as_ref().ok()?)));
         let mut warnings = Vec::from_iter(self.0.iter().filter_map(|Operator { deployment, settings }| {
@@ -57,14 +60,19 @@ impl Operators {
                 "the arguments of the operator {deployment} are not understood, and are ignored: {why}"
             ))
         }));
+        let of_chart = Vec::from_iter(objects.gateway_classes.values().filter(|class| {
+            class.metadata.labels.iter().any(|it| it.get(PART_OF.0).is_some_and(|it| it == PART_OF.1))
+        }));
+        let is_of_chart =
+            |name: &str| of_chart.iter().any(|class| class.spec.controller_name.as_str() == name);
         let classes = objects.gateway_classes.values().filter(|class| {
-            let name = &class.spec.controller_name;
-            let is_of_chart =
-                class.metadata.labels.iter().any(|it| it.get(PART_OF.0).is_some_and(|it| it == PART_OF.1));
-            name == CONTROLLER_NAME || is_of_chart || understood().any(|(_, it)| it.controller_name == *name)
+            let name = class.spec.controller_name.as_str();
+            name == CONTROLLER_NAME
+                || is_of_chart(name)
+                || understood().any(|(_, it)| it.controller_name == name)
         });
         let mut names = Vec::from_iter(classes.map(|class| class.spec.controller_name.as_str()));
-        names.sort_by_key(|name| (*name != CONTROLLER_NAME, *name));
+        names.sort_by_key(|name| (*name != CONTROLLER_NAME, !is_of_chart(name), *name));
         names.dedup();
         // Without a class to go by, the oldest operator is the best guess.
         let oldest = || understood().next().map(|(_, it)| it.controller_name.as_str());
@@ -75,7 +83,11 @@ impl Operators {
                 "Gateways of the controller `{name}` are shown: use --controller-name for `{others}`"
             ));
         }
-        let settings = match understood().find(|(_, it)| it.controller_name == name) {
+        let of_name = of_chart.iter().filter(|class| class.spec.controller_name.as_str() == name);
+        let releases: Vec<&String> =
+            of_name.filter_map(|class| class.metadata.annotations.as_ref()?.get(RELEASE_NAMESPACE)).collect();
+        let named = understood().filter(|(_, it)| it.controller_name == name);
+        let settings = match named.min_by_key(|(deployment, _)| !releases.contains(&&deployment.namespace)) {
             Some((_, settings)) => settings.clone(),
             None => snapshot::Settings {
                 controller_name: name.into(),
