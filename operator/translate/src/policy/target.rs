@@ -91,7 +91,10 @@ fn unsupported(reference: &PolicyTargetReference, supported: &[ObjectKind]) -> U
         format!("{core}{}s", kind.as_str())
     };
     let (group, kind) = (&reference.group, &reference.kind);
-    let supported = Vec::from_iter(supported.iter().map(plural)).join(", ");
+    let supported = match Vec::from_iter(supported.iter().map(plural)).as_slice() {
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        one => one.concat(),
+    };
     Unattached::UnsupportedKind(format!(
         "the target {kind} of group `{group}` has no effect: only {supported} do"
     ))

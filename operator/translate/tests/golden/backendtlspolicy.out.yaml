@@ -193,7 +193,7 @@ httpRoutes:
 notes:
 - "BackendTLSPolicy elsewhere/secure: the target Service `elsewhere/secure` does not exist, so it has no effect"
 - "BackendTLSPolicy infra/public: `options` have no effect: example.com/min-version"
-- "BackendTLSPolicy infra/unused: the target Bucket of group `example.com` has no effect: only core Services, ServiceImports do"
+- "BackendTLSPolicy infra/unused: the target Bucket of group `example.com` has no effect: only core Services and ServiceImports do"
 - "BackendTLSPolicy infra/unused: the target Service `infra/publik` does not exist, so it has no effect; did you mean `public`?"
 policies:
   BackendTLSPolicy infra/names:
