@@ -508,7 +508,7 @@ spec:
                     type: string
                   resources:
                     description: >-
-                      CPU and memory of the data plane's container. By default it requests cpu 50m
+                      CPU and memory of the data plane's container. By default it requests cpu 20m
                       and memory 32Mi, without limits.
                     properties:
                       limits:

@@ -163,7 +163,7 @@ fn container(
             "httpGet": { "path": "/healthz/ready?serving", "port": "admin", "scheme": "HTTP" },
             "periodSeconds": 1, "failureThreshold": 3,
         },
-        "resources": resources.map_or_else(|| json!({ "requests": { "cpu": "50m", "memory": "32Mi" } }), amounts),
+        "resources": resources.map_or_else(|| json!({ "requests": { "cpu": "20m", "memory": "32Mi" } }), amounts),
         "securityContext": {
             "allowPrivilegeEscalation": false,
             "readOnlyRootFilesystem": true,

@@ -225,7 +225,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -447,7 +447,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false

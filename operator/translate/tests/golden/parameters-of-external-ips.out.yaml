@@ -216,7 +216,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -435,7 +435,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -652,7 +652,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false

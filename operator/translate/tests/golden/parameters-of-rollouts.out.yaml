@@ -195,7 +195,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -409,7 +409,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -628,7 +628,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false

@@ -161,7 +161,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -419,7 +419,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false

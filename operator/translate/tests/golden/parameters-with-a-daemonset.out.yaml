@@ -182,7 +182,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false
@@ -390,7 +390,7 @@ workloads:
                 periodSeconds: 1
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false

@@ -139,7 +139,7 @@ workloads:
                 periodSeconds: 5
               resources:
                 requests:
-                  cpu: 50m
+                  cpu: 20m
                   memory: 32Mi
               securityContext:
                 allowPrivilegeEscalation: false

@@ -143,7 +143,7 @@ pub struct PodParameters {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(schema_with = "schema::pod_annotations")]
     pub annotations: BTreeMap<String, String>,
-    /// CPU and memory of the data plane's container. By default it requests cpu 50m and memory 32Mi, without
+    /// CPU and memory of the data plane's container. By default it requests cpu 20m and memory 32Mi, without
     /// limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<Resources>,
