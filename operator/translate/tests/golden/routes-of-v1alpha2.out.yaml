@@ -3,11 +3,19 @@ configs:
     backends:
       "shop/db:5432":
         endpoints: []
+      "shop/db:5433":
+        endpoints: []
     layer4Routes:
       TCPRoute/shop/two-rules:
         attachments:
         - listener: tcp
-        backends: []
+        backends:
+        - target:
+            backend: shop/db:5432
+          weight: 1
+        - target:
+            backend: shop/db:5433
+          weight: 1
         created: 0
       TLSRoute/shop/without-hostnames:
         attachments:
@@ -45,7 +53,7 @@ gateways:
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       tcp:
-        attachedRoutes: 0
+        attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
@@ -71,7 +79,7 @@ gateways:
 tcpRoutes:
   shop/two-rules:
   - conditions:
-      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: The route has 2 rules, and nothing tells their traffic apart: put all backendRefs into one rule"
+      Accepted: "True/Accepted: The route is attached"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway shop/old
 tlsRoutes:
