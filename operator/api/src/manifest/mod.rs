@@ -21,7 +21,7 @@ use object::Validated;
 use postern_config::ObjectKey;
 pub use report::{Duplicate, FieldError, Ignored, ManifestError, Origin};
 use schema::Finding;
-pub use schema::openapi;
+pub use schema::{openapi, openapi_of_version};
 use tree::{Content, Node, Position};
 
 use crate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};

@@ -58,6 +58,17 @@ fn objects() -> Vec<(&'static str, &'static str, Value)> {
     objects
 }
 
+/// Escapes the keys of labels and annotations in an expression. kube-cel escapes all keys of an object as it does the names of
+/// fields, while the API server leaves those of maps as they are.
+fn with_escaped_keys(expression: &str) -> String {
+    let keys =
+        ["postern.dev/controller", "app.kubernetes.io/managed-by", "gateway.networking.k8s.io/gateway-name"];
+    keys.into_iter().fold(expression.to_owned(), |expression, key| {
+        let escaped = key.replace('.', "__dot__").replace('-', "__dash__").replace('/', "__slash__");
+        expression.replace(&format!("'{key}'"), &format!("'{escaped}'"))
+    })
+}
+
 /// Returns why a request of a user is denied, or `None` where no policy is about it.
 fn denials(
     user: &str,
@@ -86,7 +97,7 @@ fn denials(
     let evaluator = evaluator.build();
     let evaluate = |spec: &Value, field: &str| {
         let expressions = spec[field].as_array().into_iter().flatten().map(|it| VapExpression {
-            expression: without_variables(spec, it),
+            expression: with_escaped_keys(&without_variables(spec, it)),
             message: it["message"].as_str().map(str::to_owned),
             message_expression: None,
         });
@@ -174,7 +185,8 @@ fn admission_policies_let_the_operator_run_nothing_but_data_planes() {
     let sidecar =
         json!({ "name": "a", "image": "a", "securityContext": { "allowPrivilegeEscalation": false } });
     // Each with whether an object that has it already may keep it.
-    let changes: [(&dyn Fn(&mut Value), &str, bool); 14] = [
+    type Change<'a> = &'a dyn Fn(&mut Value);
+    let changes: [(Change<'_>, &str, bool); 14] = [
         (&|it| it["containers"][0]["image"] = "example.com/postern:0".into(), "run the image", true),
         (&|it| it["containers"][0]["command"] = json!(["/postern"]), "run the command", false),
         (&|it| it["containers"][0]["args"] = json!(["--help"]), "without arguments", true),

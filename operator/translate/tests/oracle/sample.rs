@@ -10,7 +10,7 @@ use crate::server::{array, text};
 
 /// What strings are made of. Where a schema has a pattern or lengths, those that fit it are taken.
 #[rustfmt::skip]
-pub const STRINGS: [&str; 85] = [
+pub const STRINGS: [&str; 87] = [
     "a", "web", "app-1", "example.com", "*.example.com", "a.b.example.com", "*", "", "-a", "a-", "A", "Web",
     "a_b", "a.b", "a..b", "/", "/a", "/a/b", "/a/", "//", "/a//b", "/a/./b", "/a/../b", "/a/..", "/a/.",
     "/a%2fb", "/a%2Fb", "/a#b", "/a?b", "/ä", "a/b", "/a b", "/%zz", "/(a|b)+", "[", "example.com/v1",
@@ -20,7 +20,7 @@ pub const STRINGS: [&str; 85] = [
     "99999h", "100000h", "20s", "gateway.networking.x-k8s.io", "XBackend", "ClusterTrustBundle",
     "certificates.k8s.io", "TLS", "Header", "http://example.com", "https://*.example.com:8443", "http://*",
     "GET", "HTTP", "10.0.0.0/8", "2001:db8::/32", "10.0.0.0/33", "5xx", "404", "600",
-    "HTTPRoute/a/b",
+    "HTTPRoute/a/b", "25%", "101%",
 ];
 
 /// Makes values up. The same seed makes the same values.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use postern_translate::manifest::openapi;
+use postern_translate::manifest::openapi_of_version;
 use serde_json::Value;
 
 use crate::{seeds, upstream};
@@ -15,12 +15,12 @@ fn our_schemas_say_what_upstreams_say() {
         if !seeds::is_read(kind) {
             continue;
         }
-        let ours = keywords(&openapi(kind).expect("it is one of our kinds"));
         for version in crd["spec"]["versions"].as_array().expect("a CRD has versions") {
             let name = version["name"].as_str().expect("a version has a name");
             if !seeds::is_version_read(kind, name) {
                 continue;
             }
+            let ours = keywords(&openapi_of_version(kind, name).expect("it is one of our kinds"));
             let theirs = keywords(&version["schema"]["openAPIV3Schema"]["properties"]["spec"]);
             differences.extend(theirs.iter().filter(|(place, theirs)| ours.get(*place) != Some(theirs)).map(
                 |(place, theirs)| format!("{kind} {name} {place}: {theirs}; ours {:?}", ours.get(place)),

@@ -31,7 +31,7 @@ mod x_backend;
 use std::sync::LazyLock;
 
 pub(super) use check::{Finding, check};
-pub use openapi::openapi;
+pub use openapi::{openapi, openapi_of_version};
 pub(super) use pattern::Pattern;
 use serde_json::Value;
 

@@ -2,12 +2,17 @@
 
 use serde_json::{Map, Value, json};
 
-use super::{Field, Schema, Shape, Unique, spec_of};
+use super::{Field, Schema, Shape, Unique, spec_of, spec_of_version};
 
 /// Returns the schema of `spec` for a kind of Gateway API or of ours, as OpenAPI with Kubernetes' extensions.
 /// Rules have only their messages. Returns `None` for other kinds.
 pub fn openapi(kind: &str) -> Option<Value> {
     spec_of(kind).map(of)
+}
+
+/// Returns the same as [`openapi`] for one version of the kind, such as `v1alpha2`.
+pub fn openapi_of_version(kind: &str, version: &str) -> Option<Value> {
+    spec_of_version(kind, version).map(of)
 }
 
 fn of(schema: &Schema) -> Value {
