@@ -13,7 +13,8 @@ use postern_config::{BackendKey, Balancing, ProxyProtocol};
 
 use super::health::{self, EjectionPolicy, Health};
 use super::persistence::Persistence;
-use super::preference::{Preference, has_route};
+use super::preference::Preference;
+use super::resolver::has_route;
 use super::retry_budget::RetryBudget;
 use crate::net::LogLimit;
 use crate::telemetry::traces::request::Callee;

@@ -2,7 +2,7 @@
 //!
 //! A preference never makes a request fail that another endpoint would have served: it ends where the preferred endpoints do not work.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use postern_config::Balancing;
@@ -33,11 +33,11 @@ impl Preference {
         endpoints: &[Arc<Endpoint>],
         balancing: &Balancing,
         zone: Option<&str>,
-        has_route: impl Fn(SocketAddr) -> bool,
+        has_route: impl Fn(IpAddr) -> bool,
     ) -> Self {
         let (mut first, mut other): (Vec<_>, Vec<_>) =
             endpoints.iter().cloned().partition(|it| balancing.is_of_family(&it.address));
-        let is_routed = |group: &[Arc<Endpoint>]| group.first().is_some_and(|it| has_route(it.address));
+        let is_routed = |group: &[Arc<Endpoint>]| group.first().is_some_and(|it| has_route(it.address.ip()));
         if first.is_empty() || (is_routed(&other) && !is_routed(&first)) {
             std::mem::swap(&mut first, &mut other);
         }
@@ -111,20 +111,14 @@ fn choose_if_working<'a>(
     (drawn.iter().all(works) || is_half_working()).then(|| backend.choose_of_two(group, drawn, failed))
 }
 
-/// Returns whether this machine has a source address and a route for a destination. Connecting a UDP socket sends nothing.
-pub(super) fn has_route(destination: SocketAddr) -> bool {
-    let any: IpAddr =
-        if destination.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
-    UdpSocket::bind((any, 0)).and_then(|socket| socket.connect(destination)).is_ok()
-}
-
 #[cfg(test)]
 mod tests {
     use postern_config::IpFamily;
 
     use super::*;
+    use crate::backend::resolver::has_route;
 
-    fn backend(family: IpFamily, has_route: fn(SocketAddr) -> bool) -> Backend {
+    fn backend(family: IpFamily, has_route: fn(IpAddr) -> bool) -> Backend {
         let addresses = ["10.0.0.1:80", "10.0.0.2:80", "[fd00::1]:80", "[fd00::2]:80"];
         let endpoints = addresses.map(|it| Arc::new(Endpoint::new(it.parse().expect("an address"))));
         let zones = [("a".to_owned(), vec![endpoints[0].address, endpoints[2].address])].into();
@@ -162,8 +156,8 @@ mod tests {
 
     #[test]
     fn address_that_no_interface_leads_to_has_no_route() {
-        assert!(has_route(([127, 0, 0, 1], 9).into()));
+        assert!(has_route([127, 0, 0, 1].into()));
         // A link-local address without the interface that it is on.
-        assert!(!has_route("[fe80::1]:9".parse().expect("an address")));
+        assert!(!has_route("fe80::1".parse().expect("an address")));
     }
 }

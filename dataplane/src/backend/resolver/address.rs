@@ -52,7 +52,7 @@ fn without_nat64(address: IpAddr) -> IpAddr {
 }
 
 /// Returns whether the machine has a route to an address. Connecting a UDP socket sends nothing.
-pub(super) fn has_route(address: IpAddr) -> bool {
+pub(in crate::backend) fn has_route(address: IpAddr) -> bool {
     let any: IpAddr = match address {
         IpAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
         IpAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),

@@ -27,7 +27,8 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
-use self::address::{has_route, is_allowed};
+pub(super) use self::address::has_route;
+use self::address::is_allowed;
 use crate::settings::Dns;
 
 /// The addresses of external hostnames. One that was never resolved has none.
