@@ -32,7 +32,7 @@ gatewayClass:
   # -- Or a reference to an existing one: group, kind, name and namespace
   parametersRef: {}
 
-# Ingresses as a second input beside the Gateway API. docs/ingress.md says what is served of them.
+# Ingresses as a second input beside the Gateway API. docs/guides/ingress.md says what is served of them.
 ingress:
   # -- Serve the Ingresses of our IngressClasses
   enabled: false
@@ -59,7 +59,7 @@ dataPlane:
   # -- Names of Secrets to pull the image with. They must exist in each Gateway's namespace
   imagePullSecrets: []
 
-# How much of each namespace is served at most: of its oldest objects, then of the first by name. docs/operator.md has the details.
+# How much of each namespace is served at most: of its oldest objects, then of the first by name. docs/reference/operator.md has the details.
 quotas:
   # -- Routes of all kinds
   routes: 25000
@@ -173,7 +173,7 @@ monitoring:
     # -- Labels by which your Prometheus selects PodMonitors
     labels: {}
   prometheusRule:
-    # -- Create a PrometheusRule with a few alerts, for the Prometheus operator. docs/troubleshooting.md says what to do about them
+    # -- Create a PrometheusRule with a few alerts, for the Prometheus operator. docs/guides/troubleshooting.md says what to do about them
     enabled: false
     # -- Labels by which your Prometheus selects PrometheusRules
     labels: {}

@@ -818,7 +818,7 @@ metadata:
     team: edge
     prometheus: main
 spec:
-  # What is worth waking somebody up for. Each alert has a section in docs/troubleshooting.md that says what to do. Others export metrics
+  # What is worth waking somebody up for. Each alert has a section in docs/guides/troubleshooting.md that says what to do. Others export metrics
   # of the same names, too, so some expressions ask for one or a label that only Postern has.
   groups:
     - name: postern

@@ -45,7 +45,7 @@ fn is_unwanted(name: &HeaderName, is_trusted_proxy: bool) -> bool {
 }
 
 /// Returns whether backends read a header as the word of a proxy about its client: its address, its certificate, or what it has
-/// asked for. `docs/http.md` lists them.
+/// asked for. `docs/reference/http.md` lists them.
 fn is_of_proxies(name: &HeaderName) -> bool {
     let name = name.as_str();
     match name.strip_prefix("x-") {

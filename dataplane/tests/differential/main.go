@@ -1,5 +1,5 @@
 // Sends requests as attackers write them through `postern serve` to the servers of others, and compares what each server has
-// understood with what Postern has. docs/reliability.md says more.
+// understood with what Postern has. docs/internals/guarantees.md says more.
 package main
 
 import (

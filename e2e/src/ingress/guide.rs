@@ -1,4 +1,4 @@
-//! The commands of docs/moving.md, run as its readers run them.
+//! The commands of docs/guides/moving.md, run as its readers run them.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -10,7 +10,7 @@ use tokio::process::Command;
 use crate::cluster::Error;
 use crate::script::postern;
 
-const PAGE: &str = include_str!("../../../docs/moving.md");
+const PAGE: &str = include_str!("../../../docs/guides/moving.md");
 /// The programs that the page uses, for the cluster under test. Scripts are those of the current directory, since this program may
 /// come from another checkout.
 const PROGRAMS: &str = r#"
@@ -41,7 +41,8 @@ impl Guide {
         let blocks = self.sections.remove(heading).unwrap_or_default();
         blocks.try_into().map_err(|blocks: Vec<String>| {
             let found = blocks.len();
-            format!("docs/moving.md has {found} blocks of commands below `{heading}`, and not {N}").into()
+            format!("docs/guides/moving.md has {found} blocks of commands below `{heading}`, and not {N}")
+                .into()
         })
     }
 

@@ -1,5 +1,5 @@
 //! `ingress`: twenty hosts move from Ingresses to HTTPRoutes and back while a client asks for all of them, and others come from
-//! other controllers. The commands that move them are those of docs/moving.md.
+//! other controllers. The commands that move them are those of docs/guides/moving.md.
 
 mod elsewhere;
 mod guide;

@@ -140,7 +140,7 @@ async fn wait_for_image(fixture: &Fixture, image: &str) -> Result<(), Error> {
     wait_for(TIMEOUT, &deployments, DATA_PLANE, has_image).await.map(drop)
 }
 
-/// Installs a release, or upgrades to it, as docs/install.md says: the kinds first.
+/// Installs a release, or upgrades to it, as docs/guides/install.md says: the kinds first.
 async fn install(release: &Release<'_>) -> Result<(), Error> {
     let Release { image, charts } = release;
     let (repository, tag) = image.rsplit_once(':').ok_or_else(|| format!("the image {image} has no tag"))?;

@@ -65,7 +65,7 @@ fn dashboards_and_alerts_use_documented_metrics() {
     for alert in source("alerts")["groups"][0]["rules"].as_array().expect("there are alerts") {
         expressions.extend(texts(&alert["expr"]));
     }
-    let documented = &documented("docs/observability.md") | &documented("docs/operator.md");
+    let documented = &documented("docs/guides/observability.md") | &documented("docs/reference/operator.md");
     for expression in &expressions {
         let metrics = metrics(expression);
         assert!(!metrics.is_empty(), "no metric in {expression}");
@@ -91,14 +91,17 @@ fn data_planes_export_the_documented_metrics() {
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
     let exported =
         types.map(|(name, kind)| if kind == "counter" { format!("{name}_total") } else { name.into() });
-    assert_eq!(exported.collect::<BTreeSet<_>>(), documented("docs/observability.md"));
+    assert_eq!(exported.collect::<BTreeSet<_>>(), documented("docs/guides/observability.md"));
 }
 
 #[test]
 fn troubleshooting_explains_every_alert() {
-    let page = read("docs/troubleshooting.md");
+    let page = read("docs/guides/troubleshooting.md");
     for alert in source("alerts")["groups"][0]["rules"].as_array().expect("there are alerts") {
         let name = alert["alert"].as_str().expect("alerts have names");
-        assert!(page.contains(&format!("\n### {name}\n")), "docs/troubleshooting.md has no section {name}");
+        assert!(
+            page.contains(&format!("\n### {name}\n")),
+            "docs/guides/troubleshooting.md has no section {name}"
+        );
     }
 }

@@ -6,7 +6,7 @@ use std::process::Command;
 
 #[test]
 fn examples_print_the_documented_output() {
-    let page = "../docs/changes.md";
+    let page = "../docs/guides/changes.md";
     let text = fs::read_to_string(page).expect("the page can be read");
     let made = with_output(&text);
     if std::env::var_os("UPDATE").is_some() {

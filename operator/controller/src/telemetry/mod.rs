@@ -300,7 +300,7 @@ mod tests {
             "info" => format!("{name}_info"),
             _ => name.to_owned(),
         });
-        let page = std::fs::read_to_string("../../docs/operator.md")
+        let page = std::fs::read_to_string("../../docs/reference/operator.md")
             .expect("tests run in the folder of their package");
         let (_, section) = page.split_once("\n## Metrics").expect("the page has the section");
         let rows = section.lines().filter_map(|row| row.strip_prefix("| `")?.split(" |").next());

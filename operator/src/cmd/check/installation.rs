@@ -46,7 +46,8 @@ fn gateway_api(input: &Input) -> Check {
     const NAME: &str = "Gateway API";
     let Snapshot { absent_kinds, settings, .. } = &input.snapshot;
     if absent_kinds.get(GatewaySpec::KIND) == Some(&Absence::NotInstalled) {
-        let message = "has no CRD of the Gateway API: install them with the command in docs/install.md";
+        let message =
+            "has no CRD of the Gateway API: install them with the command in docs/guides/install.md";
         return Check::new(NAME, "none", vec![Problem::new("the cluster", message)]);
     }
     let Some(crds) = &settings.crds else {

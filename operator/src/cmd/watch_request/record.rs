@@ -10,7 +10,7 @@ use serde::Deserialize;
 use super::decision::Decision;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
 
-/// A line of the access log. The fields are those of docs/observability.md.
+/// A line of the access log. The fields are those of docs/guides/observability.md.
 #[derive(Debug, Deserialize)]
 pub struct Record {
     pub time: String,

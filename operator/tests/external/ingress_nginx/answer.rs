@@ -95,7 +95,7 @@ impl Outcome {
 }
 
 /// Returns a path and query in the spelling that Postern forwards, with single slashes. nginx forwards others unless it rewrites them
-/// (docs/decisions/0008-one-path-for-many-spellings.md).
+/// (docs/internals/decisions/0008-one-path-for-many-spellings.md).
 pub fn normal(target: &str) -> String {
     let (path, query) = target.split_at(target.find('?').unwrap_or(target.len()));
     let mut path = path::normalize(path).into_owned();

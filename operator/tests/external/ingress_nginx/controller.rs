@@ -221,7 +221,7 @@ impl Location<'_> {
         if let Some((status, url)) = redirect {
             text += &format!("    return {status} {url};\n");
         }
-        // redirect_to_https in `lua_ingress.lua`, but with the slash at the end of a path, which docs/ingress-nginx.md promises
+        // redirect_to_https in `lua_ingress.lua`, but with the slash at the end of a path, which docs/guides/ingress-nginx.md promises
         let to_https = "return 308 https://$host$request_uri;";
         if scheme == "http" && force_ssl_redirect {
             text += &format!("    {to_https}\n");

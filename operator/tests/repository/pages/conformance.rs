@@ -1,4 +1,4 @@
-//! The tables of `docs/conformance.md`: results of upstream's suite, from our reports and from those of others.
+//! The tables of `docs/reference/conformance.md`: results of upstream's suite, from our reports and from those of others.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::check_made_part;
 use crate::files::{ROOT, files};
 
-const PAGE: &str = "docs/conformance.md";
+const PAGE: &str = "docs/reference/conformance.md";
 const PROFILES: [&str; 5] = ["GATEWAY-HTTP", "GATEWAY-GRPC", "GATEWAY-TLS", "GATEWAY-TCP", "GATEWAY-UDP"];
 
 /// A row of the table, and an entry of `conformance/peers.yaml`.

@@ -87,10 +87,11 @@ fn words(name: &str) -> String {
 
 #[test]
 fn troubleshooting_explains_every_reason() {
-    let text = fs::read_to_string(Path::new(ROOT).join("docs/troubleshooting.md")).expect("the page exists");
+    let text =
+        fs::read_to_string(Path::new(ROOT).join("docs/guides/troubleshooting.md")).expect("the page exists");
     let missing: Vec<_> =
         reasons().into_iter().filter(|reason| !text.contains(&format!("\n| `{reason}` |"))).collect();
-    assert!(missing.is_empty(), "docs/troubleshooting.md does not explain {missing:?}");
+    assert!(missing.is_empty(), "docs/guides/troubleshooting.md does not explain {missing:?}");
 }
 
 /// Returns the variants of the enum `Reason` from its source, since it is private to `postern-translate`.
@@ -215,7 +216,8 @@ fn tests_in_backticks_exist() {
 /// Tables of promises have the tests in their last column.
 #[test]
 fn promises_of_reliability_have_tests() {
-    let text = fs::read_to_string(Path::new(ROOT).join("docs/reliability.md")).expect("the page exists");
+    let text =
+        fs::read_to_string(Path::new(ROOT).join("docs/internals/guarantees.md")).expect("the page exists");
     let tables = text.split("\n\n").filter(|block| block.starts_with("| promise | test |\n"));
     let promises: Vec<_> = tables.flat_map(|table| table.lines().skip(2)).collect();
     assert!(promises.len() > 20, "{} promises", promises.len());

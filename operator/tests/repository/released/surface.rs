@@ -151,7 +151,7 @@ fn crd_fields() -> Names {
 
 /// Returns the metrics in the manual. Other tests check that the programs export exactly those.
 fn metrics() -> Names {
-    let pages = ["docs/observability.md", "docs/operator.md"].map(read);
+    let pages = ["docs/guides/observability.md", "docs/reference/operator.md"].map(read);
     pages
         .iter()
         .flat_map(|page| postern_support::pages::metrics(page))

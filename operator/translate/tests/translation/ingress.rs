@@ -27,7 +27,7 @@ fn ingresses_convert_to_objects_with_a_verdict_for_each_annotation() {
 
 #[test]
 fn each_annotation_of_the_page_has_the_effect_of_its_row() {
-    let page = include_str!("../../../../docs/ingress-nginx.md");
+    let page = include_str!("../../../../docs/guides/ingress-nginx.md");
     let names = |title: &str| {
         let part = page
             .split_once(title)
