@@ -88,7 +88,7 @@ fn own(channel: &str) -> (Results, BTreeSet<String>) {
         version: text_of(&newest["implementation"]["version"]),
         suite: text_of(&newest["gatewayAPIVersion"]),
         date: date.split('T').next().unwrap_or_default().into(),
-        url: format!("../{}", path.display()),
+        url: format!("../../{}", path.display()),
         left_out: left_out.len(),
         profiles: profiles.into_iter().map(|(name, it)| (name, profile(it))).collect(),
     };

@@ -1,12 +1,11 @@
 //! The project's Markdown pages: what they list is complete, what they name exists, and their lines have one width.
 
 mod conformance;
+mod features;
 mod platforms;
 
 use std::fs;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 use crate::files::{ROOT, files};
 
@@ -17,12 +16,6 @@ const WIDTH: usize = 130;
 struct Page {
     path: PathBuf,
     text: String,
-}
-
-/// `UPDATE=1` rewrites the table.
-#[test]
-fn readme_lists_the_supported_features_of_the_gateway_class() {
-    check_made_part("README.md", 0, &feature_table());
 }
 
 /// Compares what follows the marker number `index` of a page, up to the next empty line, with what it is made of. `UPDATE=1` rewrites
@@ -38,51 +31,6 @@ fn check_made_part(page: &str, index: usize, made: &str) {
     } else {
         assert_eq!(&text[start..end], made, "{page} is outdated: run this with UPDATE=1");
     }
-}
-
-/// Returns a table of what `postern status` publishes for a GatewayClass, one row for each kind of object.
-fn feature_table() -> String {
-    let class = "{apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: {name: postern}, \
-                 spec: {controllerName: postern.dev/gateway-controller}}";
-    let mut status = Command::new(env!("CARGO_BIN_EXE_postern"))
-        .args(["status", "-o", "yaml", "-f", "-"])
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .expect("postern runs");
-    status.stdin.take().expect("a pipe").write_all(class.as_bytes()).expect("postern reads its input");
-    let output = status.wait_with_output().expect("postern ends").stdout;
-    let output = String::from_utf8(output).expect("the output is UTF-8");
-    let names = output.lines().filter_map(|line| line.trim().strip_prefix("- name: "));
-    let mut rows: Vec<(&str, Vec<String>)> = Vec::new();
-    for name in names {
-        // Names are sorted, and that of a kind comes before its features.
-        match rows.last_mut().and_then(|(kind, features)| Some((features, name.strip_prefix(*kind)?))) {
-            Some((features, feature)) => features.push(words(feature)),
-            None => rows.push((name, Vec::new())),
-        }
-    }
-    assert!(rows.len() > 2, "the GatewayClass publishes no features: {output}");
-    let rows = rows.iter().map(|(kind, features)| format!("| {kind} | {} |\n", features.join(", ")));
-    "| kind | features beyond the core |\n|---|---|\n".to_owned() + &rows.collect::<String>()
-}
-
-/// Splits a name such as `BackendProtocolH2C` into words, and keeps acronyms in capitals.
-fn words(name: &str) -> String {
-    let chars: Vec<char> = name.chars().collect();
-    let mut words = vec![String::new()];
-    for (index, &char) in chars.iter().enumerate() {
-        let is_after_lower = index > 0 && chars[index - 1].is_lowercase() && !char.is_lowercase();
-        let is_before_lower =
-            index > 0 && char.is_uppercase() && chars.get(index + 1).is_some_and(|next| next.is_lowercase());
-        if is_after_lower || is_before_lower {
-            words.push(String::new());
-        }
-        words.last_mut().expect("there is always one").push(char);
-    }
-    let is_acronym = |word: &String| word.len() > 1 && !word.contains(char::is_lowercase);
-    let words = words.iter().map(|word| if is_acronym(word) { word.clone() } else { word.to_lowercase() });
-    words.collect::<Vec<_>>().join(" ")
 }
 
 #[test]
