@@ -1,13 +1,22 @@
-//! Runs the examples of a page and compares their output. `UPDATE=1` rewrites it.
+//! Runs the examples of the guides and compares their output. `UPDATE=1` rewrites it.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 #[test]
-fn examples_print_the_documented_output() {
-    let page = "../docs/guides/changes.md";
+fn examples_of_changes_print_the_documented_output() {
+    check("../docs/guides/changes.md");
+}
+
+#[test]
+fn examples_of_explain_print_the_documented_output() {
+    check("../docs/guides/explain.md");
+}
+
+fn check(page: &str) {
     let text = fs::read_to_string(page).expect("the page can be read");
+    assert!(text.contains("```console\n$ "), "{page} has no examples");
     let made = with_output(&text);
     if std::env::var_os("UPDATE").is_some() {
         fs::write(page, made).expect("the page can be written");

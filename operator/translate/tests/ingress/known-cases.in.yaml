@@ -1,4 +1,4 @@
-# The cases that docs/guides/ingress-nginx.md compares with ingress2gateway, one for each host.
+# The cases that docs/internals/benchmarks.md compares with ingress2gateway, one for each host.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
