@@ -1,0 +1,90 @@
+# Publishes a tag such as v0.1.0: the image and the charts in the container registry of the repository's owner, and all files as a
+# GitHub release. Needs the secrets COSIGN_PRIVATE_KEY and COSIGN_PASSWORD, from `cosign generate-key-pair`. GitHub makes new packages
+# private, so make them public after the first release.
+name: Release
+
+on:
+  push:
+    tags: ["v[0-9]*"]
+
+permissions:
+  contents: read
+
+jobs:
+  version:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Compare the tag with Cargo.toml
+        run: |
+          grep -qxF "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml && exit
+          echo "Cargo.toml does not have the version of the tag $GITHUB_REF_NAME" >&2
+          exit 1
+
+  check:
+    needs: version
+    uses: ./.github/workflows/check.yaml
+
+  # The build scripts of dependencies run here, where there is no key and no permission to write.
+  compile:
+    needs: version
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      matrix:
+        architecture: [amd64, arm64]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+      - run: charts/release/compile ${{ matrix.architecture }} "$RUNNER_TEMP/programs"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.architecture }}
+          path: ${{ runner.temp }}/programs
+          if-no-files-found: error
+
+  publish:
+    needs: [check, compile]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+      - uses: actions/download-artifact@v4
+        with:
+          path: ${{ runner.temp }}/programs
+      - name: Log in to the registry
+        env:
+          TOKEN: ${{ github.token }}
+        run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+      - name: Build and push the release
+        env:
+          COSIGN_PRIVATE_KEY: ${{ secrets.COSIGN_PRIVATE_KEY }}
+          COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}
+        run: |
+          # Artifacts lose their modes.
+          chmod +x "$RUNNER_TEMP"/programs/*/*
+          source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
+          charts/release/build --registry "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" --key env://COSIGN_PRIVATE_KEY \
+            --programs "$RUNNER_TEMP/programs" --source "$source" --downloads "$source/releases/download/$GITHUB_REF_NAME" release
+          charts/release/push --key env://COSIGN_PRIVATE_KEY release >"$RUNNER_TEMP/commands"
+      - name: Create the GitHub release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          {
+            echo "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/CHANGELOG.md). To install:"
+            echo '```sh'
+            cat "$RUNNER_TEMP/commands"
+            echo '```'
+          } | gh release create "$GITHUB_REF_NAME" release/* --verify-tag --notes-file -
