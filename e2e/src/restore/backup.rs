@@ -7,6 +7,7 @@ use kube::discovery::Discovery;
 use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, Error};
+use crate::report::print_line;
 
 /// The kinds that Velero restores first, in this order. All others follow by the names of their resources.
 const FIRST: [&str; 7] =
@@ -14,6 +15,8 @@ const FIRST: [&str; 7] =
 /// The metadata that is left of an object. Velero also restores `managedFields` afterwards, and other tools do not, which is harder
 /// on the operator.
 const KEPT: [&str; 5] = ["annotations", "finalizers", "labels", "name", "namespace"];
+/// Since 1.34, the API server copies `matchLabelKeys` into the selector of a new pod, and refuses a pod that has both already.
+const MERGED_KEYS: &str = "exists in both matchLabelKeys and labelSelector";
 
 /// Returns the objects of every kind in a namespace, except Events.
 pub async fn save(cluster: &Cluster, namespace: &str) -> Result<Vec<Value>, Error> {
@@ -49,10 +52,21 @@ pub async fn restore(cluster: &Cluster, namespace: &str, mut objects: Vec<Value>
             discovery.resolve_gvk(&kind).ok_or_else(|| format!("the cluster does not serve {kind:?}"))?;
         match cluster.api(&resource, Some(namespace)).create(&PostParams::default(), &object).await {
             Err(kube::Error::Api(status)) if status.is_already_exists() => {}
+            // Velero reports an object that is refused, and restores the others.
+            Err(kube::Error::Api(status)) if kind.kind == "Pod" && status.message.contains(MERGED_KEYS) => {
+                print_line(format_args!("        not restored: {}", status.message));
+            }
             result => drop(result?),
         }
     }
     Ok(())
+}
+
+/// Turns a saved pod into the form that Kubernetes before 1.34 stores, which can be restored.
+pub fn unmerge_label_keys(pod: &mut Value) {
+    for constraint in pod["spec"]["topologySpreadConstraints"].as_array_mut().into_iter().flatten() {
+        remove(&mut constraint["labelSelector"], &["matchExpressions"]);
+    }
 }
 
 fn strip(object: &mut Value) {

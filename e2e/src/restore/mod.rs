@@ -87,7 +87,9 @@ async fn save(cluster: &Cluster, report: &mut Report, file: &Path) -> Result<(),
 }
 
 async fn restore(cluster: &Cluster, report: &mut Report, file: &Path) -> Result<(), Error> {
-    let saved: Vec<Value> = serde_json::from_slice(&std::fs::read(file)?)?;
+    let mut saved: Vec<Value> = serde_json::from_slice(&std::fs::read(file)?)?;
+    // One Gateway gets its old pods back on every version of Kubernetes. They start with the CA of the old cluster.
+    saved.iter_mut().filter(|it| name(it).starts_with("Pod/web-")).for_each(backup::unmerge_label_keys);
     let began = Instant::now();
     backup::restore(cluster, NAMESPACE, saved.clone()).await?;
     all_serve(cluster, report, "after the restore").await?;
