@@ -27,7 +27,7 @@ pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_
 pub use self::filters::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub use self::net::own_cgroups;
 pub use self::settings::{
-    AccessLogOutput, Binds, ClientAddress, Dns, ForwardedCertificate, Limits, Location, Options,
+    AccessLogOutput, Arguments, Binds, ClientAddress, Dns, ForwardedCertificate, Limits, Location, Options,
     ProxyProtocolPorts, Settings,
 };
 pub use self::telemetry::log_level::{LogHandle, log_filter};

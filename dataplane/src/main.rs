@@ -1,18 +1,16 @@
 //! `postern-dataplane`: serves one Gateway, configured by the operator.
 
-use std::net::{IpAddr, Ipv6Addr, SocketAddr};
-use std::path::PathBuf;
+use std::net::SocketAddr;
 use std::process::ExitCode;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use clap::Parser;
-use http::Uri;
 use postern_common::with_ipv4_fallback;
 use postern_config::Config;
 use postern_dataplane::admin::{self, Readiness};
 use postern_dataplane::{
-    AccessLogOutput, Binds, Channel, Dns, Location, LogHandle, Options, Plane, Settings, Subscriber,
+    AccessLogOutput, Arguments, Binds, Channel, Dns, Location, LogHandle, Plane, Settings, Subscriber,
     install_crypto, log_filter, own_cgroups,
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -23,38 +21,6 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
-/// Serve one Gateway, configured by the operator
-#[derive(Debug, Parser)]
-#[command(version, about = "Serve one Gateway, configured by the operator", long_about = None)]
-struct Arguments {
-    /// Address of the operator
-    #[arg(long, env = "POSTERN_CHANNEL", value_name = "https://HOST:PORT")]
-    channel: Uri,
-    /// CA bundle that signed the operator's certificate
-    #[arg(long, env = "POSTERN_CA", value_name = "FILE")]
-    ca: PathBuf,
-    /// File with the service account token that authenticates this data plane
-    #[arg(long, env = "POSTERN_TOKEN", value_name = "FILE")]
-    token: PathBuf,
-    /// Save the last good configuration to this file. It includes private keys, so use an in-memory volume
-    #[arg(long, env = "POSTERN_STATE", value_name = "FILE")]
-    state: Option<PathBuf>,
-    /// Address that serves /healthz/ready, /healthz/live and /metrics
-    #[arg(long, env = "POSTERN_ADMIN", value_name = "ADDRESS:PORT", default_value = "[::]:15021")]
-    admin: SocketAddr,
-    /// Address to bind listener ports to
-    #[arg(long, env = "POSTERN_BIND", value_name = "ADDRESS", default_value_t = IpAddr::V6(Ipv6Addr::UNSPECIFIED))]
-    bind: IpAddr,
-    /// Offset added to listener ports, for machines where low ports are taken
-    #[arg(long, env = "POSTERN_PORT_OFFSET", value_name = "N", default_value_t = 0)]
-    port_offset: u16,
-    /// Seconds to keep accepting connections after a termination signal, while clients may still be sent here
-    #[arg(long, env = "POSTERN_LEAVE", value_name = "SECONDS", default_value_t = 0)]
-    leave: u64,
-    #[command(flatten)]
-    options: Options,
-}
 
 /// How long open connections may take to finish, unless `--drain` says otherwise.
 const DRAIN: Duration = Duration::from_secs(10);

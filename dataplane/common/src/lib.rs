@@ -7,7 +7,7 @@ mod sockets;
 mod token_bucket;
 
 pub use backoff::Backoff;
-pub use log_filter::{MOVED_MODULES, log_filter};
+pub use log_filter::{MOVED_MODULES, log_filter, log_variable};
 pub use process::ProcessStats;
 pub use sockets::{file_limit, raise_file_limit, with_ipv4_fallback};
 pub use token_bucket::TokenBucket;

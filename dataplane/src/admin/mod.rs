@@ -38,6 +38,9 @@ pub enum Readiness {
     Leaving,
 }
 
+/// The readiness path that all programs of Postern have.
+const READYZ: &str = "/readyz";
+/// The same under its first name, which the probes of generated pods use.
 const READY: &str = "/healthz/ready";
 /// The query of the kubelet's readiness probe, which succeeds during the shutdown delay, too. Kubernetes takes a terminating pod
 /// out of its Service anyway. But with `externalTrafficPolicy: Local`, a node drops what a load balancer still sends to it as soon
@@ -53,7 +56,7 @@ const MAX_AGE: Duration = Duration::from_secs(60);
 /// period.
 const READINESS_WAIT: Duration = Duration::from_millis(800);
 
-/// Serves `/healthz/ready`, `/healthz/live` and `/metrics` until the runtime ends. Returns the bound address.
+/// Serves `/readyz`, `/healthz/live` and `/metrics` until the runtime ends. Returns the bound address.
 /// Holds only a weak reference to the plane; `/metrics` is empty once that is drained.
 ///
 /// Fails if the address cannot be bound.
@@ -107,7 +110,7 @@ async fn serve(
         let (plane, readiness, scrapes) = (&plane, readiness.clone(), &scrapes);
         async move {
             let readiness = match request.uri().path() {
-                READY => await_readiness(readiness).await,
+                READY | READYZ => await_readiness(readiness).await,
                 _ => *readiness.borrow(),
             };
             Ok::<_, Infallible>(respond(&request.map(drop), plane, readiness, scrapes, is_local).await)
@@ -148,7 +151,7 @@ async fn respond(
     let is_read = matches!(*request.method(), Method::GET | Method::HEAD);
     let text = |status, text: &'static str| (status, TEXT, Bytes::from_static(text.as_bytes()));
     let (status, kind, body) = match (is_read, request.uri().path()) {
-        (true, READY) => match readiness {
+        (true, READY | READYZ) => match readiness {
             Readiness::Ready => text(StatusCode::OK, "ready\n"),
             Readiness::Starting => {
                 text(StatusCode::SERVICE_UNAVAILABLE, "no configuration yet: waiting for the operator\n")
@@ -214,6 +217,24 @@ mod tests {
         readiness.send_replace(Readiness::Leaving);
         assert!(get(address, READY).await.starts_with("HTTP/1.1 503 "));
         assert!(get(address, "/healthz/ready?serving").await.starts_with("HTTP/1.1 503 "));
+    }
+
+    #[tokio::test]
+    async fn both_readiness_paths_give_the_same_status() {
+        let (readiness, ready) = watch::channel(Readiness::Starting);
+        let address = start((Ipv4Addr::LOCALHOST, 0).into(), Weak::new(), ready).await.expect("a port");
+        for (state, query, status) in [
+            (Readiness::Starting, "", 503),
+            (Readiness::Ready, "", 200),
+            (Readiness::Delaying, "", 503),
+            (Readiness::Delaying, "?serving", 200),
+        ] {
+            readiness.send_replace(state);
+            for path in ["/readyz", "/healthz/ready"] {
+                let response = get(address, &format!("{path}{query}")).await;
+                assert!(response.starts_with(&format!("HTTP/1.1 {status} ")), "{path}{query}: {response}");
+            }
+        }
     }
 
     #[tokio::test]

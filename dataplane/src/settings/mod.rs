@@ -1,5 +1,6 @@
 //! Settings of a data plane, chosen by the program that embeds it.
 
+mod arguments;
 mod location;
 mod options;
 mod workers;
@@ -18,6 +19,7 @@ use ipnet::IpNet;
 use postern_config::Port;
 use rlimit::Resource;
 
+pub use self::arguments::Arguments;
 pub use self::location::Location;
 pub use self::options::Options;
 
@@ -30,6 +32,8 @@ pub struct Settings {
     pub binds: Binds,
     /// Adds `x-postern-route`, which names the matched rule, to responses.
     pub route_header: bool,
+    /// Lists the hostnames of the routes in the 404 response to a request for another host. Only for development: anyone can read it.
+    pub name_hosts: bool,
     /// Proxies that are trusted to say who the client is, in `X-Forwarded-*`, `Forwarded` and PROXY protocol headers.
     pub trusted_proxies: Vec<IpNet>,
     /// The listener ports that require the PROXY protocol.
@@ -238,6 +242,7 @@ impl Default for Settings {
             workers: workers::count(None, None),
             binds: Binds::default(),
             route_header: false,
+            name_hosts: false,
             trusted_proxies: Vec::new(),
             proxy_protocol: ProxyProtocolPorts::default(),
             proxy_protocol_optional: false,

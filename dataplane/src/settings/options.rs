@@ -16,44 +16,45 @@ use super::{AccessLogOutput, ClientAddress, ForwardedCertificate, ProxyProtocolP
 /// Changes to the default settings.
 #[derive(Clone, Debug, clap::Parser)]
 pub struct Options {
-    /// Number of worker threads (default: by the CPU request or limit, else one per core and at most 8)
+    /// Number of worker threads (default: derived from the CPU request or limit; without either, one per core and at most 8)
     #[arg(long, env = "POSTERN_WORKERS", value_name = "N")]
     workers: Option<usize>,
-    /// CPU request that the number of workers follows, in cores and rounded up
+    /// The pod's CPU request in whole cores, rounded up. It sets the default number of workers
     #[arg(long, env = "POSTERN_CPU_REQUEST", value_name = "CORES")]
     cpu_request: Option<usize>,
-    /// CPU limit beside that of the control group, in cores and rounded up
+    /// The pod's CPU limit in whole cores, rounded up. It caps the default number of workers, as the cgroup's limit does
     #[arg(long, env = "POSTERN_CPU_LIMIT", value_name = "CORES")]
     cpu_limit: Option<usize>,
     /// Seconds that open connections may take to finish when their port closes or the data plane stops (default: 10)
     #[arg(long, env = "POSTERN_DRAIN", value_name = "SECONDS")]
     drain: Option<u64>,
-    /// Maximum number of client connections (default: half of the file descriptors)
+    /// Maximum number of client connections (default: about half of the limit on open files)
     #[arg(long, env = "POSTERN_CONNECTIONS", value_name = "N")]
     connections: Option<usize>,
-    /// Maximum number of connections per client (default: no limit of its own)
+    /// Maximum number of connections per client address (default: no separate limit)
     #[arg(long, env = "POSTERN_CONNECTIONS_PER_CLIENT", value_name = "N")]
     connections_per_client: Option<usize>,
-    /// Networks of proxies that are trusted to say who the client is
+    /// Comma-separated CIDR ranges of the proxies that are trusted to report the client's address
     #[arg(long, env = "POSTERN_TRUSTED_PROXIES", value_name = "NETWORK", value_delimiter = ',')]
     trusted_proxies: Vec<IpNet>,
-    /// Listener ports that require the PROXY protocol, which trusted proxies alone may speak: `all`, or PORT,...
+    /// Listener ports that require the PROXY protocol: `all`, or a comma-separated list. Only trusted proxies may send the header
     #[arg(long, env = "POSTERN_PROXY_PROTOCOL", value_name = "PORTS", requires = "trusted_proxies")]
     proxy_protocol: Option<ProxyProtocolPorts>,
-    /// Also accept connections without a PROXY protocol header on those ports
+    /// Also accept connections without a PROXY protocol header on the ports of --proxy-protocol
     #[arg(long, env = "POSTERN_PROXY_PROTOCOL_OPTIONAL", requires = "proxy_protocol")]
     proxy_protocol_optional: bool,
     /// Disable the access log on standard output
     #[arg(long, env = "POSTERN_NO_ACCESS_LOG")]
     no_access_log: bool,
-    /// Where the client's address comes from: `connection` (default), `trusted-proxies`, or a number of hops
+    /// Source of the client's address: `connection` (the default), `trusted-proxies` (the last address in X-Forwarded-For that is
+    /// not a trusted proxy), or the number of proxies in front of the Gateway
     #[arg(long, env = "POSTERN_CLIENT_ADDRESS", value_name = "SOURCE", value_parser = client_address,
         requires_if("trusted-proxies", "trusted_proxies"))]
     client_address: Option<ClientAddress>,
     /// Give each request an ID in this header
     #[arg(long, env = "POSTERN_REQUEST_ID", value_name = "HEADER", value_parser = request_id_header)]
     request_id: Option<HeaderName>,
-    /// What backends get of a verified client certificate: `none` (default), `leaf` or `chain`
+    /// Which part of a verified client certificate is forwarded to backends: `none` (the default), `leaf` or `chain`
     #[arg(long, env = "POSTERN_FORWARD_CLIENT_CERTIFICATE", value_name = "PART", value_parser = certificate)]
     forward_client_certificate: Option<ForwardedCertificate>,
     /// Keep the case of header names between HTTP/1 clients and HTTP/1 backends
@@ -62,39 +63,40 @@ pub struct Options {
     /// Translate gRPC-Web calls on GRPCRoutes to gRPC
     #[arg(long, env = "POSTERN_GRPC_WEB")]
     grpc_web: bool,
-    /// Maximum number of concurrent streams of an HTTP/2 client connection (default: 100)
+    /// Maximum number of concurrent streams per HTTP/2 client connection (default: 100)
     #[arg(long, env = "POSTERN_STREAMS_PER_CONNECTION", value_name = "N",
         value_parser = value_parser!(u32).range(parameters::STREAMS_PER_CONNECTION))]
     streams_per_connection: Option<u32>,
-    /// Maximum size of a request head (default: 65536)
+    /// Maximum size of the request line and headers. Larger requests get 431 (default: 65536)
     #[arg(long, env = "POSTERN_MAX_HEAD_BYTES", value_name = "BYTES",
         value_parser = value_parser!(u32).range(parameters::HEAD_BYTES))]
     max_head_bytes: Option<u32>,
-    /// Bytes of request bodies that one client connection may have in memory (default: 32 MiB)
+    /// Maximum bytes of request bodies that are buffered in memory for one client connection (default: 32 MiB)
     #[arg(long, env = "POSTERN_BUFFERED_BODIES_PER_CONNECTION", value_name = "BYTES")]
     buffered_bodies_per_connection: Option<usize>,
-    /// The same for all connections (default: 256 MiB, or a quarter of the memory limit if that is less)
+    /// Maximum bytes of request bodies that are buffered in memory for all connections together (default: 256 MiB, or a quarter
+    /// of the memory limit if that is less)
     #[arg(long, env = "POSTERN_BUFFERED_BODIES_TOTAL", value_name = "BYTES")]
     buffered_bodies_total: Option<usize>,
-    /// How long a client connection may stay without a request (default: 60s, and 620s for trusted proxies)
+    /// How long a client connection may stay idle between requests (default: 60s, and 620s for trusted proxies)
     #[arg(long, env = "POSTERN_KEEP_ALIVE_TIMEOUT", value_name = "DURATION", value_parser = timeout)]
     keep_alive_timeout: Option<Duration>,
-    /// How long a client may take to send more of a request or to take more of a response (default: 60s)
+    /// How long a client may pause while it sends a request or reads a response (default: 60s)
     #[arg(long, env = "POSTERN_CLIENT_IDLE_TIMEOUT", value_name = "DURATION", value_parser = timeout)]
     client_idle_timeout: Option<Duration>,
-    /// How long a backend may be silent if its rule has no timeouts; 0s for no limit (default: 60s)
+    /// How long a backend may send nothing if the rule sets no timeouts; 0s means no limit (default: 60s)
     #[arg(long, env = "POSTERN_BACKEND_IDLE_TIMEOUT", value_name = "DURATION", value_parser = timeout_or_none)]
     backend_idle_timeout: Option<Duration>,
-    /// How long tunnels, forwarded connections and gRPC calls may be silent; 0s for no limit (default: 1h)
+    /// How long WebSockets, TCP and TLS connections and gRPC calls may stay idle; 0s means no limit (default: 1h)
     #[arg(long, env = "POSTERN_TUNNEL_IDLE_TIMEOUT", value_name = "DURATION", value_parser = timeout_or_none)]
     tunnel_idle_timeout: Option<Duration>,
-    /// How long connecting to an endpoint may take (default: 5s)
+    /// Timeout for connecting to a backend endpoint (default: 5s)
     #[arg(long, env = "POSTERN_CONNECT_TIMEOUT", value_name = "DURATION", value_parser = timeout)]
     connect_timeout: Option<Duration>,
-    /// How long an authorization service may take to decide (default: 10s)
+    /// Timeout for the response of an external authorization service (default: 10s)
     #[arg(long, env = "POSTERN_CALLOUT_TIMEOUT", value_name = "DURATION", value_parser = timeout)]
     callout_timeout: Option<Duration>,
-    /// How long a UDP session may stay without a datagram (default: 60s)
+    /// How long a UDP session may stay idle (default: 60s)
     #[arg(long, env = "POSTERN_UDP_SESSION_TIMEOUT", value_name = "DURATION", value_parser = timeout)]
     udp_session_timeout: Option<Duration>,
 }
@@ -164,8 +166,7 @@ fn set<T>(setting: &mut T, value: Option<T>) {
 }
 
 fn timeout_or_none(text: &str) -> Result<Duration, &'static str> {
-    let time =
-        postern_config::durations::parse(text).ok_or("write a duration such as 500ms, 10s or 1m30s")?;
+    let time = postern_config::durations::parse(text).ok_or("use a duration such as 500ms, 10s or 1m30s")?;
     Ok(if time.is_zero() { Timeouts::UNLIMITED } else { time })
 }
 
@@ -180,14 +181,14 @@ fn client_address(text: &str) -> Result<ClientAddress, &'static str> {
         "connection" => Ok(ClientAddress::Connection),
         "trusted-proxies" => Ok(ClientAddress::TrustedProxies),
         hops => (hops.parse::<NonZeroU8>().map(ClientAddress::Hops))
-            .map_err(|_| "write `connection`, `trusted-proxies`, or a number of hops from 1 to 255"),
+            .map_err(|_| "use `connection`, `trusted-proxies`, or a number of hops from 1 to 255"),
     }
 }
 
 fn request_id_header(text: &str) -> Result<HeaderName, &'static str> {
-    let name = HeaderName::try_from(text).map_err(|_| "write the name of a header, such as x-request-id")?;
+    let name = HeaderName::try_from(text).map_err(|_| "use a header name, such as x-request-id")?;
     if !parameters::can_carry_request_id(text) {
-        return Err("this header has another meaning: choose one such as x-request-id");
+        return Err("this header already has another meaning: use a name such as x-request-id");
     }
     Ok(name)
 }
@@ -197,7 +198,7 @@ fn certificate(text: &str) -> Result<ForwardedCertificate, &'static str> {
         "none" => Ok(ForwardedCertificate::None),
         "leaf" => Ok(ForwardedCertificate::Leaf),
         "chain" => Ok(ForwardedCertificate::Chain),
-        _ => Err("write `none`, `leaf` or `chain`"),
+        _ => Err("use `none`, `leaf` or `chain`"),
     }
 }
 

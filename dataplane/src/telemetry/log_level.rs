@@ -1,5 +1,6 @@
 //! The level of a data plane's log, which its configuration may change while it runs.
 
+use postern_common::log_variable;
 use postern_config::{Config, LogLevel};
 use tracing_subscriber::filter::{EnvFilter, LevelFilter};
 use tracing_subscriber::{Registry, reload};
@@ -7,7 +8,7 @@ use tracing_subscriber::{Registry, reload};
 /// Replaces the filter of a log that is already written.
 pub type LogHandle = reload::Handle<EnvFilter, Registry>;
 
-/// Returns what to log with this configuration. Where it names no level, `RUST_LOG` decides, and without that it is `info`.
+/// Returns what to log with this configuration. Where it names no level, the environment decides, and the default is `info`.
 pub fn log_filter(config: &Config) -> EnvFilter {
     let level = config.log_level.values().next().map(|level| match **level {
         LogLevel::Error => "error",
@@ -16,5 +17,5 @@ pub fn log_filter(config: &Config) -> EnvFilter {
         LogLevel::Debug => "debug",
     });
 
-    level.map_or_else(|| postern_common::log_filter("RUST_LOG", LevelFilter::INFO), EnvFilter::new)
+    level.map_or_else(|| postern_common::log_filter(log_variable(), LevelFilter::INFO), EnvFilter::new)
 }

@@ -5,6 +5,12 @@ mod moved;
 pub use moved::MOVED_MODULES;
 use tracing_subscriber::filter::{EnvFilter, LevelFilter};
 
+/// Returns the variable that sets the log level of the operator and the data plane: `POSTERN_LOG`, or `RUST_LOG` if that is unset or
+/// empty. The chart sets `RUST_LOG`, so a `POSTERN_LOG` that a user adds has to take precedence.
+pub fn log_variable() -> &'static str {
+    if std::env::var("POSTERN_LOG").is_ok_and(|text| !text.is_empty()) { "POSTERN_LOG" } else { "RUST_LOG" }
+}
+
 /// Returns the filter that the environment variable `variable` describes, or one for the level `default` if it is unset or empty.
 ///
 /// A directive that names a module by its path in an earlier release applies to that module under its present path. Invalid

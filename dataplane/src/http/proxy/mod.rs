@@ -9,6 +9,7 @@ mod health;
 mod kept_body;
 mod listener_filters;
 mod mirror;
+mod not_found;
 mod record;
 mod retry;
 mod rule_filters;
@@ -87,7 +88,12 @@ pub(super) async fn serve(
     let (matched, state) = match routed {
         Ok(ControlFlow::Continue(routed)) => routed,
         ended => {
-            let outcome = ended.map(ControlFlow::break_value);
+            let outcome = match ended {
+                Err(Fault::NoRoute) if context.shared.settings.name_hosts => {
+                    not_found::with_hosts(downstream.request(), context).map(Some).ok_or(Fault::NoRoute)
+                }
+                ended => ended.map(ControlFlow::break_value),
+            };
             conclude(downstream, outcome, &filters, None, &mut record).await;
             return record.report(downstream, context, None, began);
         }

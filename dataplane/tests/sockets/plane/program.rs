@@ -1,4 +1,4 @@
-//! How the program `postern-dataplane` binds its addresses.
+//! How the program `postern-dataplane` binds its addresses and chooses its log level.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
@@ -73,4 +73,22 @@ async fn taken_admin_port_is_reported_with_its_address_and_setting() {
         [&address, "in use", "dataPlane.adminPort", "--admin"].iter().all(|it| log.contains(it)),
         "{log}"
     );
+}
+
+#[tokio::test]
+async fn postern_log_sets_the_level_and_rust_log_is_the_fallback() {
+    let taken = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let address = taken.local_addr().expect("an address").to_string();
+    // The taken port makes the program log one error and exit.
+    for (postern_log, rust_log, logs) in [("off", "error", false), ("error", "off", true), ("", "off", false)]
+    {
+        let mut command = data_plane(Command::new(PROGRAM), &taken);
+        command.env("POSTERN_LOG", postern_log).env("RUST_LOG", rust_log).args(["--admin", &address]);
+        let output = within("the end", command.output()).await.expect("it starts");
+        assert_eq!(
+            !output.stderr.is_empty(),
+            logs,
+            "POSTERN_LOG={postern_log} RUST_LOG={rust_log}: {output:?}"
+        );
+    }
 }
