@@ -1,5 +1,5 @@
-# What the menu team promises its guests. Check it with
-#   postern test -f docs/quickstart.yaml docs/quickstart.tests.yaml
+# Tests for the routes of the menu team. Run them with
+#   postern test -f quickstart.yaml quickstart.tests.yaml
 - request: GET http://cafe.localhost/menu
   expect: { route: cafe/menu rule 0, backend: cafe/menu-v1:8080 }
 - request: GET http://cafe.localhost/menu/today

@@ -1,5 +1,5 @@
 # A Gateway for a café, and the routes of two teams that share it. Serve it with
-#   cargo run --release -p postern -- serve -f docs/quickstart.yaml --dev
+#   postern serve -f quickstart.yaml --dev
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -13,7 +13,7 @@ spec:
       protocol: HTTP
       hostname: cafe.localhost
 ---
-# The menu team tries a new version on every tenth guest, and on whoever asks for it.
+# The menu team sends 10 % of the requests to a new version, and all requests with the header x-beta.
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -44,7 +44,7 @@ spec:
             path: { type: ReplaceFullPath, replaceFullPath: /menu }
             statusCode: 301
 ---
-# The orders team's service knows nothing of the /api in front.
+# The orders team's backend does not expect the prefix /api, so the route removes it.
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:

@@ -10,9 +10,15 @@ pub fn is_called() -> bool {
     Path::new(&name).file_stem().is_some_and(|name| name == "kubectl-postern")
 }
 
+/// Returns how users call this program, for commands that they are told to run.
+pub fn program() -> &'static str {
+    if is_called() { "kubectl postern" } else { "postern" }
+}
+
 /// Names the program as its users do, and lets commands read a cluster without an option that says so.
 pub fn adapt(command: Command) -> Command {
-    command.bin_name("kubectl postern").mut_subcommands(|command| {
+    adapt_examples(command).bin_name("kubectl postern").mut_subcommands(|command| {
+        let command = adapt_examples(command);
         let can_read_a_cluster = command.get_groups().any(|group| group.get_id() == "origin");
         if !can_read_a_cluster {
             return command;
@@ -21,4 +27,12 @@ pub fn adapt(command: Command) -> Command {
             .mut_arg("filename", |filename| filename.required(false))
             .mut_group("origin", |origin| origin.required(false))
     })
+}
+
+/// Those who have installed only the plugin have no program named `postern`.
+fn adapt_examples(command: Command) -> Command {
+    let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+    command.after_help(
+        help.replace("  postern ", "  kubectl postern ").replace("| postern ", "| kubectl postern "),
+    )
 }

@@ -9,86 +9,97 @@ use k8s_openapi::api::networking::v1::NetworkPolicyPeer;
 use postern_translate::snapshot::{self, CONTROLLER_NAME, Infrastructure};
 use serde_json::{Value, json};
 
-/// Watch a cluster, run its Gateways, and serve them their configuration
+const HELP: &str = "\
+The Helm chart runs this command and sets these options from its values. You do not normally run it yourself. POSTERN_LOG sets \
+the log level, which is info by default.
+
+Examples:
+  postern operator --image registry.example.com/postern:0.1.0 --service-type NodePort";
+
+/// Run the operator, which deploys a data plane for each Gateway of a cluster and configures it
 #[derive(Args, Clone, Debug)]
+#[command(after_help = HELP)]
 pub struct Settings {
-    /// Serve the GatewayClasses of this controllerName
+    /// Serve the GatewayClasses that have this controllerName
     #[arg(long, value_name = "NAME", default_value = CONTROLLER_NAME)]
     pub controller_name: String,
-    /// Image of the data planes: the one that this operator runs from
+    /// Container image of the data planes. Use the image that this operator runs from
     #[arg(long, value_name = "IMAGE", env = "POSTERN_IMAGE")]
     pub image: String,
     /// Pull policy of the data planes' image: Always, IfNotPresent or Never
     #[arg(long, value_name = "POLICY")]
     pub image_pull_policy: Option<String>,
-    /// Secret to pull the data planes' image with, in the namespace of each Gateway; may be repeated
+    /// Image pull Secret of the data planes, which must exist in the namespace of each Gateway. Can be repeated
     #[arg(long, value_name = "SECRET")]
     pub image_pull_secret: Vec<String>,
-    /// Service type of Gateways
+    /// Default type of the Service of each Gateway
     #[arg(long, value_name = "TYPE", value_enum, default_value_t)]
     pub service_type: ServiceType,
-    /// Replace the pods of so many Gateways at a time when their release or the parameters of their class change
+    /// Maximum number of Gateways whose pods are replaced at the same time, after an upgrade or a change to the parameters of their
+    /// GatewayClass
     #[arg(long, value_name = "NUMBER", default_value = "5")]
     pub concurrent_rollouts: NonZeroUsize,
-    /// Serve so many routes of a namespace at most: the oldest
+    /// Maximum routes per namespace. The oldest routes are served first
     #[arg(long, value_name = "NUMBER", default_value = "25000")]
     pub routes_per_namespace: NonZeroUsize,
-    /// Serve the oldest routes of a namespace that have so many rules at most
+    /// Maximum rules per namespace. The oldest routes are served first
     #[arg(long, value_name = "NUMBER", default_value = "50000")]
     pub rules_per_namespace: NonZeroUsize,
-    /// Serve the oldest routes of a namespace that have so many regular expressions at most
+    /// Maximum regular expressions per namespace. The oldest routes are served first
     #[arg(long, value_name = "NUMBER", default_value = "10000")]
     pub expressions_per_namespace: NonZeroUsize,
-    /// Serve so many listeners of a namespace at most: those of the oldest Gateways and ListenerSets
+    /// Maximum listeners per namespace. The oldest Gateways and ListenerSets are served first
     #[arg(long, value_name = "NUMBER", default_value = "5000")]
     pub listeners_per_namespace: NonZeroUsize,
-    /// Of the Secrets and ConfigMaps of a namespace that are referred to, read the oldest that have so many bytes at most
+    /// Maximum total size of the referenced Secrets and ConfigMaps per namespace. The oldest are read first
     #[arg(long, value_name = "BYTES", default_value = "67108864")]
     pub secret_bytes_per_namespace: NonZeroUsize,
-    /// Read only the Secrets of this namespace, or only this Secret; may be repeated. Without a value, read none
+    /// Read only the Secrets of this namespace, or only this Secret. Can be repeated. Without a value, no Secrets are read. By
+    /// default, the operator may use the Secrets of all namespaces
     #[arg(long, value_name = "NAMESPACE[/NAME]", num_args = 0..=1, require_equals = true)]
     pub secrets: Option<Vec<snapshot::Scope>>,
-    /// Serve Ingresses, too: those of the IngressClasses whose controller is postern.dev/ingress-controller
+    /// Also serve the Ingresses whose IngressClass has the controller postern.dev/ingress-controller
     #[arg(long)]
     pub ingress: bool,
-    /// Give each host of a Gateway to the namespace that has the oldest route for it
+    /// Reserve each host of a Gateway for the namespace that has the oldest route for it. The hosts of Ingresses are always reserved
     #[arg(long)]
     pub host_owners: bool,
-    /// Let namespaces share hosts all the same, Ingresses with Ingresses and routes with routes
+    /// Allow several namespaces to serve paths of the same host, even if it is reserved. An Ingress and a route still cannot share
+    /// a host
     #[arg(long)]
     pub cross_namespace_paths: bool,
-    /// Make a NetworkPolicy for each Gateway, by which these peers alone may read the metrics of its data planes: a JSON list as in
-    /// `from` of a NetworkPolicy
+    /// Create a NetworkPolicy for each Gateway that allows only these peers to read its metrics. The value is a JSON list in the
+    /// format of the `from` field of a NetworkPolicy
     #[arg(long, value_name = "PEERS", value_parser = peers)]
     pub metrics_from: Option<Value>,
-    /// Serve configuration to data planes at this address
+    /// Address on which the operator serves configuration to data planes
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "[::]:15010")]
     pub channel_address: SocketAddr,
-    /// Service of this operator, where data planes get their configuration
+    /// Host and port of the operator's Service, to which data planes connect for their configuration
     #[arg(long, value_name = "HOST:PORT", default_value = "postern.postern-system.svc:15010")]
     pub channel_service: String,
     /// Serve /metrics, /healthz and /readyz at this address
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "[::]:15021")]
     pub admin: SocketAddr,
-    /// Write only while this replica holds the Lease. Without it, run one replica only
+    /// Write to the cluster only while this replica holds the Lease. If you turn this off, run only one replica
     #[arg(long, value_name = "BOOL", default_value_t = true, action = clap::ArgAction::Set)]
     pub leader_election: bool,
-    /// Name of the Lease, in the namespace of this operator; that of its Service unless given
+    /// Name of the Lease for leader election, in the operator's namespace. The default is the name of the operator's Service
     #[arg(long, value_name = "NAME")]
     pub lease: Option<String>,
-    /// Namespace of this operator
+    /// Namespace in which the operator runs
     #[arg(long, value_name = "NAMESPACE", env = "POD_NAMESPACE", default_value = "postern-system")]
     pub namespace: String,
-    /// Unique name of this replica
+    /// Unique name of this replica, used for leader election
     #[arg(long, value_name = "NAME", env = "POD_NAME", default_value = "postern")]
     pub name: String,
     /// Format of log lines
     #[arg(long, value_name = "FORMAT", value_enum, default_value_t)]
     pub log_format: LogFormat,
-    /// Send traces of changes to this collector, by OTLP over gRPC. Without one, changes are not traced
+    /// Send traces of configuration changes to this collector, with OTLP over gRPC without TLS. The form is `http://HOST:PORT`
     #[arg(long, value_name = "URL", value_parser = collector)]
     pub tracing_endpoint: Option<Uri>,
-    /// Trace so many of 100 changes
+    /// Percentage of configuration changes to trace
     #[arg(long, value_name = "PERCENT", default_value_t = 100, value_parser = clap::value_parser!(u8).range(1..=100))]
     pub tracing_sampling_rate: u8,
 }
@@ -97,25 +108,25 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, Default, ValueEnum)]
 #[value(rename_all = "PascalCase")]
 pub enum ServiceType {
-    /// Addresses of a load balancer
+    /// A load balancer
     #[default]
     LoadBalancer,
-    /// A cluster IP
+    /// A cluster IP, reachable only inside the cluster
     #[value(name = "ClusterIP")]
     ClusterIp,
-    /// A cluster IP and a port of every node
+    /// A cluster IP and a port on every node
     NodePort,
-    /// The addresses of the pods
+    /// No cluster IP: clients connect to the pods
     Headless,
 }
 
 /// The format of log lines.
 #[derive(Clone, Copy, Debug, Default, ValueEnum)]
 pub enum LogFormat {
-    /// For people
+    /// Plain text
     #[default]
     Text,
-    /// For machines
+    /// One JSON object per line
     Json,
 }
 
@@ -125,7 +136,7 @@ fn peers(text: &str) -> Result<Value, String> {
     let known: Vec<NetworkPolicyPeer> =
         serde_json::from_value(given.clone()).map_err(|error| error.to_string())?;
     if json!(known) != given {
-        return Err("it has a field that the peers of a NetworkPolicy do not have".into());
+        return Err("it contains a field that is not valid in the `from` list of a NetworkPolicy".into());
     }
     Ok(given)
 }
@@ -134,9 +145,7 @@ fn peers(text: &str) -> Result<Value, String> {
 fn collector(text: &str) -> Result<Uri, String> {
     let url = text.parse::<Uri>().map_err(|error| error.to_string())?;
     if url.scheme_str() != Some("http") || url.port_u16().is_none() || url.path() != "/" {
-        return Err(
-            "it has to be http://HOST:PORT, of a collector that takes OTLP over gRPC without TLS".into()
-        );
+        return Err("use http://HOST:PORT of a collector that accepts OTLP over gRPC without TLS".into());
     }
     Ok(url)
 }

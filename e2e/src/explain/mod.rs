@@ -126,7 +126,7 @@ async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> R
         EXPECTED.contains(&found),
         format_args!("{found}{says}"),
     );
-    let missing = "you may not list objects of kind GatewayClass";
+    let missing = "you lack permission to list GatewayClass objects";
     report.check("and is told what is missing", says.contains(missing), &says);
     Ok(())
 }

@@ -42,8 +42,7 @@ pub async fn measure(cluster: &Cluster, report: &mut Report, rounds: usize) -> R
         let watched = load(cluster, &mut clients).await?;
         watcher.start_kill()?;
         counted += usize::from(
-            String::from_utf8(watcher.wait_with_output().await?.stderr)?
-                .contains("requests were not looked at"),
+            String::from_utf8(watcher.wait_with_output().await?.stderr)?.contains("requests were not read"),
         );
         costs.push((watched.data_plane / watched.requests) / (alone.data_plane / alone.requests));
         rates.push(watched.requests / alone.requests);

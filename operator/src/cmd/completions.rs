@@ -5,10 +5,16 @@ use clap_complete::Shell;
 use crate::output;
 use crate::output::failure::{Failure, Verdict};
 
+const HELP: &str = "\
+Examples:
+  postern completions bash > ~/.local/share/bash-completion/completions/postern
+  postern completions fish > ~/.config/fish/completions/postern.fish";
+
 /// Print a shell completion script
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
-    /// Shell to complete for
+    /// Shell to generate the script for
     shell: Shell,
 }
 

@@ -11,12 +11,21 @@ use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, BAD, GOOD, TITLE, WARN, paint};
 
-/// Convert Ingresses of ingress-nginx to a Gateway and HTTPRoutes, and say what becomes of each annotation
+const HELP: &str = "\
+The manifests go to standard output. A report on each annotation goes to standard error: kept, not needed, changed or not \
+supported. The exit code is 1 if some requests would be handled differently than by ingress-nginx.
+
+Examples:
+  postern from-ingress -f ingress.yaml > gateway.yaml
+  postern from-ingress --cluster -n shop --class internal > gateway.yaml";
+
+/// Convert Ingresses of ingress-nginx to Gateways and HTTPRoutes
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
-    /// Class of the Ingresses to convert. Those without a class are converted, too
+    /// IngressClass to convert. Ingresses without a class are converted, too
     #[arg(long, value_name = "NAME", default_value = "nginx")]
     class: String,
 }
@@ -25,8 +34,8 @@ pub struct Args {
 /// answered as before, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let kinds = [
-        (ApiResource::erase::<Ingress>(&()), "others are not converted"),
-        (ApiResource::erase::<Service>(&()), "ports of others are known by their numbers alone"),
+        (ApiResource::erase::<Ingress>(&()), "other Ingresses are not converted"),
+        (ApiResource::erase::<Service>(&()), "named ports of other Services cannot be resolved"),
     ];
     let (sources, is_incomplete) = args.origin.sources(&kinds)?;
     let (ingresses, errors): (Vec<Ingress>, _) =
@@ -40,8 +49,13 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     objects.retain(|object| object["metadata"]["namespace"].as_str().is_some_and(|it| args.origin.shows(it)));
     findings.retain(|finding| args.origin.shows(&finding.ingress.namespace));
     if objects.is_empty() {
-        let message = Message::new(format!("no Ingress of class `{}` in the input has a path", args.class));
-        return Err(Failure::Unreadable(message.hint("name another class with --class")));
+        let message = Message::new(format!(
+            "nothing to convert: the input has no Ingress of class `{}` with a path",
+            args.class
+        ));
+        return Err(Failure::Unreadable(
+            message.hint("if your Ingresses have another class, select it with --class"),
+        ));
     }
     findings.iter().for_each(|finding| output::stderr(&line(finding)));
     let documents = serde_saphyr::to_string_multiple(&objects);

@@ -9,10 +9,16 @@ use crate::input::source;
 use crate::output;
 use crate::output::failure::{Failure, Message, Verdict};
 
+const HELP: &str = "\
+Examples:
+  postern man | man -l -
+  postern man ~/.local/share/man/man1";
+
 /// Print the man page, or write one page per command to a folder
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
-    /// Folder to write postern.1, postern-serve.1 and so on to
+    /// Folder for the pages postern.1, postern-serve.1 and so on. Without it, postern.1 is printed
     folder: Option<PathBuf>,
 }
 

@@ -4,6 +4,7 @@ pub mod check;
 pub mod completions;
 pub mod diff;
 pub mod from_ingress;
+pub mod init;
 pub mod lint;
 pub mod man;
 pub mod operator;

@@ -19,34 +19,46 @@ use crate::standalone::endpoints::{BackendOverride, ServiceEndpoints};
 use crate::standalone::reload::{DevMode, Reloader};
 use crate::standalone::sources;
 
+const HELP: &str = "\
+Each listener is opened on 127.0.0.1, at its port plus 8000, so port 80 becomes 8080. Requests go to the addresses of the \
+EndpointSlices in the files. Most manifests have none, so use --dev or --backend. POSTERN_LOG sets the log level, which is warn \
+by default.
+
+Examples:
+  postern serve -f quickstart.yaml --dev
+  # Send the requests for one Service to your own process, and listen on port 3000
+  postern serve -f quickstart.yaml --dev --backend cafe/orders=http://127.0.0.1:9001 --bind 80=3000";
+
 /// Serve the Gateways in manifest files on this machine, and reload the files when they change
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
     #[command(flatten)]
     files: Files,
-    /// Send requests for a Service to this http:// or h2c:// URL instead of to its EndpointSlices; repeatable. For the pods of an
-    /// XBackend, write XBackend/NAMESPACE/NAME, and for a ServiceImport, ServiceImport/NAMESPACE/NAME
+    /// Send the requests for a Service to this http:// or h2c:// URL instead of its EndpointSlices or cluster IP, without TLS or the
+    /// PROXY protocol. Can be repeated. For other kinds, use XBackend/NAMESPACE/NAME or ServiceImport/NAMESPACE/NAME
     #[arg(long, value_name = "NAMESPACE/NAME[:PORT]=URL")]
     backend: Vec<BackendOverride>,
-    /// Bind a listener's port to this address instead of 127.0.0.1 and port + 8000; port 0 picks a free one. A UDP port is written
-    /// 53/udp; repeatable
+    /// Open a listener port at this local address, as in 80=0.0.0.0:80, for all Gateways or for the one named. Local port 0 picks a
+    /// free port. Write a UDP port as 53/udp. Can be repeated
     #[arg(long, value_name = "[NAMESPACE/NAME:]PORT=ADDRESS:PORT")]
     bind: Vec<Bind>,
-    /// Fill in what a laptop lacks: self-signed certificates for missing Secrets, an echo backend for each
-    /// Service without EndpointSlices, and the response header `x-postern-route`
+    /// Development mode: start an echo backend for each Service without EndpointSlices, generate self-signed certificates for missing
+    /// Secrets, name the matched rule in the response header `x-postern-route`, and list the known hosts in 404 responses
     #[arg(long)]
     dev: bool,
-    /// Serve /status, /config, /metrics and /ready at this address
+    /// Serve /status, /config, /metrics and /readyz at this address
     #[arg(long, value_name = "ADDRESS:PORT")]
     admin: Option<SocketAddr>,
     /// Write an access log to standard output, one JSON object per request
     #[arg(long)]
     access_log: bool,
-    /// Also honor the PosternParameters that describe a deployment: trustedProxies, proxyProtocol, workers, connections,
-    /// connectionsPerClient, drainSeconds, accessLog, and the CPU of pod.resources
+    /// Also apply the PosternParameters that are ignored by default because they could lock out local clients: trustedProxies (and a
+    /// clientAddress that relies on it), proxyProtocol, workers, connections, connectionsPerClient, drainSeconds, accessLog, and the
+    /// CPU in pod.resources
     #[arg(long)]
     all_parameters: bool,
-    /// The zone that this machine is in, for Gateways with `backends.zones: FollowHints`; without it, they use all endpoints
+    /// Zone of this machine, for Gateways with `backends.zones: FollowHints`. Without it, they use the endpoints of all zones
     #[arg(long, value_name = "NAME")]
     zone: Option<String>,
 }
@@ -91,7 +103,8 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
     }
     if let Some(address) = args.admin.map(postern_common::with_ipv4_fallback) {
         let bound = admin::start(address, pages, gateways.clone()).await;
-        let bound = bound.map_err(|error| failed(&format!("cannot serve --admin at {address}"), error))?;
+        let bound =
+            bound.map_err(|error| failed(&format!("cannot listen on {address} for --admin"), error))?;
         output::stderr(&format!("admin: http://{bound}"));
     }
     loop {
@@ -109,7 +122,7 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
     let mut gateways = gateways.lock().await;
     tokio::select! {
         () = gateways.drain() => Ok(Verdict::Success),
-        () = stop.recv() => Err(Failure::Failed(Message::new("stopped with open requests"))),
+        () = stop.recv() => Err(Failure::Failed(Message::new("stopped before all open requests had finished"))),
     }
 }
 

@@ -7,21 +7,28 @@ use postern_config::{Config, ObjectKey, Port, RouteMatch};
 use serde::Serialize;
 
 use crate::describe::{self, Answer, Share};
+use crate::input::name::GatewayName;
 use crate::input::origin::Origin;
 use crate::input::slices::ServiceKey;
 use crate::output::columns::Columns;
 use crate::output::failure::{Failure, Verdict};
 use crate::output::{self, Format, TITLE, paint};
 
+const HELP: &str = "\
+Examples:
+  postern table -f quickstart.yaml
+  # One Gateway of a cluster
+  postern table --cluster -n cafe web";
+
 /// Show the routing table of each listener, in order of precedence
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
-    /// Show only this Gateway
-    #[arg(value_name = "NAMESPACE/NAME", conflicts_with = "namespace")]
-    gateway: Option<ObjectKey>,
-    /// Output format; json and yaml give a list of tables
+    /// Show only this Gateway, as NAME or NAMESPACE/NAME
+    gateway: Option<GatewayName>,
+    /// Output format. json and yaml print a list of tables
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
 }
@@ -29,7 +36,8 @@ pub struct Args {
 /// Prints the tables. The verdict is `Findings` if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let input = args.origin.load()?;
-    let plans = input.plans(args.gateway.as_ref())?;
+    let gateway = args.gateway.as_ref().map(|name| name.find(&input, args.origin.namespace())).transpose()?;
+    let plans = input.plans(gateway.as_ref())?;
     let tables: Vec<_> = plans
         .iter()
         .flat_map(|(gateway, config)| tables(gateway, config, &input.unknown_endpoints))

@@ -66,7 +66,8 @@ pub fn scheme(configs: &[&Config], port: Port) -> Scheme {
     }
 }
 
-fn quoted(word: &str) -> String {
+/// Quotes a word for a POSIX shell, if it needs that.
+pub fn quoted(word: &str) -> String {
     if word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._~/:=,@%+".contains(&byte)) {
         word.into()
     } else {

@@ -44,7 +44,7 @@ impl Folder {
             self.entries += 1;
             if self.entries > MAX_ENTRIES {
                 return Err(io::Error::other(format!(
-                    "more than {MAX_ENTRIES} entries: name smaller folders"
+                    "it has more than {MAX_ENTRIES} entries: pass its subfolders instead"
                 )));
             }
             if is_hidden(&entry.file_name()) {

@@ -3,6 +3,7 @@
 pub mod authority;
 pub mod folder;
 pub mod live;
+pub mod name;
 pub mod origin;
 mod revision;
 pub mod slices;
@@ -57,27 +58,34 @@ impl Input {
     pub fn plans(&self, chosen: Option<&ObjectKey>) -> Result<Vec<(&ObjectKey, &Config)>, Failure> {
         let plans = self.translation.plans.iter().map(|(key, plan)| (key, &*plan.config));
         let found = Vec::from_iter(plans.filter(|(key, _)| chosen.is_none_or(|chosen| chosen == *key)));
-        match chosen {
-            Some(chosen) if found.is_empty() => {
-                let place = if self.is_live() { "cluster" } else { "input" };
-                let objects = &self.snapshot.objects;
-                let fact =
-                    match (objects.gateways.get(chosen), objects.invalid.get(&("Gateway", chosen.clone()))) {
-                        (Some(_), _) => format!("Gateway `{chosen}` belongs to another controller"),
-                        (None, Some(invalid)) => format!("Gateway `{chosen}` is invalid: {invalid}"),
-                        (None, None) => format!("no Gateway `{chosen}` in the {place}"),
-                    };
-                let message = Message::new(fact);
-                let keys: Vec<_> = self.translation.plans.keys().map(|key| format!("`{key}`")).collect();
-                let hint = if keys.is_empty() {
-                    format!("the {place} has no Gateway to serve")
-                } else {
-                    format!("choose one of {}", keys.join(", "))
-                };
-                Err(Failure::Usage(message.hint(hint)))
-            }
-            Some(_) | None => Ok(found),
+        let Some(chosen) = chosen.filter(|_| found.is_empty()) else { return Ok(found) };
+        let objects = &self.snapshot.objects;
+        let fact = match (objects.gateways.get(chosen), objects.invalid.get(&("Gateway", chosen.clone()))) {
+            (Some(_), _) => format!("Gateway `{chosen}` belongs to another controller"),
+            (None, Some(invalid)) => format!("Gateway `{chosen}` is invalid: {invalid}"),
+            (None, None) => return Err(self.no_gateway(&chosen.to_string())),
+        };
+        Err(Failure::Usage(Message::new(fact).hint(self.choice_of_gateways())))
+    }
+
+    /// Returns the error for a name that no Gateway has.
+    fn no_gateway(&self, name: &str) -> Failure {
+        let hint = name::stray_path_hint(name).unwrap_or_else(|| self.choice_of_gateways());
+        Failure::Usage(Message::new(format!("no Gateway `{name}` in the {}", self.place())).hint(hint))
+    }
+
+    fn choice_of_gateways(&self) -> String {
+        let keys: Vec<_> = self.translation.plans.keys().map(|key| format!("`{key}`")).collect();
+        if keys.is_empty() {
+            format!("the {} has no Gateway that Postern serves", self.place())
+        } else {
+            format!("choose one of {}", keys.join(", "))
         }
+    }
+
+    /// Returns where the objects are from, for messages.
+    pub fn place(&self) -> &'static str {
+        if self.is_live() { "cluster" } else { "input" }
     }
 }
 
@@ -113,22 +121,27 @@ pub fn read(files: &Files, namespace: &str) -> Result<(Loaded, bool), Failure> {
 ///
 /// Fails if a path of the command line cannot be read. Files below a folder that cannot be read are reported and left out.
 pub fn load(files: &Files) -> Result<Input, Failure> {
-    let (mut loaded, is_incomplete) = read(files, manifest::DEFAULT_NAMESPACE)?;
+    let (loaded, is_incomplete) = read(files, manifest::DEFAULT_NAMESPACE)?;
+    Ok(Input { is_incomplete, ..translate(loaded) })
+}
+
+/// Translates the objects of files, and reports the notes on standard error.
+pub fn translate(mut loaded: Loaded) -> Input {
     let (has_errors, origins) = (!loaded.errors.is_empty(), std::mem::take(&mut loaded.origins));
     let snapshot = snapshot(loaded, Observed::Assumed);
     let translation = postern_translate::translate(&snapshot);
     note_messages(&translation.notes).for_each(|line| output::stderr(&line));
     let unknown_endpoints = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
-    Ok(Input {
+    Input {
         snapshot,
         origins,
         translation,
         unknown_endpoints,
         has_errors,
-        is_incomplete,
+        is_incomplete: false,
         is_partial: false,
         differences: Vec::new(),
-    })
+    }
 }
 
 /// Makes a snapshot in which a Gateway is ours unless its class names another controller: files can leave classes out.

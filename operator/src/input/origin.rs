@@ -18,14 +18,17 @@ use crate::output::failure::Failure;
 pub struct Origin {
     #[command(flatten)]
     files: Files,
-    /// Read the objects from the cluster of your kubeconfig, with your rights
+    /// Read the objects from the cluster of your kubeconfig, with your RBAC permissions
     #[arg(long)]
     cluster: bool,
     #[command(flatten)]
     access: Access,
-    /// Show only this namespace. Objects of others count all the same
+    /// Show only this namespace. Objects in other namespaces are still read and still affect the result
     #[arg(short, long, value_name = "NAMESPACE")]
     namespace: Option<String>,
+    /// Show all namespaces, which is the default
+    #[arg(short = 'A', long, conflicts_with = "namespace")]
+    all_namespaces: bool,
 }
 
 impl Origin {
@@ -57,6 +60,16 @@ impl Origin {
         // The plugin of kubectl needs no option to read a cluster.
         let is_live = self.cluster || self.files.filename.is_empty();
         is_live.then(|| self.access.connect(Some(READ_TIMEOUT))).transpose()
+    }
+
+    /// Returns the files, which are none if a cluster is read.
+    pub fn files(&self) -> &Files {
+        &self.files
+    }
+
+    /// Returns the value of `--namespace`.
+    pub fn namespace(&self) -> Option<&str> {
+        self.namespace.as_deref()
     }
 
     /// Leaves out the Gateways that are not asked for.

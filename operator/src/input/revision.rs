@@ -40,7 +40,7 @@ pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
         }
     }
     if files.is_empty() {
-        Err(cannot("the revision has no .yaml, .yml or .json file there".into()))
+        Err(cannot("the revision has no .yaml, .yml or .json file at this path".into()))
     } else {
         Ok(files)
     }
@@ -51,7 +51,10 @@ fn git(arguments: &[&str]) -> Result<String, String> {
         Command::new("git").args(arguments).output().map_err(|error| format!("cannot run git: {error}"))?;
     if !output.status.success() {
         let said = String::from_utf8_lossy(&output.stderr);
-        return Err(format!("it is no file, and git says: {}", said.trim().trim_start_matches("fatal: ")));
+        return Err(format!(
+            "there is no such file, and reading it as REVISION:PATH from Git failed: {}",
+            said.trim().trim_start_matches("fatal: ")
+        ));
     }
     String::from_utf8(output.stdout).map_err(|_| "it is not UTF-8".into())
 }

@@ -17,7 +17,8 @@ pub(super) const MAX_BYTES: u64 = 256 << 20;
 /// The `-f` option that every command on files has.
 #[derive(Args, Clone, Debug)]
 pub struct Files {
-    /// Manifest file, folder (searched recursively for .yaml, .yml and .json), or `-` for standard input; repeatable
+    /// Manifests to read: a file, a folder (searched recursively for .yaml, .yml and .json), REVISION:PATH in the current Git
+    /// repository, or `-` for standard input. Repeat -f for more
     #[arg(short = 'f', long = "filename", value_name = "FILE", required = true)]
     pub filename: Vec<PathBuf>,
 }
@@ -50,6 +51,7 @@ impl Files {
             return Err(Failure::Usage(Message::new("`-f -` can be given only once")));
         }
         let argument = |path: &PathBuf| {
+            refuse_url(path)?;
             let (is_stream, files) = match revision::split(path) {
                 Some((revision, path)) => (true, revision::read(revision, path)),
                 None => (is_stream(path), read(path)),
@@ -79,6 +81,20 @@ impl Files {
         }
         folders
     }
+}
+
+/// Fails if an argument is a URL. The message does not repeat it, because a URL can contain a password or a token.
+pub fn refuse_url(path: &Path) -> Result<(), Failure> {
+    let text = path.to_string_lossy();
+    let scheme = text.split_once("://").map(|(scheme, _)| scheme);
+    if scheme.is_none_or(|scheme| !scheme.chars().all(char::is_alphanumeric)) || path.exists() {
+        return Ok(());
+    }
+    let hint = format!(
+        "download it and use `-` in place of the URL, as in `curl -fsSL URL | {} status -f -`",
+        crate::plugin::program()
+    );
+    Err(Failure::Unreadable(Message::new("cannot read a URL: Postern does not download files").hint(hint)))
 }
 
 /// Reads a path of the command line: a file, standard input, or all manifests below a folder.

@@ -60,6 +60,11 @@ impl Message {
         Self { fact: fact.to_string(), hint: None }
     }
 
+    /// Returns the fact, without the hint.
+    pub fn fact(&self) -> &str {
+        &self.fact
+    }
+
     /// Adds a hint on what to do.
     pub fn hint(self, hint: impl Display) -> Self {
         Self { hint: Some(hint.to_string()), ..self }

@@ -24,7 +24,8 @@ impl FromStr for Bind {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let form = "write [NAMESPACE/NAME:]PORT=ADDRESS:PORT, for example 80=127.0.0.1:8080 or 53/udp=127.0.0.1:5353";
+        let form =
+            "use [NAMESPACE/NAME:]PORT=ADDRESS:PORT, for example 80=127.0.0.1:8080 or 53/udp=127.0.0.1:5353";
         let (listener, address) = text.split_once('=').ok_or(form)?;
         let (gateway, port) = match listener.rsplit_once(':') {
             Some((gateway, port)) => (Some(gateway.parse().map_err(|_| form)?), port),

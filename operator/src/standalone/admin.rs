@@ -46,7 +46,7 @@ impl Default for Pages {
 /// The current pages.
 pub type SharedPages = Arc<RwLock<Pages>>;
 
-/// Serves `/status`, `/config`, `/metrics` and `/ready` until the runtime ends. Returns the bound address.
+/// Serves `/status`, `/config`, `/metrics` and `/readyz` until the runtime ends. Returns the bound address.
 ///
 /// Fails if the address cannot be bound.
 pub async fn start(
@@ -59,6 +59,7 @@ pub async fn start(
     let app = Router::new()
         .route("/status", get(|State(pages): State<SharedPages>| async move { json(current(&pages).status) }))
         .route("/config", get(|State(pages): State<SharedPages>| async move { json(current(&pages).config) }))
+        .route("/readyz", get(ready))
         .route("/ready", get(ready))
         .route("/metrics", get(move || merged_metrics(gateways)))
         .with_state(pages);

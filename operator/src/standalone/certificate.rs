@@ -43,7 +43,7 @@ impl SelfSigned {
 }
 
 /// Returns the Secrets that listeners of our Gateways refer to and that do not exist, with the names to cover.
-fn missing_secrets(snapshot: &Snapshot) -> BTreeMap<ObjectKey, BTreeSet<String>> {
+pub(super) fn missing_secrets(snapshot: &Snapshot) -> BTreeMap<ObjectKey, BTreeSet<String>> {
     let mut missing = BTreeMap::<_, BTreeSet<_>>::new();
     for (namespace, listener) in listeners(snapshot) {
         for reference in listener.tls.iter().flat_map(|tls| &tls.certificate_refs) {

@@ -22,7 +22,7 @@ pub struct DataPlanes {
     /// The drains of those that are gone or replaced.
     draining: JoinSet<()>,
     addresses: Addresses,
-    route_header: bool,
+    is_dev: bool,
     access_log: bool,
     location: Location,
 }
@@ -44,16 +44,9 @@ pub struct AppliedPlans {
 
 impl DataPlanes {
     /// Creates an empty set, whose data planes will be in this zone.
-    pub fn new(addresses: Addresses, route_header: bool, access_log: bool, zone: Option<String>) -> Self {
+    pub fn new(addresses: Addresses, is_dev: bool, access_log: bool, zone: Option<String>) -> Self {
         let location = zone.map_or(Location::Unknown, Location::Zone);
-        Self {
-            planes: BTreeMap::new(),
-            draining: JoinSet::new(),
-            addresses,
-            route_header,
-            access_log,
-            location,
-        }
+        Self { planes: BTreeMap::new(), draining: JoinSet::new(), addresses, is_dev, access_log, location }
     }
 
     /// Applies the plans. Data planes that are replaced, or whose Gateway is gone, are drained in the background.
@@ -108,7 +101,8 @@ impl DataPlanes {
     /// Starts a data plane that has no ports yet.
     fn start(&self, variables: &Variables) -> io::Result<Running> {
         let mut settings = Settings {
-            route_header: self.route_header,
+            route_header: self.is_dev,
+            name_hosts: self.is_dev,
             location: self.location.clone(),
             access_log: if self.access_log { AccessLogOutput::Stdout } else { AccessLogOutput::Off },
             ..Settings::default()

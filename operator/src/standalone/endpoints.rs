@@ -52,7 +52,7 @@ impl FromStr for BackendOverride {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let form = "write NAMESPACE/NAME[:PORT]=URL, for example shop/blue=http://127.0.0.1:9001";
+        let form = "use NAMESPACE/NAME[:PORT]=URL, for example shop/blue=http://127.0.0.1:9001";
         let (service, url) = text.split_once('=').ok_or(form)?;
         let (service, port) = match service.split_once(':') {
             Some((service, port)) => {
@@ -70,14 +70,14 @@ impl FromStr for BackendOverride {
         let h2c = match scheme {
             "http" => false,
             "h2c" => true,
-            "https" => return Err("a backend of this option speaks no TLS: use http:// or h2c://".into()),
+            "https" => return Err("--backend has no TLS support: use http:// or h2c://".into()),
             _ => return Err("the URL must start with http:// or h2c://".into()),
         };
         let authority = rest.strip_suffix('/').unwrap_or(rest);
         let is_authority = authority.parse::<http::uri::Authority>().is_ok() && !authority.contains('@');
         if !is_authority {
             return Err(format!(
-                "`{authority}` is not HOST or HOST:PORT: the URL of a backend has no path and no user"
+                "`{authority}` is not HOST or HOST:PORT: use a URL with no path and no user name"
             ));
         }
         let (host, host_port) = authority::parse(authority)?;

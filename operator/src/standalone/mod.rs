@@ -8,6 +8,7 @@ pub mod data_planes;
 pub mod echo;
 pub mod endpoints;
 pub mod metrics;
+mod missing;
 pub mod reload;
 pub mod sources;
 pub mod watch;

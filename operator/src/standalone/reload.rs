@@ -18,9 +18,9 @@ use super::addresses::PortConflict;
 use super::admin::{Pages, SharedPages};
 use super::certificate::SelfSigned;
 use super::data_planes::{AppliedPlans, DataPlanes};
-use super::echo;
 use super::endpoints::ServiceEndpoints;
 use super::sources::LoadedFiles;
+use super::{echo, missing};
 use crate::input::{self, slices};
 use crate::output::columns::Columns;
 use crate::output::{self, TITLE, paint};
@@ -102,6 +102,9 @@ impl Reloader {
         snapshot.settings.all_parameters = self.all_parameters;
         lines.extend(self.add_stand_ins(&mut snapshot).await);
         let plans = postern_translate::translate(&snapshot).plans;
+        if self.dev.is_none() {
+            lines.extend(missing::warnings(&snapshot, &plans));
+        }
         let served = self.gateways.lock().await.apply(&plans).await?;
         snapshot.observed = Observed::Known(observed(&snapshot.objects, &plans, &served));
         let translation = postern_translate::translate(&snapshot);
@@ -131,15 +134,7 @@ impl Reloader {
                 lines.push(output::as_warning(format!("--backend {service}{port}: {why}")));
             }
         }
-        let Some(dev) = &mut self.dev else {
-            lines.extend(slices::x_backends_without_slices(objects).into_iter().map(|key| {
-                let fact =
-                    format!("XBackend {key}: its pods are not in the files, so requests for it get 503");
-                let hint = format!("send them elsewhere with --backend XBackend/{key}=URL, or use --dev");
-                format!("{}\n  {}: {hint}", output::as_warning(fact), paint(TITLE, "hint"))
-            }));
-            return lines;
-        };
+        let Some(dev) = &mut self.dev else { return lines };
         for (kind, service) in slices::services_without_slices(objects) {
             match dev.echo(&service).await {
                 Ok(address) => {
@@ -194,8 +189,9 @@ impl Reloader {
 fn serve_messages(translation: &Translation, served: &AppliedPlans) -> Vec<String> {
     let mut lines = Vec::new();
     for PortConflict { gateway, port, taken } in &served.conflicts {
-        let fact =
-            format!("Gateway {gateway} uses a free port for {port}: {taken} is taken by another Gateway");
+        let fact = format!(
+            "Gateway {gateway} listens on a random free port for its port {port}, because another Gateway already uses {taken}"
+        );
         let hint = format!("choose an address with --bind {gateway}:{port}=ADDRESS:PORT");
         lines.push(format!("{}\n  {}: {hint}", output::as_warning(fact), paint(TITLE, "hint")));
     }
@@ -214,7 +210,7 @@ fn serve_messages(translation: &Translation, served: &AppliedPlans) -> Vec<Strin
         findings.iter().map(|Finding { subject, fact, .. }| output::as_warning(format!("{subject}: {fact}"))),
     );
     if translation.plans.is_empty() {
-        lines.push(output::as_warning("no Gateway to serve in the files"));
+        lines.push(output::as_warning("the files contain no Gateway that Postern serves"));
     }
     lines
 }

@@ -1,4 +1,4 @@
-//! Follows the input files of `serve`, and keeps the last good version of a broken file.
+//! Follows the input files of `serve` and `status --watch`, and keeps the last good version of a broken file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::thread;
@@ -130,7 +130,7 @@ impl Sources {
 }
 
 fn fallback_message(problem: &str, has_last_good: bool) -> String {
-    format!("{problem}{}", if has_last_good { ": still serving its last good version" } else { "" })
+    format!("{problem}{}", if has_last_good { ": still using its last good version" } else { "" })
 }
 
 /// Returns whether the error is about syntax rather than about an object.

@@ -7,6 +7,10 @@ use postern_translate::{Conditions, Part, Statuses, warning_of};
 /// A condition that reports a problem.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Finding {
+    /// Kind of the object.
+    pub kind: &'static str,
+    /// Name of the object.
+    pub name: String,
     /// Namespace of the object; empty for a GatewayClass.
     pub namespace: String,
     /// The object, with its listener or parent: `HTTPRoute shop/app on shop/web`.
@@ -21,6 +25,8 @@ pub fn findings(statuses: &Statuses) -> Vec<Finding> {
         let subject = subject(&of);
         let unhealthy = of.conditions.iter().filter(|condition| is_unhealthy(condition));
         unhealthy.map(move |condition| Finding {
+            kind: of.kind,
+            name: of.name.into(),
             namespace: of.namespace.into(),
             subject: subject.clone(),
             fact: format!("{}: {}", summary(condition), condition.message),
@@ -33,6 +39,8 @@ pub fn findings(statuses: &Statuses) -> Vec<Finding> {
 pub fn warnings(statuses: &Statuses) -> Vec<Finding> {
     let warnings = statuses.conditions().flat_map(|of| {
         of.conditions.iter().filter_map(warning_of).map(move |warning| Finding {
+            kind: of.kind,
+            name: of.name.into(),
             namespace: of.namespace.into(),
             subject: subject(&of),
             fact: warning.into(),

@@ -54,7 +54,7 @@ pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
             Some(behind) => behind,
             None => disagreement(it.conditions, reported)?,
         };
-        Some(Finding { namespace: it.namespace.into(), subject, fact })
+        Some(Finding { kind: it.kind, name: it.name.into(), namespace: it.namespace.into(), subject, fact })
     });
     differences.collect()
 }
@@ -80,8 +80,9 @@ fn behind(wanted: &[Condition], reported: &[Condition]) -> Option<String> {
         |conditions: &[Condition]| conditions.iter().filter_map(|it| it.observed_generation).max();
     let now = generation(wanted)?;
     match generation(reported) {
-        None => Some("none yet".into()),
-        Some(then) => (then < now).then(|| format!("of generation {then}, while the object has {now}")),
+        None => Some("not written yet".into()),
+        Some(then) => (then < now)
+            .then(|| format!("written for generation {then}, but the object is at generation {now}")),
     }
 }
 
@@ -127,10 +128,10 @@ mod tests {
     #[test]
     fn conditions_that_follow_from_objects_are_compared() {
         let wanted = [condition("ResolvedRefs", false, "BackendNotFound", 2)];
-        assert_eq!(behind(&wanted, &[]).as_deref(), Some("none yet"));
+        assert_eq!(behind(&wanted, &[]).as_deref(), Some("not written yet"));
         let before = condition("ResolvedRefs", false, "BackendNotFound", 1);
         let said = behind(&wanted, &[before]);
-        assert_eq!(said.as_deref(), Some("of generation 1, while the object has 2"));
+        assert_eq!(said.as_deref(), Some("written for generation 1, but the object is at generation 2"));
         assert_eq!((behind(&wanted, &wanted), disagreement(&wanted, &wanted)), (None, None));
         let said = disagreement(&wanted, &[condition("ResolvedRefs", true, "ResolvedRefs", 2)]);
         assert_eq!(said.as_deref(), Some("ResolvedRefs is True (ResolvedRefs): ResolvedRefs of 2"));

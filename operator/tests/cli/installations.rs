@@ -70,7 +70,7 @@ spec: {{selector: {{}}, template: {{spec: {{containers: [{{name: operator, args:
     let manifests = installed(DEFAULT, "") + &second + &class;
     let (stdout, stderr) = ask(&Cluster::start("name-second", &manifests, |_| true), "table shop/web");
     assert!(stdout.starts_with("Gateway shop/web"), "{stderr}");
-    assert!(stderr.contains(&format!("use --controller-name for `{OTHER}`")), "{stderr}");
+    assert!(stderr.contains(&format!("use --controller-name to see those of `{OTHER}`")), "{stderr}");
 }
 
 #[test]

@@ -103,6 +103,10 @@ spec:
 ";
     check_input(&cluster, "diff", "diff --cluster -", cart);
     check_input(&cluster, "diff-other-namespace", "diff --cluster - -n other", cart);
+    let diff = |arguments: &str| {
+        run(&format!("diff --cluster {arguments} --kubeconfig {}", cluster.kubeconfig.display()), cart)
+    };
+    assert_eq!(diff("-f -"), diff("-"));
     // The route that is there is older, so the same match of a new one takes nothing.
     let newer = cart.replace("name: cart,", "name: a-cart,");
     check_input(&cluster, "diff-newer-route", "diff --cluster -", &newer);
@@ -161,8 +165,7 @@ fn from_ingress_converts_a_cluster_like_its_manifests() {
     };
     assert_eq!(read(EVERYTHING), run("from-ingress -f -", &manifests));
     let says = read(|path| path.contains("/namespaces/shop/")).stderr;
-    let limit =
-        "warning: you may list objects of kind Ingress in namespace shop alone: others are not converted";
+    let limit = "warning: you have permission to list Ingress objects only in namespace shop: other Ingresses are not";
     assert!(String::from_utf8_lossy(&says).starts_with(limit), "{}", String::from_utf8_lossy(&says));
 }
 
@@ -265,6 +268,12 @@ fn watch_request_explains_what_is_in_the_access_log() {
     );
     check(&cluster, "watch-request-of-cookies", "watch-request shop/web --header Cookie");
     check(&cluster, "watch-request-of-no-gateway", "watch-request shop/wbe");
+    let first = |name: &str| {
+        run(&format!("watch-request {name} --requests 1 --kubeconfig {}", cluster.kubeconfig.display()), "")
+    };
+    assert!(first("shop/web").status.success());
+    assert_eq!([first("web"), first("-n shop web")], [first("shop/web"), first("shop/web")]);
+    assert_eq!(first("-n other web").status.code(), Some(2));
 }
 
 #[test]
@@ -296,6 +305,7 @@ fn plugin_of_kubectl_reads_the_cluster_unless_it_gets_files() {
     let help = seen(plugin(&["route", "--help"]));
     let usage = "Usage: kubectl postern route [OPTIONS] [METHOD] [URL]";
     assert!(String::from_utf8_lossy(&help.stdout).contains(usage), "{help:?}");
+    assert!(String::from_utf8_lossy(&help.stdout).contains("\n  kubectl postern route -f "), "{help:?}");
 }
 
 /// Returns a Secret with a certificate that is valid for a week after the time of the tests.

@@ -5,6 +5,7 @@ mod changes;
 mod cluster;
 mod echo;
 mod explain;
+mod first_steps;
 mod installations;
 mod live;
 mod metrics;

@@ -36,10 +36,7 @@ fn each_platform_is_recognized_with_its_mistakes() {
     for name in ["eks", "gke", "aks", "openshift", "k3s", "kind", "metallb", "host-ports"] {
         let checks = checks(name, name, |_| true, "");
         let found = serde_saphyr::to_string(&with_warnings(&checks)).expect("JSON is YAML");
-        assert!(
-            found.contains(&format!("docs/platforms/{name}.md")) && !found.contains("/fine\n"),
-            "{found}"
-        );
+        assert!(found.contains(&format!("platforms/{name}.md")) && !found.contains("/fine\n"), "{found}");
         assert!(fs::exists(fixtures().join(format!("../../../docs/platforms/{name}.md"))).is_ok_and(|it| it));
         writeln!(text, "# {name}\n{found}").expect("a string takes everything");
     }
@@ -50,7 +47,10 @@ fn each_platform_is_recognized_with_its_mistakes() {
 fn who_may_not_list_nodes_gets_all_other_checks() {
     let permits: fn(&str) -> bool = |path| !path.ends_with("/nodes");
     let (all, few) = (checks("all", "k3s", |_| true, ""), checks("no-nodes", "k3s", permits, ""));
-    assert_eq!(platform(&few)["seen"], "k3s (docs/platforms/k3s.md), you may not list Nodes");
+    assert_eq!(
+        platform(&few)["seen"],
+        "k3s (see platforms/k3s.md in Postern's documentation), you lack permission to list Nodes"
+    );
     let findings = |checks: &[Value]| {
         Vec::from_iter(checks.iter().map(|it| (it["result"].clone(), it["problems"].clone())))
     };

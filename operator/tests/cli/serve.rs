@@ -129,7 +129,7 @@ fn reload_keeps_the_last_good_version_of_a_broken_file() {
     let (mut server, web) = serve_folder(&folder);
     let good = fs::read_to_string(folder.file()).expect("readable");
     write_by_rename(&folder.file(), "kind: [");
-    server.says("still serving its last good version");
+    server.says("still using its last good version");
     assert_eq!(get(web, APP, "/api/health", &[]).backend(), "green");
     write_by_rename(&folder.file(), &good.replace("value: /canary", "value: /again"));
     eventually("the file is read again", || get(web, APP, "/again", &[]).status, |status| *status == 200);
@@ -222,7 +222,7 @@ fn reload_keeps_a_folder_that_is_missing_for_a_moment() {
     let (mut server, web) = serve_folder(&folder);
     let elsewhere = folder.0.with_extension("moved");
     fs::rename(&folder.0, &elsewhere).expect("renamed");
-    server.says("no such file or directory: still serving its last good version");
+    server.says("no such file or directory: still using its last good version");
     assert_eq!(get(web, APP, "/canary", &[]).status, 200);
     fs::rename(&elsewhere, &folder.0).expect("renamed");
     edit(&folder, "value: /canary", "value: /back");
@@ -419,7 +419,9 @@ fn admin_shows_status_config_and_metrics_without_private_keys() {
     let admin: SocketAddr = address.lines().next().and_then(|line| line.parse().ok()).expect("an address");
     get(east, "a.east.test", "/ready", &[]);
 
-    assert_eq!(get(admin, "admin", "/ready", &[]).body, "ready\n");
+    for path in ["/readyz", "/ready"] {
+        assert_eq!(get(admin, "admin", path, &[]).body, "ready\n", "{path}");
+    }
     let status: serde_json::Value =
         serde_json::from_str(&get(admin, "admin", "/status", &[]).body).expect("JSON");
     assert_eq!(status["kind"], "List");

@@ -76,7 +76,7 @@ fn operator_listens_on_ipv4_where_ipv6_sockets_are_unavailable() {
 #[test]
 fn specific_ipv6_address_is_not_replaced_and_its_error_names_the_flag() {
     let (mut server, _kept) = operator("operator-ipv6", postern_without_ipv6(), "[::1]:0");
-    server.says("cannot serve --admin at [::1]:0: Address family not supported");
+    server.says("cannot listen on [::1]:0 for --admin: Address family not supported");
     assert!(!server.wait().success());
 }
 

@@ -33,7 +33,7 @@ fn check_names_the_replica_and_the_kinds_whose_watches_are_stale() {
     assert_eq!(check("watches-current", &[3, 30], |_| true)["result"], "passed");
     let stale = check("watches-stale", &[3, 289], |_| true);
     assert_eq!(stale["result"], "failed");
-    let message = "has not heard from the API server about EndpointSlice for up to 289 s, and serves them as they were: \
+    let message = "it has received no updates of EndpointSlice from the API server for up to 289 s, and serves their last known state: \
                    see `kubectl logs --namespace postern-system postern-1`";
     assert_eq!(stale["problems"], json!([{ "subject": "Pod postern-system/postern-1", "message": message }]));
 }
@@ -42,5 +42,5 @@ fn check_names_the_replica_and_the_kinds_whose_watches_are_stale() {
 fn check_of_watches_is_skipped_where_metrics_may_not_be_read() {
     let skipped = check("watches-forbidden", &[289], |path| !path.contains("/proxy/"));
     assert_eq!(skipped["result"], "skipped");
-    assert_eq!(skipped["seen"], "you may not get `pods/proxy` in namespace postern-system");
+    assert_eq!(skipped["seen"], "you lack permission to get `pods/proxy` in namespace postern-system");
 }

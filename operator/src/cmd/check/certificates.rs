@@ -12,7 +12,7 @@ use rustls::pki_types::pem::PemObject;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::installation::unread;
-use super::report::{Check, Problem};
+use super::report::{Check, Problem, count};
 use crate::describe::certificate::covers;
 use crate::input::Input;
 use crate::input::live::access::Connection;
@@ -89,7 +89,7 @@ impl Certificates {
         }
         match self.unread() {
             Some(why) if problems.is_empty() => Check::skipped(NAME, why),
-            _ => Check::new(NAME, format!("{} of listeners", self.0.len()), problems),
+            _ => Check::new(NAME, count(self.0.len(), "certificate"), problems),
         }
     }
 
@@ -105,7 +105,7 @@ impl Certificates {
         let is_covered = leaves.iter().any(|leaf| covers(leaf, hostname));
         (!is_covered).then(|| {
             let message = format!(
-                "no certificate is for its hostname `{hostname}`, so clients refuse it: add one to `tls.certificateRefs`"
+                "none of its certificates covers its hostname `{hostname}`, so clients reject them: add a matching one to `tls.certificateRefs`"
             );
             Problem::new(format!("Gateway {gateway} listener {name}"), message)
         })
@@ -122,22 +122,24 @@ fn listeners(input: &Input) -> impl Iterator<Item = (&ObjectKey, (&str, &Listene
     })
 }
 
-/// Returns a problem if a certificate has ended, or if nobody has renewed it in time.
+/// Returns a problem if a certificate has expired, or expires soon.
 fn ending(key: &CertificateKey, leaf: &Leaf, now: Timestamp) -> Option<Problem> {
     let fact = match leaf.until.duration_since(now) {
-        left if left.is_negative() => "has ended at",
-        left if left < RENEWED_BEFORE_END => "ends at",
+        left if left.is_negative() => "expired at",
+        left if left < RENEWED_BEFORE_END => "expires at",
         _ => return None,
     };
-    let message = format!("its certificate {fact} {}: renew it, or see why nobody has done so", leaf.until);
+    let message =
+        format!("its certificate {fact} {}: renew it, or find out why automatic renewal failed", leaf.until);
     Some(Problem::new(format!("Secret {key}"), message))
 }
 
 /// Reads the first certificate of a chain. Fails with the reason.
 fn leaf(chain: &[u8]) -> Result<Leaf, String> {
-    let der = CertificateDer::from_pem_slice(chain).map_err(|error| format!("no certificate: {error}"))?;
+    let der = CertificateDer::from_pem_slice(chain)
+        .map_err(|error| format!("cannot parse a certificate: {error}"))?;
     let (_, certificate) =
-        X509Certificate::from_der(&der).map_err(|error| format!("no certificate: {error}"))?;
+        X509Certificate::from_der(&der).map_err(|error| format!("cannot parse a certificate: {error}"))?;
     let until = Timestamp::from_second(certificate.validity().not_after.timestamp());
     Ok(Leaf { der, until: until.unwrap_or(Timestamp::MAX) })
 }

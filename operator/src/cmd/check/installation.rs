@@ -14,7 +14,7 @@ use postern_translate::minor_version;
 use postern_translate::snapshot::{Absence, Channel, Snapshot};
 use postern_translate::workload::GATEWAY_LABEL;
 
-use super::report::{Check, Problem};
+use super::report::{Check, Problem, count};
 use super::{rights, watches};
 use crate::input::Input;
 use crate::input::live::is_forbidden;
@@ -36,7 +36,7 @@ pub async fn checks(client: &Client, input: &Input) -> Vec<Check> {
 /// Says why something could not be looked at.
 pub fn unread(what: &str, error: &kube::Error) -> String {
     match is_forbidden(error) {
-        true => format!("you may not {what}"),
+        true => format!("you lack permission to {what}"),
         false => format!("cannot {what}: {error}"),
     }
 }
@@ -46,12 +46,11 @@ fn gateway_api(input: &Input) -> Check {
     const NAME: &str = "Gateway API";
     let Snapshot { absent_kinds, settings, .. } = &input.snapshot;
     if absent_kinds.get(GatewaySpec::KIND) == Some(&Absence::NotInstalled) {
-        let message =
-            "has no CRD of the Gateway API: install them with the command in docs/guides/install.md";
+        let message = "the Gateway API CRDs are not installed: install them as guides/install.md in Postern's documentation describes";
         return Check::new(NAME, "none", vec![Problem::new("the cluster", message)]);
     }
     let Some(crds) = &settings.crds else {
-        return Check::skipped(NAME, "you may not get its CustomResourceDefinitions");
+        return Check::skipped(NAME, "you lack permission to get CustomResourceDefinitions");
     };
     let releases: BTreeSet<&str> = crds.values().map(String::as_str).collect();
     // Before v1.7, both channels are treated as the standard one.
@@ -62,7 +61,7 @@ fn gateway_api(input: &Input) -> Check {
         Channel::Standard => ", standard channel",
     };
     let seen = format!("{}{channel}", Vec::from_iter(releases.iter().copied()).join(" and "));
-    let message = "has CRDs of several releases: apply all of one";
+    let message = "the Gateway API CRDs are from different releases: apply all CRDs of one release";
     let problem = (releases.len() > 1).then(|| Problem::new("the cluster", message));
     Check::new(NAME, seen, problem.into_iter().collect())
 }
@@ -82,7 +81,7 @@ fn operator(operators: &[Deployment]) -> Check {
         Pods::from(operator).unready(&format!("see `kubectl logs --namespace {namespace} deployment/{name}`"))
     }));
     if operators.is_empty() {
-        let message = "has no operator of Postern, so nobody follows its Gateways: install the chart";
+        let message = "Postern's operator is not installed, so changes to Gateways have no effect: install the Helm chart";
         problems.push(Problem::new("the cluster", message));
     }
     Check::new("operator", Vec::from_iter(seen).join(", "), problems)
@@ -111,11 +110,11 @@ fn pods(deployments: &[Deployment], daemon_sets: &[DaemonSet], operators: &[Depl
         problems.extend(data_plane.unready(&describe));
         if !operators.is_empty() && !operators.iter().any(|operator| Pods::from(operator).image == *image) {
             problems.push(data_plane.problem(format!(
-                "has the image {image}, which is not the operator's: releases reach a few Gateways at a time, and none after one that fails"
+                "its image {image} differs from the operator's: an upgrade replaces the pods of a few Gateways at a time, so wait for it, or fix the failed rollout that has paused it"
             )));
         }
     }
-    Check::new("data planes", format!("{} in the cluster", data_planes.len()), problems)
+    Check::new("data planes", count(data_planes.len(), "data plane"), problems)
 }
 
 /// What Deployments and DaemonSets have in common.

@@ -1,4 +1,4 @@
-//! `postern check`: looks for what keeps an installation from working, and says how to mend it.
+//! `postern check`: diagnoses an installation and suggests fixes.
 
 pub mod certificates;
 mod installation;
@@ -17,12 +17,22 @@ use crate::output::failure::{Failure, Verdict};
 use crate::output::{self, Format};
 use crate::status::stamp;
 
-/// Look for what keeps an installation from working, and say how to mend it
+const HELP: &str = "\
+With --cluster, it checks the CRDs, the operator and its RBAC permissions, the data planes, common mistakes on your platform, \
+conditions, endpoints and certificates. With -f, it makes only the last three checks. Checks for which you lack permissions are \
+skipped. The exit code is 1 if a check fails.
+
+Examples:
+  postern check --cluster
+  postern check --cluster -n cafe -o json";
+
+/// Diagnose an installation and suggest fixes
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
-    /// Output format; json and yaml give a list of checks
+    /// Output format. json and yaml print a list of checks
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
 }

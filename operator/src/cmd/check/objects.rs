@@ -30,14 +30,14 @@ pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
 fn classes(input: &Input) -> Check {
     const NAME: &str = "GatewayClasses";
     if input.snapshot.absent_kinds.contains_key(GatewayClassSpec::KIND) {
-        return Check::skipped(NAME, "you may not list them, or the cluster does not have the kind");
+        return Check::skipped(NAME, "you lack permission to list them, or their CRD is not installed");
     }
     let (objects, ours) = (&input.snapshot.objects, &input.translation.statuses.gateway_classes);
     let mut problems = problems(input, |it| it.kind == GatewayClassSpec::KIND);
     let controller = &input.snapshot.settings.controller_name;
     if input.is_live() && ours.is_empty() {
         let message = format!(
-            "no GatewayClass names the controller `{controller}`: set `gatewayClass.create` of the chart"
+            "no GatewayClass has the controllerName `{controller}`: set the chart value `gatewayClass.create` to true"
         );
         problems.push(Problem::new("the cluster", message));
     }
@@ -49,7 +49,7 @@ fn classes(input: &Input) -> Check {
             let why = objects.why_missing(
                 GatewayClassSpec::KIND,
                 &ObjectKey::new("", class),
-                "does not exist: create it, or name another",
+                "does not exist: create it, or change `gatewayClassName`",
             );
             let message = format!("its GatewayClass `{class}` {why}");
             Problem::new(format!("Gateway {key}"), message)
@@ -68,7 +68,7 @@ fn conditions(name: &'static str, input: &Input, is_wanted: impl Fn(&Conditions<
     let all = input.translation.statuses.conditions().filter(|it| is_wanted(it));
     let mut objects = Vec::from_iter(all.map(|it| (it.kind, it.namespace, it.name)));
     objects.dedup();
-    Check::new(name, format!("{} of Postern", objects.len()), problems(input, is_wanted))
+    Check::new(name, format!("{} handled by Postern", objects.len()), problems(input, is_wanted))
 }
 
 /// Returns the conditions that are the cause of a problem.
@@ -98,10 +98,10 @@ fn with_advice(of: &Conditions<'_>, Condition { reason, message, .. }: &Conditio
     let Conditions { namespace, name, .. } = of;
     match reason.as_str() {
         "AddressNotAssigned" => format!(
-            "{message}: see whether the cluster has load balancers, or set another `service.type` in PosternParameters"
+            "{message}: check that the cluster can create load balancers, or set a different `service.type` in PosternParameters"
         ),
         "Pending" => format!(
-            "{message}: if this stays, see `kubectl describe pods --namespace {namespace} --selector {GATEWAY_LABEL}={name}`"
+            "{message}: if this persists, see `kubectl describe pods --namespace {namespace} --selector {GATEWAY_LABEL}={name}`"
         ),
         _ => message.clone(),
     }
@@ -131,18 +131,19 @@ fn backends(input: &Input) -> Check {
         );
         Problem::new(key.to_string(), message)
     });
-    Check::new("backends", format!("{} of routes", backends.len()), problems.collect())
+    Check::new("backends", format!("{} used by routes", backends.len()), problems.collect())
 }
 
 /// Looks for objects whose status in the cluster is not what follows from them.
 fn changes(input: &Input, shows: impl Fn(&str) -> bool) -> Check {
     let behind = input.differences.iter().filter(|it| shows(&it.namespace));
     let problems = behind.map(|Finding { subject, fact, .. }| {
-        let message =
-            format!("its status in the cluster is {fact}: if this stays, see the log of the operator");
+        let message = format!(
+            "its status in the cluster is out of date ({fact}): if this persists, check the operator's log"
+        );
         Problem::new(subject, message)
     });
-    Check::new("changes", "statuses compared with objects", problems.collect())
+    Check::new("changes", "whether each status is up to date", problems.collect())
 }
 
 #[cfg(test)]

@@ -60,10 +60,15 @@ impl Problem {
     }
 }
 
+/// Returns `1 Gateway` or `2 Gateways`.
+pub fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
 /// Renders a line for each check, and below it one for each problem.
 pub fn text(checks: &[Check]) -> String {
     let mut columns = Columns::new(0);
-    let title = ["CHECK", "RESULT", "SEEN"].map(|name| paint(TITLE, name));
+    let title = ["CHECK", "RESULT", "DETAILS"].map(|name| paint(TITLE, name));
     columns.row(title.each_ref().map(String::as_str));
     for Check { name, result, seen, problems } in checks {
         let result = match result {

@@ -39,7 +39,7 @@ pub async fn check(client: &Client, operators: &[Deployment], input: &Input) -> 
     }
     let found = match discover(client, input.snapshot.settings.hosts.ingresses).await {
         Ok(found) => found,
-        Err(error) => return Check::skipped(NAME, unread("discover kinds", &error)),
+        Err(error) => return Check::skipped(NAME, unread("discover the cluster's APIs", &error)),
     };
     let mut accounts = BTreeMap::new();
     for operator in operators {
@@ -51,10 +51,10 @@ pub async fn check(client: &Client, operators: &[Deployment], input: &Input) -> 
     for (account, rights) in accounts {
         match denied(client, &account, &rights).await {
             Ok(denied) => problems.extend(described(&account, &denied)),
-            Err(error) => return Check::skipped(NAME, unread("ask for the rights of others", &error)),
+            Err(error) => return Check::skipped(NAME, unread("create SubjectAccessReviews", &error)),
         }
     }
-    Check::new(NAME, format!("asked for {asked} of them"), problems)
+    Check::new(NAME, format!("{asked} RBAC permissions checked"), problems)
 }
 
 /// Returns the name that the API server gives to the account of a Deployment.
@@ -175,11 +175,11 @@ fn described(account: &str, denied: &BTreeSet<&Right>) -> Vec<Problem> {
     let problems = verbs.into_iter().map(|([group, resource, namespace, name], verbs)| {
         let group = if group.is_empty() { String::new() } else { format!(" of API group `{group}`") };
         let place_and_fix = match (namespace, resource) {
-            ("", _) => ": permit it in a ClusterRole, as `rbac.create` of the chart does".into(),
+            ("", _) => ": grant it in a ClusterRole, or set the chart value `rbac.create` to true".into(),
             (_, "secrets") => format!(" in namespace {namespace}: run `{}`", binding(account, namespace, name)),
-            _ => format!(" in namespace {namespace}, which has a Gateway: add the namespace to `rbac.gatewayNamespaces`"),
+            _ => format!(" in namespace {namespace}, which has a Gateway: add the namespace to the chart value `rbac.gatewayNamespaces`"),
         };
-        Problem::new(account, format!("may not {} `{resource}`{group}{place_and_fix}", verbs.join(" and ")))
+        Problem::new(account, format!("lacks permission to {} `{resource}`{group}{place_and_fix}", verbs.join(" and ")))
     });
     problems.collect()
 }

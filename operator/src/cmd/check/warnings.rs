@@ -3,7 +3,7 @@
 use postern_translate::api::{GatewaySpec, Kind};
 use postern_translate::{Part, warning_of};
 
-use super::report::{Check, CheckResult, Problem};
+use super::report::{Check, CheckResult, Problem, count};
 use crate::input::Input;
 use crate::status::conditions::subject;
 
@@ -15,7 +15,7 @@ pub fn check(input: &Input, shows: impl Fn(&str) -> bool) -> Option<Check> {
     let problems = Vec::from_iter(gateways.flat_map(|of| {
         of.conditions.iter().filter_map(warning_of).map(move |warning| Problem::new(subject(&of), warning))
     }));
-    let seen = format!("{} of Gateways", problems.len());
+    let seen = format!("{} on Gateways", count(problems.len(), "warning"));
     (!problems.is_empty())
         .then(|| Check { result: CheckResult::Warning, ..Check::new("warnings", seen, problems) })
 }

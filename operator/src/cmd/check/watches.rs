@@ -43,8 +43,10 @@ pub async fn check(client: &Client, operators: &[Deployment]) -> Check {
     }
     match failure {
         Some(why) if problems.is_empty() => Check::skipped(NAME, why),
-        None if with_ages == 0 => Check::skipped(NAME, "no replica of the operator reports their age"),
-        _ => Check::new(NAME, format!("of {with_ages} of {} replicas", replicas.len()), problems),
+        None if with_ages == 0 => Check::skipped(NAME, "no operator replica reports the age of its watches"),
+        _ => {
+            Check::new(NAME, format!("{with_ages} of {} operator replicas checked", replicas.len()), problems)
+        }
     }
 }
 
@@ -66,11 +68,11 @@ async fn metrics(client: &Client, pod: &Pod) -> Result<String, String> {
     let containers = pod.spec.iter().flat_map(|spec| &spec.containers);
     let mut ports = containers.flat_map(|container| container.ports.iter().flatten());
     let port = ports.find(|port| port.name.as_deref() == Some("admin"));
-    let port = port.ok_or_else(|| format!("pod {key} has no port `admin`"))?.container_port;
+    let port = port.ok_or_else(|| format!("pod {key} has no port named `admin`"))?.container_port;
     let path = format!("/api/v1/namespaces/{}/pods/{}:{port}/proxy/metrics", key.namespace, key.name);
     let request = Request::get(path).body(Vec::new()).map_err(|error| error.to_string())?;
     let response = timeout(TIMEOUT, client.request_text(request)).await;
-    let response = response.map_err(|_| format!("the API server does not reach port {port} of pod {key}"))?;
+    let response = response.map_err(|_| format!("the API server cannot reach port {port} of pod {key}"))?;
     response.map_err(|error| unread(&format!("get `pods/proxy` in namespace {}", key.namespace), &error))
 }
 
@@ -88,7 +90,7 @@ fn stale(pod: &ObjectKey, metrics: &str) -> Option<Problem> {
     let oldest = ages.into_iter().max()?;
     kinds.sort_unstable();
     let message = format!(
-        "has not heard from the API server about {} for up to {oldest} s, and serves them as they were: \
+        "it has received no updates of {} from the API server for up to {oldest} s, and serves their last known state: \
          see `kubectl logs --namespace {} {}`",
         kinds.join(", "),
         pod.namespace,

@@ -16,29 +16,49 @@ use crate::input::{self, Input, live};
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
-/// Show which requests two versions of the manifests answer differently, and how
+const HELP: &str = "\
+Each change is shown with an example request, and with the rule and backends before and after. As with diff(1), the exit code \
+is 1 if there are differences.
+
+Examples:
+  postern diff old.yaml new.yaml
+  # Compare a folder with its version on the Git branch main
+  postern diff main:manifests manifests --markdown
+  # Show what `kubectl apply -f gateway.yaml` would change
+  postern diff --cluster -f gateway.yaml";
+
+/// Show which requests are handled differently after a change to the manifests
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 #[command(mut_arg("kubeconfig", |it| it.requires("cluster")))]
 #[command(mut_arg("context", |it| it.requires("cluster")))]
 #[command(mut_arg("controller_name", |it| it.requires("cluster")))]
 pub struct Args {
-    /// The manifests as they were: file, folder, REVISION:PATH of Git, or `-` for standard input. With --cluster, those to apply
-    old: PathBuf,
-    /// The manifests as they are now
-    #[arg(required_unless_present = "cluster", conflicts_with = "cluster")]
+    /// The manifests before the change: a file, a folder, REVISION:PATH in the current Git repository, or `-` for standard input.
+    /// With --cluster, the manifests to apply
+    #[arg(required_unless_present = "filename")]
+    old: Option<PathBuf>,
+    /// The manifests after the change, in the same forms. Leave it out with --cluster
+    #[arg(required_unless_present_any = ["cluster", "filename"], conflicts_with = "cluster")]
     new: Option<PathBuf>,
-    /// Show what `kubectl apply` of the manifests would change in the cluster of your kubeconfig, read with your rights
+    /// Another way to give OLD and NEW: `-f OLD -f NEW`. With --cluster, the manifests to apply; repeat -f for more
+    #[arg(short, long, value_name = "FILE", conflicts_with_all = ["old", "new"])]
+    filename: Vec<PathBuf>,
+    /// Show what `kubectl apply` of the manifests would change in the cluster of your kubeconfig. Nothing is applied
     #[arg(long)]
     cluster: bool,
     #[command(flatten)]
     access: Access,
-    /// Show only the Gateways of this namespace. With --cluster, manifests without a namespace belong to it
+    /// Show only the Gateways of this namespace. With --cluster, it is also the namespace of manifests that have none
     #[arg(short, long, value_name = "NAMESPACE")]
     namespace: Option<String>,
-    /// Output format; json and yaml give a list of Gateways
+    /// Show all namespaces, which is the default
+    #[arg(short = 'A', long, conflicts_with = "namespace")]
+    all_namespaces: bool,
+    /// Output format. json and yaml print a list of Gateways with their changes
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
-    /// Print Markdown, for a pull request
+    /// Print Markdown, for example for a comment on a pull request
     #[arg(long, conflicts_with = "output")]
     markdown: bool,
 }
@@ -71,18 +91,24 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 /// Loads the objects as they were and as they are now: two versions of manifests, or a cluster before and after it gets some.
 fn versions(args: &Args) -> Result<[Input; 2], Failure> {
     let files = |path: &PathBuf| Files { filename: vec![path.clone()] };
+    let paths = Vec::from_iter(args.old.iter().chain(&args.new).chain(&args.filename).cloned());
     if args.cluster {
         let connection = args.access.connect(Some(READ_TIMEOUT))?;
         let namespace = args.namespace.as_ref().unwrap_or(&connection.namespace);
-        let (manifests, is_incomplete) = input::read(&files(&args.old), namespace)?;
+        let (manifests, is_incomplete) = input::read(&Files { filename: paths }, namespace)?;
         let [old, mut new] = live::load_applied(&connection, namespace, &manifests.objects)?;
         new.has_errors |= !manifests.errors.is_empty();
         new.is_incomplete |= is_incomplete;
         return Ok([old, new]);
     }
-    let new = args.new.as_ref().expect("clap requires it without --cluster");
-    if args.old == *new && new == Path::new("-") {
+    let [old, new] = &paths[..] else {
+        let hint = "give two versions with `-f OLD -f NEW`, or add --cluster to compare with a cluster";
+        return Err(Failure::Usage(
+            Message::new("diff compares exactly two versions of the manifests").hint(hint),
+        ));
+    };
+    if old == new && new == Path::new("-") {
         return Err(Failure::Usage(Message::new("`-` can be given only once")));
     }
-    Ok([input::load(&files(&args.old))?, input::load(&files(new))?])
+    Ok([input::load(&files(old))?, input::load(&files(new))?])
 }

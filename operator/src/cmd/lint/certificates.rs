@@ -32,8 +32,8 @@ fn finding(
     let uncovered = hostnames.iter().filter(|hostname| !leaves.iter().any(|leaf| covers(leaf, hostname)));
     let uncovered = Vec::from_iter(uncovered.map(|hostname| format!("`{hostname}`"))).join(", ");
     (!uncovered.is_empty()).then(|| {
-        let fact = format!("no certificate of listener {name} is for {uncovered}");
-        let hint = "issue the certificate for these names, too, or add one that is";
+        let fact = format!("no certificate of listener {name} covers {uncovered}");
+        let hint = "add these names to the certificate, or add another certificate that covers them";
         let specs =
             linted.input.snapshot.objects.gateways.get(gateway).map(|gateway| &gateway.spec.listeners);
         let index = specs.and_then(|specs| specs.iter().position(|spec| spec.name == *name));

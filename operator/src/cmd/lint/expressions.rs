@@ -40,6 +40,6 @@ fn finding(
             "`{}` matches the same paths as the regular expression `{expression}`{also}",
             describe::path(&path)
         ),
-        "use that: it is easier to read, and precedes regular expressions",
+        "use that match instead: it is easier to read, and takes precedence over regular expressions",
     ))
 }

@@ -47,8 +47,8 @@ fn of_rules(route: &HttpRouteSpec) -> Lists<'_> {
 }
 
 fn check_lists(linted: &Linted, kind: &'static str, key: &ObjectKey, lists: Lists<'_>) -> Vec<Finding> {
-    let fact = "it has no `allowedResponseHeaders`, so no header of the authorization service's response is copied into the \
-                request; before Gateway API v1.7.1, all were";
+    let fact = "the filter has no `allowedResponseHeaders`, so no header of the authorization service's response is copied into the \
+                request; before Gateway API v1.7.1, all headers were copied";
     let hint = "list the headers that backends need. If they need none, list one that the service does not send, such as `X-User`";
     let mut findings = Vec::new();
     for (path, filters) in lists {

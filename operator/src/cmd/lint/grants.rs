@@ -25,8 +25,14 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         snapshot.objects.reference_grants.remove(key);
         let without = translator.translate(&snapshot);
         if (&without.plans, &without.statuses) == (&with.plans, &with.statuses) {
-            let fact = "nothing that Postern serves needs it";
-            findings.push(linted.finding(ReferenceGrantSpec::KIND, key, "spec", fact, "remove it"));
+            let fact = "no object that Postern serves needs this ReferenceGrant";
+            findings.push(linted.finding(
+                ReferenceGrantSpec::KIND,
+                key,
+                "spec",
+                fact,
+                "remove it, unless objects outside this input or another controller need it",
+            ));
         } else {
             snapshot.objects.reference_grants.insert(key.clone(), grant.clone());
         }

@@ -27,8 +27,8 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         for (index, text) in route.hostnames.iter().enumerate() {
             if text.parse::<Hostname>().is_ok_and(|hostname| !served.contains(&hostname)) {
                 let path = format!("spec.hostnames[{index}]");
-                let fact = format!("no listener of its parents serves `{text}`");
-                let hint = "remove it, or add a listener for it";
+                let fact = format!("no listener of the route's parents serves the hostname `{text}`");
+                let hint = "remove the hostname, or add a listener for it";
                 findings.push(linted.finding(route.kind.as_str(), route.key, path, fact, hint));
             }
         }

@@ -40,7 +40,7 @@ pub(super) fn check(linted: &Linted, audited: &[Audited<'_>]) -> Vec<Finding> {
 fn findings(linted: &Linted, (route, rule): &Rule<'_>, matches: &BTreeMap<usize, Reach>) -> Vec<Finding> {
     let finding = |path: String, obstacles: BTreeSet<&String>| {
         let obstacles = Vec::from_iter(obstacles.into_iter().map(String::as_str)).join("; ");
-        let hint = "remove it, or let it say what the others do not take";
+        let hint = "remove it, or change it to match requests that no other rule takes";
         linted.finding(
             route.kind.as_str(),
             &route.key,
@@ -67,8 +67,8 @@ fn obstacles(table: &RouteTable<()>, obscured: &Obscured<'_, ()>) -> Vec<String>
         let takers = by.iter().map(|taker| {
             let rule = describe::rule(taker.route(), taker.rule().rule().index);
             let advantage = taker.rank().advantage_over(&candidate.rank());
-            let why = advantage.map(|advantage| format!(" ({advantage})")).unwrap_or_default();
-            format!("{rule} takes them{why}")
+            let why = advantage.map(|advantage| format!(" (decided by: {advantage})")).unwrap_or_default();
+            format!("{rule} takes precedence{why}")
         });
         return takers.collect();
     }
@@ -81,7 +81,9 @@ fn obstacles(table: &RouteTable<()>, obscured: &Obscured<'_, ()>) -> Vec<String>
     };
     let other = port.and_then(|port| port.listener(&host)).map(|other| other.name());
     match other.filter(|other| ***other != **listener) {
-        Some(other) => vec![format!("listener {other} takes all of its hosts from listener {listener}")],
-        None => vec!["one of its conditions is not valid, see `postern status`".into()],
+        Some(other) => {
+            vec![format!("requests for its hosts go to listener {other} instead of listener {listener}")]
+        }
+        None => vec!["its path, header or query match is invalid, see `postern status`".into()],
     }
 }

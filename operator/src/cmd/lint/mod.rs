@@ -20,12 +20,20 @@ use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Verdict};
 use crate::output::{self, BAD, Format, TITLE, paint};
 
-/// Find what is valid and still wrong: rules that no request reaches, certificates for other hosts, unused grants
+const HELP: &str = "\
+The exit code is 1 if there is a finding or an invalid object. Use `postern status` for problems that show in conditions.
+
+Examples:
+  postern lint -f quickstart.yaml
+  postern lint --cluster -n cafe";
+
+/// Find likely mistakes in valid manifests, such as unreachable rules, certificates for the wrong hosts and unused ReferenceGrants
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
-    /// Output format; json and yaml give a list of findings
+    /// Output format. json and yaml print a list of findings
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
 }
@@ -71,7 +79,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let audited: Vec<_> = audited.collect();
     for Undecided { port, hostname, obstacle } in audited.iter().flat_map(|it| &it.audit.undecided) {
         let message =
-            format!("port {port}, host {hostname}: some matches were not checked, since {obstacle}");
+            format!("port {port}, host {hostname}: some matches were not checked, because {obstacle}");
         output::stderr(&output::as_warning(message));
     }
     let mut findings = matches::check(&linted, &audited);
@@ -98,7 +106,7 @@ impl Linted {
         let shows = |namespace: &str| origin.shows(namespace);
         let certificates = Certificates::load(connection.as_ref(), &input, shows);
         if let Some(why) = certificates.unread() {
-            let message = format!("{why}: certificates that cannot be read are not checked");
+            let message = format!("{why}, so some certificates are not checked");
             output::stderr(&output::as_warning(message));
         }
         Ok(Self { input, certificates })

@@ -10,14 +10,15 @@ use crate::describe;
 
 /// Finds the rules that have session persistence, their own or that of a policy, for a backend that is reached at its cluster IP.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
-    let hint = "remove `backends.sendTo: ClusterIP` from the parameters of the Gateway, or refer to a headless Service";
+    let hint =
+        "remove `backends.sendTo: ClusterIP` from the Gateway's PosternParameters, or use a headless Service";
     let mut findings = Vec::new();
     for (gateway, plan) in &linted.input.translation.plans {
         for (name, route) in plan.config.routes.iter().filter(|(name, _)| ingress_of(&name.key).is_none()) {
             for rule in &route.rules {
                 findings.extend(unkept(&plan.config, rule).into_iter().map(|backend| {
                     let fact = format!(
-                        "session persistence has no effect for {backend}, since Gateway {gateway} sends to its cluster IP"
+                        "session persistence has no effect for {backend}, because Gateway {gateway} sends requests to its cluster IP"
                     );
                     linted.finding(name.kind.as_str(), &name.key, format!("spec.rules[{}]", rule.index), fact, hint)
                 }));

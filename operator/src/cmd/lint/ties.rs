@@ -18,10 +18,10 @@ pub(super) fn check(linted: &Linted, audited: &[Audited<'_>]) -> Vec<Finding> {
             let request = Sample::new(&tie.request, scheme).curl();
             let decides = if tie.advantage == Advantage::Name { "name" } else { "age" };
             let loser = rule(tie.loser);
-            let fact =
-                format!("{loser} matches `{request}` as well, and only the {decides} of the routes decides");
-            let hint =
-                "add to one of them what tells their requests apart, such as a header or a longer path";
+            let fact = format!(
+                "{loser} also matches `{request}`, and this rule wins only because of the {decides} of its route"
+            );
+            let hint = "make one of the two rules more specific, for example with a header or a longer path";
             let (route, path) =
                 (tie.winner.route(), format!("spec.rules[{}]", tie.winner.rule().rule().index));
             let finding = linted.finding(route.kind.as_str(), &route.key, path, fact, hint);

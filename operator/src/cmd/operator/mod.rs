@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::net::SocketAddr;
 
 use kube::Client;
-use postern_common::{log_filter, raise_file_limit, with_ipv4_fallback};
+use postern_common::{log_filter, log_variable, raise_file_limit, with_ipv4_fallback};
 use postern_config::ObjectKey;
 use postern_controller::{DataPlanes, Leadership, Operator, Options, Telemetry, client};
 use tokio::net::TcpListener;
@@ -30,15 +30,17 @@ pub fn run(settings: Settings) -> Result<Verdict, Failure> {
 
 async fn operate(settings: Settings) -> Result<Verdict, Failure> {
     let mut terminate =
-        signal(SignalKind::terminate()).map_err(|error| failed("cannot wait for signals", error))?;
+        signal(SignalKind::terminate()).map_err(|error| failed("cannot handle signals", error))?;
     let telemetry = Telemetry::default();
     if let Some(collector) = settings.tracing_endpoint.clone() {
         let service = ObjectKey::new(settings.namespace.as_str(), settings.own_name());
         telemetry.traces.start(collector, settings.tracing_sampling_rate, &service, &telemetry);
     }
     let client = client(&telemetry).await.map_err(|error| {
-        let hint = "run it in a pod with a ServiceAccount, or set KUBECONFIG";
-        Failure::Failed(Message::new(format!("no cluster: {error}")).hint(hint))
+        let hint = "run the operator in a pod with a ServiceAccount, or set KUBECONFIG";
+        Failure::Failed(
+            Message::new(format!("cannot load the configuration of a cluster: {error}")).hint(hint),
+        )
     })?;
     let shutdown = async {
         tokio::select! {
@@ -91,15 +93,15 @@ async fn bind(flag: &str, address: SocketAddr) -> Result<(TcpListener, SocketAdd
     let address = with_ipv4_fallback(address);
     let bound = TcpListener::bind(address).await.and_then(|listener| Ok((listener.local_addr()?, listener)));
     let (local, listener) =
-        bound.map_err(|error| failed(&format!("cannot serve {flag} at {address}"), error))?;
+        bound.map_err(|error| failed(&format!("cannot listen on {address} for {flag}"), error))?;
     Ok((listener, local))
 }
 
-/// Starts logging to standard error, at level `info` unless `RUST_LOG` says otherwise.
+/// Starts logging to standard error, at level `info` unless the environment says otherwise.
 fn log(format: LogFormat) {
-    let mut filter = log_filter("RUST_LOG", LevelFilter::INFO);
+    let mut filter = log_filter(log_variable(), LevelFilter::INFO);
     // Callers of the client log its errors themselves, with their consequences.
-    if !std::env::var("RUST_LOG").is_ok_and(|asked| asked.contains("kube")) {
+    if !std::env::var(log_variable()).is_ok_and(|asked| asked.contains("kube")) {
         for module in ["kube_client=off", "kube_runtime=off"] {
             filter = filter.add_directive(module.parse().expect("a directive"));
         }

@@ -48,7 +48,8 @@ impl ExplainConnection {
         let name = listener.name();
         let protocol = config.listeners.get(&**name).map(|listener| &listener.protocol);
         if !protocol.is_some_and(|protocol| protocol.is_layer4()) {
-            return explained.refuse(format!("listener {name} carries HTTP: ask with a method and a URL"));
+            return explained
+                .refuse(format!("listener {name} is for HTTP: give a URL instead of --tcp or --sni"));
         }
         if matches!(protocol.and_then(|protocol| protocol.termination()), Some(([], _))) {
             return explained.refuse(format!("listener {name} has no usable certificate"));

@@ -12,6 +12,7 @@ use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
 use crate::describe::{self, Answer, Forwarded, Share};
 use crate::input::slices::ServiceKey;
+use crate::standalone::addresses::OFFSET;
 
 const FILTER_RESPONDS: &str = "a filter responds";
 
@@ -35,7 +36,10 @@ pub fn explain(
     };
     let settings = config.listeners.get(&**listener.name());
     if settings.is_some_and(|settings| settings.protocol.is_layer4()) {
-        let because = format!("listener {} forwards connections: ask with --tcp or --sni", listener.name());
+        let because = format!(
+            "listener {} forwards whole connections: use --tcp or --sni instead of a URL",
+            listener.name()
+        );
         return explained.refuse(because);
     }
     explained.listener = Some(ListenerView::new(config, listener, request.port.into()));
@@ -143,14 +147,11 @@ fn select_listener<'a>(
         (Scheme::Http, false) => {}
         (Scheme::Https, true) => check_handshake(config, port, request)?,
         (Scheme::Http, true) => {
-            return Err(Rejection::Refused(format!(
-                "port {} speaks TLS: ask for an https URL",
-                request.port
-            )));
+            return Err(Rejection::Refused(format!("port {} uses TLS: use an https URL", request.port)));
         }
         (Scheme::Https, false) => {
             return Err(Rejection::Refused(format!(
-                "port {} speaks no TLS: ask for an http URL",
+                "port {} does not use TLS: use an http URL",
                 request.port
             )));
         }
@@ -208,9 +209,19 @@ pub fn connection_refused(plans: &[(&ObjectKey, &Config)], port: Port) -> String
         .iter()
         .flat_map(|(_, config)| config.listeners.values().map(|listener| listener.port))
         .collect();
-    let open = open.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-    match open.as_str() {
-        "" => format!("connection refused: no listener has port {port}, and there are no other listeners"),
-        open => format!("connection refused: no listener has port {port}; the listeners' ports are {open}"),
+    if open.is_empty() {
+        return format!("connection refused: no listener has port {port}, and there are no other listeners");
     }
+    let is_served_at_it =
+        |it: &&Port| it.transport == port.transport && it.number.checked_add(OFFSET) == Some(port.number);
+    let offset = open.iter().find(is_served_at_it).map(|listener| {
+        format!(
+            ". `postern serve` adds {OFFSET} to each port, so use the listener's own port here: {listener}"
+        )
+    });
+    let open = open.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+    format!(
+        "connection refused: no listener has port {port}; the listeners' ports are {open}{}",
+        offset.unwrap_or_default()
+    )
 }

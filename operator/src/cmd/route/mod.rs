@@ -5,6 +5,8 @@ mod explain;
 pub mod request;
 pub mod view;
 
+use std::path::Path;
+
 use http::Method;
 use postern_config::routing::RouteTable;
 use postern_config::{Config, ObjectKey, Port};
@@ -14,37 +16,53 @@ use self::explain::{connection_refused, explain};
 use self::request::{ExplainRequest, Header};
 use self::view::{Asked, Explained};
 use crate::input::Input;
+use crate::input::folder::is_manifest;
+use crate::input::name::GatewayName;
 use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
-/// Explain how a request, a connection or a datagram is routed: candidates, winner, filters and backends
+const HELP: &str = "\
+No request is sent. The output lists each candidate rule with the reason why it matches or not, and then the filters and backends \
+of the winner. The exit code is 1 unless the request is forwarded or redirected.
+
+Examples:
+  postern route -f quickstart.yaml http://cafe.localhost/menu
+  postern route -f quickstart.yaml POST http://cafe.localhost/menu -H 'x-beta: please'
+  # A TLS connection in a cluster
+  postern route --cluster --sni db.example.com";
+
+/// Explain how a request, a TCP or TLS connection, or a UDP datagram is routed
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
-    /// Request method, for example GET
-    #[arg(value_parser = request::method, required_unless_present_any = ["tcp", "udp", "sni"])]
-    method: Option<Method>,
-    /// Request URL as a client of the listener's port sees it, for example http://app.shop.test/api or
-    /// https://shop.test:8443/
-    #[arg(requires = "method", required_unless_present_any = ["tcp", "udp", "sni"])]
+    /// Request method. If you leave it out, it is GET
+    #[arg(value_parser = method_or_url)]
+    method: Option<String>,
+    /// Request URL, such as `https://shop.test:8443/api`. Its port is the port of the listener in the Gateway, not the one that
+    /// `postern serve` opens for it
+    #[arg(value_parser = method_or_url)]
     url: Option<String>,
-    /// Request header; repeatable
+    /// Request method, as with curl
+    #[arg(short = 'X', long, value_name = "METHOD", value_parser = request::method)]
+    request: Option<Method>,
+    /// Request header. Can be repeated
     #[arg(short = 'H', long = "header", value_name = "NAME: VALUE")]
     headers: Vec<Header>,
-    /// Explain a connection to this port instead, whatever it carries
-    #[arg(long, value_name = "PORT", conflicts_with_all = ["method", "headers"])]
+    /// Explain a TCP connection to this port instead of a request
+    #[arg(long, value_name = "PORT", conflicts_with_all = ["method", "request", "headers"])]
     tcp: Option<u16>,
-    /// Explain a datagram to this UDP port instead
-    #[arg(long, value_name = "PORT", conflicts_with_all = ["method", "headers", "tcp", "sni"])]
+    /// Explain a UDP datagram to this port instead of a request
+    #[arg(long, value_name = "PORT", conflicts_with_all = ["method", "request", "headers", "tcp", "sni"])]
     udp: Option<u16>,
-    /// Explain a TLS connection for this server name instead, to port 443 unless --tcp names another
-    #[arg(long, value_name = "SERVER_NAME", conflicts_with_all = ["method", "headers"])]
+    /// Explain a TLS connection with this server name instead of a request. The port is 443 unless you set --tcp
+    #[arg(long, value_name = "SERVER_NAME", conflicts_with_all = ["method", "request", "headers"])]
     sni: Option<String>,
-    /// Gateway to ask, if several have a listener for the port and host
-    #[arg(long, value_name = "NAMESPACE/NAME", conflicts_with = "namespace")]
-    gateway: Option<ObjectKey>,
+    /// Gateway to use, as NAME or NAMESPACE/NAME. Needed if several Gateways have a listener for the port and host
+    #[arg(long)]
+    gateway: Option<GatewayName>,
     /// Output format
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
@@ -52,30 +70,59 @@ pub struct Args {
 
 /// Prints the explanation. The verdict is `Findings` unless the request is forwarded or redirected.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
-    let usage = |fact| Failure::Usage(Message::new(fact));
-    let (input, explained) = match (&args.method, &args.url) {
-        (Some(method), Some(url)) => {
-            let request = ExplainRequest::new(method.clone(), url, &args.headers).map_err(usage)?;
-            let input = args.origin.load()?;
-            let chosen = select_gateway(&input, args.gateway.as_ref(), request.port.into(), &request.host)?;
-            let explained = explain_at(&input, chosen, &request);
-            (input, explained)
-        }
-        _ => {
+    let request = args.request()?;
+    let input = args.origin.load()?;
+    let named = args.gateway.as_ref().map(|name| name.find(&input, args.origin.namespace())).transpose()?;
+    let explained = match &request {
+        Some(request) => ask(&input, named.as_ref(), request)?,
+        None => {
             let connection = ExplainConnection::new(args.tcp, args.udp, args.sni.as_deref());
-            let input = args.origin.load()?;
-            let (port, server_name) = (connection.port, &connection.server_name);
-            let explained = match select_gateway(&input, args.gateway.as_ref(), port, server_name)? {
+            match select_gateway(&input, named.as_ref(), connection.port, &connection.server_name)? {
                 Choice::Gateway(gateway, config) => {
                     connection.explain(gateway, config, &input.unknown_endpoints)
                 }
                 Choice::None(because) => Explained::new(connection.asked()).refuse(because),
-            };
-            (input, explained)
+            }
         }
     };
     output::print(args.output, || &explained, || explained.text())?;
     Ok(input.verdict(!explained.is_served))
+}
+
+impl Args {
+    /// Returns the request, or `None` if a connection or a datagram is asked for.
+    ///
+    /// The first argument is the URL if it is the only one. clap could do that only if no option stood between the two.
+    fn request(&self) -> Result<Option<ExplainRequest>, Failure> {
+        let usage = |fact| Failure::Usage(Message::new(fact));
+        let (method, url) = match (&self.method, &self.url) {
+            (Some(method), Some(url)) => (Some(request::method(method).map_err(usage)?), url),
+            (Some(url), None) if !url.chars().all(char::is_alphabetic) => (None, url),
+            _ if self.tcp.or(self.udp).is_some() || self.sni.is_some() => return Ok(None),
+            _ => {
+                let hint = "add a URL such as http://cafe.localhost/menu, or use --tcp, --udp or --sni";
+                return Err(Failure::Usage(Message::new("the URL of the request is missing").hint(hint)));
+            }
+        };
+        if let (Some(first), Some(second)) = (&method, &self.request)
+            && first != second
+        {
+            return Err(usage(format!("two methods are given, {first} and {second}: remove one")));
+        }
+        let method = method.or_else(|| self.request.clone()).unwrap_or(Method::GET);
+        ExplainRequest::new(method, url, &self.headers).map(Some).map_err(usage)
+    }
+}
+
+/// Refuses manifests that lack their `-f`. `b.yaml` would be a valid method.
+fn method_or_url(text: &str) -> Result<String, &'static str> {
+    let path = Path::new(text);
+    let standard = ["GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"];
+    let is_method = standard.iter().any(|method| method.eq_ignore_ascii_case(text));
+    if !is_method && !text.contains("://") && path.exists() && (is_manifest(path) || path.is_dir()) {
+        return Err("this is a file or folder, not a method or URL");
+    }
+    Ok(text.into())
 }
 
 /// Explains a request. Fails if several Gateways could get it, and none of them is named.
@@ -84,15 +131,10 @@ pub fn ask(
     gateway: Option<&ObjectKey>,
     request: &ExplainRequest,
 ) -> Result<Explained, Failure> {
-    let chosen = select_gateway(input, gateway, request.port.into(), &request.host)?;
-    Ok(explain_at(input, chosen, request))
-}
-
-fn explain_at(input: &Input, chosen: Choice<'_>, request: &ExplainRequest) -> Explained {
-    match chosen {
+    Ok(match select_gateway(input, gateway, request.port.into(), &request.host)? {
         Choice::Gateway(gateway, config) => explain(gateway, config, &input.unknown_endpoints, request),
         Choice::None(because) => Explained::new(Asked::request(request)).refuse(because),
-    }
+    })
 }
 
 enum Choice<'a> {

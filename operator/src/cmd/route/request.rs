@@ -44,7 +44,7 @@ impl FromStr for Header {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (name, value) = text.split_once(':').ok_or("write 'NAME: VALUE'")?;
+        let (name, value) = text.split_once(':').ok_or("use the form 'NAME: VALUE'")?;
         let name = name.trim().parse().map_err(|_| format!("`{name}` is not a valid header name"))?;
         let value = HeaderValue::from_str(value.trim())
             .map_err(|_| format!("`{value}` is not a valid header value"))?;
@@ -121,7 +121,8 @@ impl ExplainRequest {
 
 /// Parses a method in any case: `get` means `GET`.
 pub fn method(text: &str) -> Result<Method, String> {
-    Method::from_bytes(text.to_ascii_uppercase().as_bytes()).map_err(|_| format!("`{text}` is not a method"))
+    Method::from_bytes(text.to_ascii_uppercase().as_bytes())
+        .map_err(|_| format!("`{text}` is not an HTTP method"))
 }
 
 #[cfg(test)]

@@ -58,8 +58,12 @@ impl Case {
     /// Returns the request. Fails with a message if it is none.
     pub fn request(&self) -> Result<ExplainRequest, String> {
         let parts = self.request.split_once(' ');
-        let (name, url) =
-            parts.ok_or_else(|| format!("`{}` is no request: write `GET URL`", self.request))?;
+        let (name, url) = parts.ok_or_else(|| {
+            format!(
+                "`{}` is not a request: use a method and a URL, such as `GET http://cafe.localhost/menu`",
+                self.request
+            )
+        })?;
         let name: Method = method(name)?;
         let headers = self.headers.iter().map(|(name, value)| format!("{name}: {value}").parse::<Header>());
         ExplainRequest::new(name, url.trim(), &headers.collect::<Result<Vec<_>, _>>()?)

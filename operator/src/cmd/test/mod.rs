@@ -11,18 +11,40 @@ use serde::Serialize;
 
 use self::case::{Case, Difference};
 use crate::cmd::route;
-use crate::describe;
 use crate::input::origin::Origin;
 use crate::input::{Input, source};
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, BAD, Format, GOOD, TITLE, paint};
+use crate::{describe, plugin};
 
-/// Check that requests are answered as a file of tests expects, without sending them
+const HELP: &str = "\
+No request is sent. The exit code is 1 if a test fails. Keep the tests outside the folders that you pass with -f. A file of \
+tests is a YAML list, and each test needs at least one field under `expect`:
+
+  - request: GET http://cafe.localhost/menu  # method and URL
+    headers: {x-beta: please}                # optional
+    gateway: cafe/web                        # optional, if several Gateways match
+    expect:
+      route: cafe/menu rule 1                # a rule, or just the route: cafe/menu
+      backend: cafe/menu-v2:8080             # one of the rule's backends
+      path: /menu                            # the path and query that the backend gets
+      host: cafe.localhost                   # the host that the backend gets
+  - request: GET http://cafe.localhost/carte
+    expect:
+      status: 301                            # a redirect or error from the Gateway itself
+      location: http://cafe.localhost/menu   # the target of the redirect
+
+Examples:
+  postern test -f quickstart.yaml quickstart.tests.yaml
+  postern test --cluster tests/ --junit results.xml";
+
+/// Check that requests are routed as a file of tests expects
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
-    /// File with a list of tests, or a folder of such files
+    /// File with a list of tests, a folder of such files, or `-` for standard input
     #[arg(required = true, value_name = "TESTS")]
     tests: Vec<PathBuf>,
     /// Also write the results to this file, as JUnit XML
@@ -59,15 +81,13 @@ struct Outcome {
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let mut cases = Vec::new();
     for path in &args.tests {
+        source::refuse_url(path)?;
         for file in source::read(path).map_err(|error| Failure::Unreadable(Message::new(error)))? {
             let name = file.path.display().to_string();
-            let unreadable = |error: String| Failure::Unreadable(Message::new(format!("{name}: {error}")));
-            cases.extend(
-                parse(&file.text.map_err(unreadable)?)
-                    .map_err(unreadable)?
-                    .into_iter()
-                    .map(|it| (name.clone(), it)),
-            );
+            let text =
+                file.text.map_err(|error| Failure::Unreadable(Message::new(format!("{name}: {error}"))))?;
+            let parsed = parse(&text).map_err(|error| not_tests(&name, &text, &error))?;
+            cases.extend(parsed.into_iter().map(|case| (name.clone(), case)));
         }
     }
     let input = args.origin.load()?;
@@ -92,9 +112,22 @@ fn parse(text: &str) -> Result<Vec<Case>, String> {
     let cases: Vec<Case> =
         serde_saphyr::from_str(text).map_err(|error| error.without_snippet().to_string())?;
     match cases.iter().find(|case| case.expect.is_empty()) {
-        Some(case) => Err(format!("`{}` expects nothing: name a route, a backend or a status", case.request)),
+        Some(case) => Err(format!(
+            "`{}` expects nothing: set `route`, `backend` or `status` under `expect`",
+            case.request
+        )),
         None => Ok(cases),
     }
+}
+
+/// Returns the error for a file that is not a list of tests. A wildcard after `-f` leaves manifests among the tests.
+fn not_tests(file: &str, text: &str, error: &str) -> Failure {
+    let hint = if text.contains("apiVersion") {
+        format!("this looks like a manifest: put -f before each one, as in `-f {file}`")
+    } else {
+        format!("`{} test --help` shows the format of tests", plugin::program())
+    };
+    Failure::Unreadable(Message::new(format!("{file}: {error}")).hint(hint))
 }
 
 fn judge(input: &Input, file: String, case: &Case) -> Result<Outcome, Failure> {

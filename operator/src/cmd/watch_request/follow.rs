@@ -112,8 +112,11 @@ impl<'a> Lines<'a> {
 
     fn forbidden(&self) -> Failure {
         let namespace = &self.gateway.namespace;
-        let message = Message::new(format!("you may not read the logs of pods in namespace `{namespace}`"));
-        Failure::Unreadable(message.hint("ask for the right to `get` the resource `pods/log`"))
+        let message =
+            Message::new(format!("you lack permission to read the logs of pods in namespace `{namespace}`"));
+        Failure::Unreadable(
+            message.hint("ask your administrator for the RBAC permission `get` on `pods/log`"),
+        )
     }
 }
 

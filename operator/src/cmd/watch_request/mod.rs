@@ -21,25 +21,38 @@ use self::follow::Lines;
 use self::record::{Filter, Record};
 use self::throttle::Throttle;
 use crate::input::live::access::{Access, Connection};
+use crate::input::name::GatewayName;
 use crate::input::{Input, live};
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
-/// Show the requests of a Gateway as they are served, each with the rule that takes it and why
+const HELP: &str = "\
+The requests come from the access log of the Gateway's pods, so you need RBAC permissions to list Gateways and pods and to get \
+pods/log in its namespace. Queries, cookies and authorization headers are never shown.
+
+Examples:
+  postern watch-request cafe/web
+  postern watch-request -n cafe web --path /menu --status 5xx";
+
+/// Show the live requests of a Gateway in a cluster, each with the rule that matched it and why
 #[derive(clap::Args)]
+#[command(after_help = HELP)]
 pub struct Args {
-    /// The Gateway
-    #[arg(value_name = "NAMESPACE/NAME")]
-    gateway: ObjectKey,
+    /// The Gateway, as NAME or NAMESPACE/NAME
+    gateway: GatewayName,
+    /// Namespace of the Gateway. The default is the namespace of your kubeconfig's context
+    #[arg(short, long, value_name = "NAMESPACE")]
+    namespace: Option<String>,
     #[command(flatten)]
     filter: Filter,
-    /// Show so many in a second at most, and count the others
+    /// Maximum requests to show per second. Further requests are only counted
     #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..))]
     rate: u32,
-    /// Read so many lines of each data plane's log in a second at most, and count the others
+    /// Maximum log lines to read per second from each pod, since they pass through the API server. Raise it to find rare requests
+    /// on a busy Gateway
     #[arg(long, value_name = "N", default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..))]
     scan: u32,
-    /// End after so many
+    /// Exit after showing this many requests
     #[arg(long, value_name = "N")]
     requests: Option<u64>,
     #[command(flatten)]
@@ -53,37 +66,42 @@ const MAX_AGE: Duration = Duration::from_secs(10);
 ///
 /// Fails if there is no such Gateway, if it has no access log, or if that may not be read.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    let named = args.gateway.key(args.namespace.as_deref())?;
     // Nothing may be said for a long time where there are no requests.
     let connection = args.access.connect(None)?;
-    let input = live::load(&connection, Some(&args.gateway.namespace))?;
-    for (_, config) in input.plans(Some(&args.gateway))? {
-        check_log(args, config.access_log.values().next().map(|it| (**it).clone()).unwrap_or_default())?;
+    let gateway = &named.unwrap_or_else(|| ObjectKey::new(&connection.namespace, args.gateway.to_string()));
+    let input = live::load(&connection, Some(&gateway.namespace))?;
+    for (_, config) in input.plans(Some(gateway))? {
+        check_log(
+            args,
+            gateway,
+            config.access_log.values().next().map(|it| (**it).clone()).unwrap_or_default(),
+        )?;
     }
-    let table = RefCell::new(routes(&input, &args.gateway)?);
+    let table = RefCell::new(routes(&input, gateway)?);
     let client = &connection.client;
     connection.runtime.block_on(async {
         let (sender, receiver) = channel(follow::MAX_WAITING);
-        let lines = Lines::new(client, &args.gateway, args.scan, sender);
+        let lines = Lines::new(client, gateway, args.scan, sender);
         tokio::select! {
             failure = lines.follow() => Err(failure),
-            () = refresh(&connection, &args.gateway, &table) => Ok(Verdict::Success),
+            () = refresh(&connection, gateway, &table) => Ok(Verdict::Success),
             shown = show(args, receiver, &lines, &table) => shown.map(|()| Verdict::Success),
         }
     })
 }
 
 /// Warns of a log that may lack requests. Fails if it lacks a header that is asked for.
-fn check_log(args: &Args, mut log: AccessLogSettings) -> Result<(), Failure> {
+fn check_log(args: &Args, gateway: &ObjectKey, mut log: AccessLogSettings) -> Result<(), Failure> {
     let logged = std::mem::take(&mut log.request_headers);
     if let Some(header) = args.filter.headers.iter().find(|header| !logged.contains(&header.name)) {
-        let message =
-            Message::new(format!("Gateway `{}` does not log the header `{}`", args.gateway, header.name));
-        let hint = "add it to `telemetry.accessLog.requestHeaders` in its PosternParameters, which you have to be able to list";
+        let message = Message::new(format!("Gateway `{gateway}` does not log the header `{}`", header.name));
+        let hint = "add it to `telemetry.accessLog.requestHeaders` in its PosternParameters. You also need permission to list PosternParameters";
         return Err(Failure::Unreadable(message.hint(hint)));
     }
     if (AccessLogSettings { export: None, ..log }) != AccessLogSettings::default() {
         output::stderr(&output::as_warning(
-            "`telemetry.accessLog` is set: only what is logged, in JSON and with the usual fields, is shown",
+            "`telemetry.accessLog` is customized, so requests may be missing: only those that are logged as JSON with the default fields are shown",
         ));
     }
     Ok(())
@@ -118,13 +136,15 @@ async fn show(
         let Some(line) = receiver.recv().await else { break };
         if let lost @ 1.. = lines.take_lost() {
             output::stderr(&output::as_warning(format!(
-                "about {lost} requests were not looked at: see --scan"
+                "about {lost} requests were not read: raise --scan to read more"
             )));
         }
         let Some(record) = Record::parse(&line).filter(|record| args.filter.wants(record)) else { continue };
         let Some(skipped) = throttle.admit(Instant::now()) else { continue };
         if skipped > 0 {
-            output::stderr(&output::as_warning(format!("{skipped} requests are not shown: see --rate")));
+            output::stderr(&output::as_warning(format!(
+                "{skipped} requests are not shown: raise --rate to see more"
+            )));
         }
         let text = record.text(&args.filter.headers, decision::explain(&record, &table.borrow()).as_ref());
         output::print(Format::Text, || (), || text)?;

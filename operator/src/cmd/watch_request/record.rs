@@ -113,19 +113,20 @@ fn milliseconds(seconds: f64) -> String {
 /// The requests to show.
 #[derive(clap::Args)]
 pub struct Filter {
-    /// Only requests for this host
+    /// Show only requests for this host
     #[arg(long)]
     host: Option<String>,
-    /// Only requests whose path begins so
+    /// Show only requests whose path starts with this prefix
     #[arg(long, value_name = "PREFIX")]
     path: Option<String>,
-    /// Only requests with this method
+    /// Show only requests with this method
     #[arg(long)]
     method: Option<String>,
-    /// Only requests with this header, which is then shown; may be repeated. The access log has to have it
+    /// Show only requests with this header, and show its value. Can be repeated. The header must be listed in
+    /// `telemetry.accessLog.requestHeaders` of the Gateway's PosternParameters
     #[arg(long = "header", short = 'H', value_name = "NAME[: VALUE]")]
     pub headers: Vec<Header>,
-    /// Only responses with this status code, or one of a class, as in 5xx
+    /// Show only responses with this status code, such as 503, or in this class, such as 5xx
     #[arg(long, value_name = "CODE")]
     status: Option<Statuses>,
 }
@@ -171,7 +172,7 @@ impl FromStr for Header {
             .parse::<http::HeaderName>()
             .map_err(|_| "use a name such as x-tenant, or `x-tenant: blue`")?;
         if CREDENTIAL_HEADERS.contains(&name.as_str()) {
-            return Err("cookies and authorization are never shown");
+            return Err("cookies and authorization headers are never shown");
         }
         Ok(Self { name: name.to_string(), value })
     }

@@ -20,13 +20,14 @@ pub const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// The cluster to read, named as for kubectl.
 #[derive(clap::Args, Clone, Debug)]
 pub struct Access {
-    /// Kubeconfig of the cluster, in place of KUBECONFIG and ~/.kube/config
+    /// Kubeconfig file to use instead of KUBECONFIG or ~/.kube/config
     #[arg(long, value_name = "FILE")]
     kubeconfig: Option<PathBuf>,
-    /// Context of the kubeconfig, in place of the current one
+    /// Kubeconfig context to use instead of the current one
     #[arg(long, value_name = "NAME")]
     context: Option<String>,
-    /// Explain the Gateways of this controllerName, in place of the one that the cluster's operator has
+    /// Show the Gateways of this controllerName. Needed only if the cluster has several installations of Postern, or if the name
+    /// cannot be read from the cluster
     #[arg(long, value_name = "NAME")]
     controller_name: Option<String>,
 }
@@ -53,8 +54,11 @@ impl Access {
             .map_err(|error| Failure::Failed(Message::new(format!("cannot start a runtime: {error}"))))?;
         let (client, namespace) = runtime.block_on(self.client(read_timeout)).map_err(|error| {
             let hint =
-                "name a kubeconfig with --kubeconfig or KUBECONFIG, and one of its contexts with --context";
-            Failure::Unreadable(Message::new(format!("no cluster: {}", with_causes(&*error))).hint(hint))
+                "select a kubeconfig with --kubeconfig or KUBECONFIG, and one of its contexts with --context";
+            Failure::Unreadable(
+                Message::new(format!("cannot load the configuration of a cluster: {}", with_causes(&*error)))
+                    .hint(hint),
+            )
         })?;
         Ok(Connection { runtime, client, namespace, controller_name: self.controller_name.clone() })
     }
@@ -84,9 +88,9 @@ pub fn unanswered(asked_for: &str, error: &kube::Error) -> Failure {
         kube::Error::Api(status) => status.message.clone(),
         error => with_causes(error),
     };
-    let message = Message::new(format!("the cluster does not tell its {asked_for}: {why}"));
+    let message = Message::new(format!("cannot read {asked_for} from the cluster: {why}"));
     Failure::Unreadable(
-        message.hint("see whether `kubectl get services` works with the same kubeconfig and context"),
+        message.hint("check that `kubectl get services` works with the same kubeconfig and context"),
     )
 }
 

@@ -26,11 +26,11 @@ impl Limit {
     pub fn message(&self, kind: &str, consequence: &str) -> String {
         match self {
             Self::Namespace(only) => {
-                format!("you may list objects of kind {kind} in namespace {only} alone: {consequence}")
+                format!("you have permission to list {kind} objects only in namespace {only}: {consequence}")
             }
-            Self::Nothing => format!("you may not list objects of kind {kind}: {consequence}"),
+            Self::Nothing => format!("you lack permission to list {kind} objects: {consequence}"),
             Self::Failing(why) => {
-                format!("the API server fails to list objects of kind {kind} ({why}): {consequence}")
+                format!("the API server failed to list {kind} objects ({why}): {consequence}")
             }
         }
     }

@@ -114,8 +114,9 @@ async fn list_all(
     namespace: &str,
 ) -> Result<Reading, Failure> {
     let operators = Operators::find(client).await?;
-    let found =
-        discover(client, operators.serve_ingresses()).await.map_err(|error| unanswered("kinds", &error))?;
+    let found = discover(client, operators.serve_ingresses())
+        .await
+        .map_err(|error| unanswered("the list of APIs", &error))?;
     let mut reading = Reading::default();
     let mut lists = Vec::new();
     for info in KINDS {
@@ -258,11 +259,13 @@ impl Reading {
         lines.extend(self.limits.iter().map(|(kind, limit)| {
             let consequence = match *kind {
                 "ClusterTrustBundle" | "PosternParameters" | "ReferenceGrant" | "Service"
-                | "ServiceImport" => "references to others are taken to be valid",
-                "EndpointSlice" => "endpoints of other Services are unknown",
-                "GatewayClass" => "every Gateway is taken for one of Postern",
-                "Namespace" => "selectors see the names of namespaces and no other label",
-                _ => "others are not considered",
+                | "ServiceImport" => "references to objects that you cannot read are assumed to be valid",
+                "EndpointSlice" => "the endpoints of some Services are unknown",
+                "GatewayClass" => "every Gateway is assumed to belong to Postern",
+                "Namespace" => {
+                    "namespace selectors can match only the name of a namespace, not its other labels"
+                }
+                _ => "objects that you cannot read are left out",
             };
             output::as_warning(limit.message(kind, consequence))
         }));

@@ -34,7 +34,7 @@ impl Operators {
         let mut deployments = match found {
             Ok(found) => found.items,
             Err(kube::Error::Api(status)) if status.code == 403 => Vec::new(),
-            Err(error) => return Err(unanswered("kinds", &error)),
+            Err(error) => return Err(unanswered("Deployments", &error)),
         };
         deployments.sort_by_key(ResourceExt::creation_timestamp);
         let operator =
@@ -57,7 +57,7 @@ impl Operators {
         let mut warnings = Vec::from_iter(self.0.iter().filter_map(|Operator { deployment, settings }| {
             let why = settings.as_ref().err()?;
             Some(format!(
-                "the arguments of the operator {deployment} are not understood, and are ignored: {why}"
+                "cannot parse the arguments of the operator {deployment}, so its settings are ignored: {why}"
             ))
         }));
         let of_chart = Vec::from_iter(objects.gateway_classes.values().filter(|class| {
@@ -80,7 +80,7 @@ impl Operators {
         if asked.is_none() && names.len() > 1 {
             let others = names[1..].join("`, `");
             warnings.push(format!(
-                "Gateways of the controller `{name}` are shown: use --controller-name for `{others}`"
+                "showing the Gateways of the controller `{name}`: use --controller-name to see those of `{others}`"
             ));
         }
         let of_name = of_chart.iter().filter(|class| class.spec.controller_name.as_str() == name);

@@ -1,4 +1,4 @@
-//! No released command, flag, environment variable, JSON field, chart value, CRD field, metric or channel field disappears.
+//! No released command, flag, environment variable, admin endpoint, JSON field, chart value, CRD field, metric or channel field disappears.
 //!
 //! `RECORD=VERSION cargo t --test repository surface` writes the present names into the folder of a new release.
 
@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use clap::CommandFactory;
 use serde_json::Value;
 
 use super::{FIRST_RELEASE, run};
@@ -35,7 +36,16 @@ type Names = BTreeSet<String>;
 
 #[test]
 fn released_names_still_exist() {
-    let present = [commands(), json_fields(), chart_values(), crd_fields(), metrics(), channel_fields()];
+    let present = [
+        commands(),
+        data_plane(),
+        variables_and_endpoints(),
+        json_fields(),
+        chart_values(),
+        crd_fields(),
+        metrics(),
+        channel_fields(),
+    ];
     let present: Names = present.into_iter().flatten().collect();
     let releases = Path::new(FIRST_RELEASE).parent().expect("releases have a folder");
     if let Ok(version) = std::env::var("RECORD") {
@@ -84,8 +94,8 @@ fn commands() -> Names {
     for command in rows.filter_map(|row| row.split_whitespace().next()) {
         names.insert(format!("command {command}"));
         let help = stdout(&format!("{command} --help"));
-        // Descriptions are indented further than flags.
-        for line in help.lines().filter(|line| !line.starts_with("       ")) {
+        // Descriptions are indented further than flags, and `- ` begins an item of YAML.
+        for line in help.lines().filter(|line| !line.starts_with("       ") && !line.starts_with("  - ")) {
             let flags = line.split_whitespace().take_while(|word| word.starts_with('-'));
             names.extend(flags.map(|flag| format!("flag {command} {}", flag.trim_end_matches([',', '.']))));
         }
@@ -94,6 +104,30 @@ fn commands() -> Names {
         names.extend(variables.map(|variable| format!("env {command} {variable}")));
     }
     names
+}
+
+/// Returns the flags and environment variables of `postern-dataplane`.
+fn data_plane() -> Names {
+    let mut names = Names::new();
+    for argument in postern_dataplane::Arguments::command().get_arguments() {
+        names.extend(argument.get_long().map(|flag| format!("flag postern-dataplane --{flag}")));
+        names.extend(argument.get_env().map(|name| format!("env postern-dataplane {}", name.display())));
+    }
+    names
+}
+
+/// Returns the other variables and the admin endpoints in the manual. The tests that generate the page compare them with the sources.
+fn variables_and_endpoints() -> Names {
+    let page = read("docs/reference/cli.md");
+    let rows = |heading: &str| {
+        let (_, section) = page.split_once(&format!("\n## {heading}\n")).expect("the page has the section");
+        let lines = section.lines().take_while(|line| !line.starts_with("## "));
+        let rows = lines.filter_map(|line| line.strip_prefix("| ")).skip(1);
+        Vec::from_iter(rows.map(|row| Vec::from_iter(row.split(" | ").map(|cell| cell.trim_matches('`')))))
+    };
+    let variables = rows("Environment variables").into_iter().map(|row| format!("variable {}", row[0]));
+    let endpoints = rows("Admin endpoints").into_iter().map(|row| format!("endpoint {} {}", row[0], row[1]));
+    variables.chain(endpoints).collect()
 }
 
 fn json_fields() -> Names {

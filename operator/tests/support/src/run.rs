@@ -16,7 +16,7 @@ pub fn program() -> PathBuf {
 pub fn postern() -> Command {
     let mut command = Command::new(program());
     command.current_dir(fixtures()).env("SOURCE_DATE_EPOCH", "1764374400").env("COLUMNS", "110");
-    command.env_remove("CLICOLOR_FORCE").env_remove("POSTERN_LOG");
+    command.env_remove("CLICOLOR_FORCE").env_remove("POSTERN_LOG").env_remove("RUST_LOG");
     command
 }
 

@@ -47,7 +47,8 @@ pub fn transcript(line: &str, output: &Output) -> String {
     )
 }
 
-fn words(line: &str) -> Vec<String> {
+/// Splits a command line at spaces outside of single quotes.
+pub fn words(line: &str) -> Vec<String> {
     let mut words = Vec::new();
     for (index, part) in line.split('\'').enumerate() {
         match index % 2 {

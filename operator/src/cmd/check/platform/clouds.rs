@@ -12,7 +12,7 @@ const AWS: &str = "service.beta.kubernetes.io/aws-load-balancer";
 const AWS_CLASS: &str = "service.k8s.aws/nlb";
 const READINESS_GATES: &str = "elbv2.k8s.aws/pod-readiness-gate-inject";
 const AZURE: &str = "service.beta.kubernetes.io/azure-load-balancer";
-const MIXED_PROTOCOLS: &str = "has TCP and UDP ports, which the cloud provider refuses: move the UDP listeners to a Gateway of their own";
+const MIXED_PROTOCOLS: &str = "it has both TCP and UDP ports, which the cloud provider does not support: move the UDP listeners to a separate Gateway";
 
 impl Review<'_> {
     pub(super) fn eks(&mut self) {
@@ -42,18 +42,19 @@ impl Review<'_> {
     fn aws_controller(&mut self, balancer: Balancer<'_>) {
         let annotation = |name: &str| balancer.annotation(&format!("{AWS}-{name}"));
         if balancer.is_pending() && self.facts.has_aws_controller == Some(false) {
-            let message = "waits for the AWS Load Balancer Controller, which is not installed: install it";
+            let message =
+                "it needs the AWS Load Balancer Controller, which is not installed: install the controller";
             self.faults.push(balancer.problem(message));
         }
         if let Some(address) = &balancer.spec.load_balancer_ip {
             self.faults.push(balancer.problem(format!(
-                "asks for the address {address}, which AWS ignores: remove it from the Gateway, and use the annotation \
+                "it requests the address {address}, which AWS ignores: remove the address from the Gateway, and use the annotation \
                  `{AWS}-eip-allocations`"
             )));
         }
         if annotation("scheme").is_none() && annotation("internal").is_none() {
             self.warnings.push(balancer.problem(format!(
-                "names no scheme, so its load balancer is internal by default: set the annotation `{AWS}-scheme` to \
+                "it sets no scheme, so its load balancer is internal by default: set the annotation `{AWS}-scheme` to \
                  `internet-facing` or `internal`"
             )));
         }
@@ -65,7 +66,7 @@ impl Review<'_> {
             namespace.is_some_and(|it| it.labels().get(READINESS_GATES).is_none_or(|it| it != "enabled"));
         if has_pod_targets && lacks_gates {
             self.warnings.push(balancer.problem(format!(
-                "a rollout may end old pods before the load balancer uses the new ones: run \
+                "a rollout may stop the old pods before the load balancer uses the new ones: run \
                  `kubectl label namespace {name} {READINESS_GATES}=enabled`"
             )));
         }
@@ -91,7 +92,7 @@ impl Review<'_> {
                 && !["Internal", "internal", "External"].contains(&value)
             {
                 self.faults.push(balancer.problem(format!(
-                    "its annotation `{TYPE}` is `{value}`, so its load balancer is public: write `Internal`, or remove it"
+                    "its annotation `{TYPE}` is `{value}`, so its load balancer is public: set it to `Internal`, or remove it"
                 )));
             }
         }
@@ -102,13 +103,13 @@ impl Review<'_> {
             let [internal, timeout] = ["internal", "tcp-idle-timeout"].map(|name| format!("{AZURE}-{name}"));
             if let Some(value) = balancer.annotation(&internal).filter(|it| !["true", "false"].contains(it)) {
                 self.faults.push(balancer.problem(format!(
-                    "its annotation `{internal}` is `{value}`, so its load balancer is public: write `true` or `false`"
+                    "its annotation `{internal}` is `{value}`, so its load balancer is public: set it to `true` or `false`"
                 )));
             }
             let is_valid = |minutes: &str| minutes.parse::<u32>().is_ok_and(|minutes| minutes >= 4);
             if let Some(value) = balancer.annotation(&timeout).filter(|it| !is_valid(it)) {
                 self.faults.push(balancer.problem(format!(
-                    "its annotation `{timeout}` is `{value}`, which Azure refuses: write a whole number of minutes, at least 4"
+                    "its annotation `{timeout}` is `{value}`, which Azure rejects: set it to a whole number of minutes, at least 4"
                 )));
             }
         }

@@ -70,12 +70,12 @@ pub async fn checks(client: &Client, input: &Input, shows: impl Fn(&str) -> bool
     }
     let mut seen = Vec::from_iter(platforms.iter().map(|platform| {
         let (name, page) = platform.name_and_page();
-        format!("{name} (docs/platforms/{page}.md)")
+        format!("{name} (see platforms/{page}.md in Postern's documentation)")
     }));
     match (&facts.nodes, seen.is_empty()) {
         (Err(why), true) => return vec![Check::skipped(NAME, why)],
         (Err(why), false) => seen.push(why.clone()),
-        (Ok(_), true) => seen.push("none of those in docs/platforms".into()),
+        (Ok(_), true) => seen.push("no platform with specific checks was recognized".into()),
         (Ok(_), false) => {}
     }
     let mut checks = vec![Check::new(NAME, seen.join(", "), review.faults)];

@@ -20,13 +20,13 @@ impl Review<'_> {
         let release = self.input.snapshot.settings.crds.as_ref().and_then(|crds| crds.get(GatewaySpec::KIND));
         if let Some(release) = release.filter(|it| minor_version(it).is_some_and(|minor| minor < 3)) {
             let message = format!(
-                "has the Gateway API {release}, and OpenShift does not let you replace its CRDs: upgrade to OpenShift 4.21 or newer"
+                "its Gateway API {release} is too old, and OpenShift does not let you replace its CRDs: upgrade to OpenShift 4.21 or newer"
             );
             self.faults.push(Problem::new("the cluster", message));
         }
         for operator in self.facts.operators.iter().filter(|it| names_a_user(it) && cannot_create_pods(it)) {
-            let message = "names a user or an fsGroup, which the SCC restricted-v2 refuses: remove them from \
-                           `operator.podSecurityContext` of the chart";
+            let message = "it sets runAsUser or fsGroup, which the SCC restricted-v2 rejects: remove them from the \
+                           chart value `operator.podSecurityContext`";
             self.faults.push(Problem::new(format!("Deployment {}", key(&operator.metadata)), message));
         }
     }
@@ -49,7 +49,7 @@ impl Review<'_> {
                     false => "use another port, or add the listeners to one Gateway with ListenerSets",
                 };
                 self.faults.push(balancer.problem(format!(
-                    "has no address, since Service {other} has port {port} and k3s gives a port of a node to one Service: {fix}"
+                    "it has no address, because Service {other} already uses port {port} and k3s gives each port of a node to only one Service: {fix}"
                 )));
             }
         }
@@ -58,8 +58,8 @@ impl Review<'_> {
     pub(super) fn kind(&mut self) {
         for balancer in self.balancers.iter().filter(|it| it.is_pending() && self.facts.metallb.is_none()) {
             self.faults.push(balancer.problem(
-                "has no address, and kind has no load balancers of its own: run cloud-provider-kind, or install with \
-                 docs/platforms/kind.yaml",
+                "it has no address, because kind has no built-in load balancer: run cloud-provider-kind, or install with \
+                 the values in platforms/kind.yaml of Postern's documentation",
             ));
         }
     }
@@ -75,7 +75,7 @@ impl Review<'_> {
             };
             if annotation("loadBalancerIPs").is_some() && balancer.spec.load_balancer_ip.is_some() {
                 self.faults.push(balancer.problem(
-                    "has both `loadBalancerIP` and the annotation `loadBalancerIPs`, which MetalLB refuses: remove \
+                    "it has both `loadBalancerIP` and the annotation `loadBalancerIPs`, which MetalLB rejects: remove \
                      the annotation, or `spec.addresses` of the Gateway",
                 ));
             }
@@ -85,7 +85,8 @@ impl Review<'_> {
                     _ => pools.is_empty().then(|| "no IPAddressPool".to_owned()),
                 };
                 let problem = |missing| {
-                    balancer.problem(format!("has no address, and MetalLB has {missing}: create it"))
+                    balancer
+                        .problem(format!("it has no address, because MetalLB has {missing}: create the pool"))
                 };
                 self.faults.extend(missing.map(problem));
             }
@@ -134,8 +135,8 @@ impl Review<'_> {
             for other in all.iter().filter(has_pods).filter(|other| key(&other.metadata) != name) {
                 if let Some((port, _)) = host_ports(set).intersection(&host_ports(other)).next() {
                     fault(format!(
-                        "not all of its pods are ready, and DaemonSet {} has the host port {port} too: use another port, \
-                         or other nodes by `pod.nodeSelector`",
+                        "some of its pods are not ready, and DaemonSet {} also uses host port {port}: use another port, \
+                         or select other nodes with `pod.nodeSelector`",
                         key(&other.metadata)
                     ));
                 }

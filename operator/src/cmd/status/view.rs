@@ -1,4 +1,4 @@
-//! `postern status`: the conditions that a cluster would report, and where it reports others.
+//! Renders statuses as tables, one for each kind.
 
 use std::sync::Arc;
 
@@ -10,48 +10,12 @@ use postern_translate::api::{
 use postern_translate::kinds::{AnyDescendant, AnyRoute, KINDS, ObjectSet, Role};
 use postern_translate::{Statuses, Translation};
 
-use crate::input::Input;
-use crate::input::origin::Origin;
 use crate::output::columns::Columns;
-use crate::output::failure::{Failure, Verdict};
-use crate::output::{self, BAD, Format, GOOD, TITLE, WARN, paint};
-use crate::status::conditions::{self, Finding, is_unhealthy, parent_name, summary};
-use crate::status::stamp;
+use crate::output::{BAD, GOOD, TITLE, WARN, paint};
+use crate::status::conditions::{Finding, is_unhealthy, parent_name, summary};
 
-/// Show the status that a cluster would report for each object, and what is wrong
-#[derive(clap::Args)]
-pub struct Args {
-    #[command(flatten)]
-    origin: Origin,
-    /// Show all namespaces (the default)
-    #[arg(short = 'A', long, conflicts_with = "namespace")]
-    all_namespaces: bool,
-    /// Output format; json and yaml give a `List` of the objects with their status
-    #[arg(short, long, value_enum, default_value_t)]
-    output: Format,
-}
-
-/// Prints the statuses. The verdict is `Findings` if an object did not load or a condition reports a problem.
-pub fn run(args: &Args) -> Result<Verdict, Failure> {
-    let input = args.origin.load()?;
-    let Input { snapshot, translation, differences, .. } = &input;
-    let wanted = |namespace: &str| args.origin.shows(namespace);
-    output::print(
-        args.output,
-        || {
-            let objects = &snapshot.objects;
-            let statuses =
-                stamp::stamped(translation.statuses.clone(), &stamp::present(objects), stamp::now());
-            stamp::list(objects, &snapshot.settings.controller_name, &statuses, wanted)
-        },
-        || text(&snapshot.objects, translation, differences, wanted),
-    )?;
-    let findings = conditions::findings(&translation.statuses);
-    let any_wrong = findings.iter().chain(differences).any(|finding| wanted(&finding.namespace));
-    Ok(input.verdict(input.has_errors || any_wrong))
-}
-
-fn text(
+/// Renders the tables that have rows. `wanted` selects by namespace, which is empty for a GatewayClass.
+pub fn text(
     objects: &ObjectSet,
     translation: &Translation,
     differences: &[Finding],

@@ -1,0 +1,91 @@
+//! `postern init`: writes the example of the documentation, so that an installed program has manifests to start from.
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use crate::describe::sample::quoted;
+use crate::input::source::io_message;
+use crate::output::failure::{Failure, Message, Verdict};
+use crate::output::{self, Format};
+use crate::plugin::program;
+
+/// The names and texts of the manifests and of their tests.
+const FILES: [(&str, &str); 2] = [
+    ("quickstart.yaml", include_str!("../../../docs/quickstart.yaml")),
+    ("quickstart.tests.yaml", include_str!("../../../docs/quickstart.tests.yaml")),
+];
+
+const HELP: &str = "\
+The files are quickstart.yaml and quickstart.tests.yaml. If one of them exists with other content, nothing is written and the \
+exit code is 1.
+
+Examples:
+  postern init
+  postern init my-gateway";
+
+/// Write an example to start from: a Gateway, two routes and their tests
+#[derive(clap::Args)]
+#[command(after_help = HELP)]
+pub struct Args {
+    /// Folder to write to, which is created if needed. The default is the current folder
+    folder: Option<PathBuf>,
+}
+
+/// Writes the files that are missing, and prints the next commands. Fails without writing if a file exists with other content.
+pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    let folder = args.folder.clone().unwrap_or_default();
+    let files = FILES.map(|(name, text)| (folder.join(name), text));
+    let cannot = |path: &Path, error: io::Error| {
+        let fact = format!("cannot write `{}`: {}", path.display(), io_message(&error));
+        Failure::Failed(Message::new(fact).hint(another_folder()))
+    };
+    fs::create_dir_all(&folder).map_err(|error| cannot(&folder, error))?;
+    let exists = |path: &Path| path.symlink_metadata().is_ok();
+    if let Some((path, _)) = files.iter().find(|(path, text)| exists(path) && !has_text(path, text)) {
+        let fact =
+            format!("`{}` exists and differs from the example, so nothing was written", path.display());
+        return Err(Failure::Failed(Message::new(fact).hint(another_folder())));
+    }
+    let mut report = String::new();
+    for (path, text) in &files {
+        if exists(path) {
+            report += &format!("{} is already there\n", path.display());
+        } else {
+            create(path, text).map_err(|error| cannot(path, error))?;
+            report += &format!("wrote {}\n", path.display());
+        }
+    }
+    let [manifests, tests] = files.map(|(path, _)| quoted(&path.to_string_lossy()));
+    output::print(Format::Text, || (), || report + &next_steps(&manifests, &tests))?;
+    Ok(Verdict::Success)
+}
+
+fn another_folder() -> String {
+    format!("choose another folder: `{} init FOLDER`", program())
+}
+
+/// Looks at the size first, so that a pipe or a huge file is not read.
+fn has_text(path: &Path, text: &str) -> bool {
+    fs::metadata(path).is_ok_and(|file| file.is_file() && file.len() == text.len() as u64)
+        && fs::read(path).is_ok_and(|found| found == text.as_bytes())
+}
+
+/// Creates a file that does not exist. An incomplete one is removed, since the next run would refuse to replace it.
+fn create(path: &Path, text: &str) -> io::Result<()> {
+    File::create_new(path)?.write_all(text.as_bytes()).inspect_err(|_| drop(fs::remove_file(path)))
+}
+
+fn next_steps(manifests: &str, tests: &str) -> String {
+    let postern = program();
+    format!(
+        "
+Serve the example:
+  {postern} serve -f {manifests} --dev
+Then, in another terminal, send a request, see how it is routed, and run the tests:
+  curl http://cafe.localhost:8080/menu
+  {postern} route -f {manifests} http://cafe.localhost/menu
+  {postern} test -f {manifests} {tests}
+"
+    )
+}

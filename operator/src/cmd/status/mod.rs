@@ -1,0 +1,89 @@
+//! `postern status`: the conditions that a cluster would report, and where it reports others.
+
+mod select;
+mod view;
+mod watch;
+
+use self::select::Selector;
+use crate::input::Input;
+use crate::input::origin::Origin;
+use crate::output::failure::{Failure, Verdict};
+use crate::output::{self, Format, WARN, paint};
+use crate::status::conditions::{self, Finding};
+use crate::status::stamp;
+
+const HELP: &str = "\
+With -f, these are the conditions that the objects would get in a cluster. With --cluster, a last table lists the objects whose \
+status in the cluster is out of date. The exit code is 1 if an object is invalid or a condition reports a problem.
+
+Examples:
+  postern status -f quickstart.yaml
+  # Follow one route in a cluster
+  postern status --cluster -n cafe httproute/menu --watch
+  # Validate a chart in CI
+  helm template ./chart | postern status -f - --quiet";
+
+/// Show the conditions of Gateways, routes and policies, and explain each problem
+#[derive(clap::Args)]
+#[command(after_help = HELP)]
+pub struct Args {
+    #[command(flatten)]
+    origin: Origin,
+    /// Show only these objects. Each is a NAME, NAMESPACE/NAME, KIND, KIND/NAME or KIND/NAMESPACE/NAME
+    #[arg(value_name = "OBJECT")]
+    objects: Vec<Selector>,
+    /// Keep running, and print the status again whenever it changes. A cluster is read every 2 seconds, or less often if that is slow
+    #[arg(short, long)]
+    watch: bool,
+    /// Print only the problems, one per line
+    #[arg(short, long, conflicts_with = "output")]
+    quiet: bool,
+    /// Output format. json and yaml print a `List` of the objects with their status
+    #[arg(short, long, value_enum, default_value_t)]
+    output: Format,
+}
+
+/// Prints the statuses. The verdict is `Findings` if an object did not load or a condition reports a problem.
+pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    if args.watch {
+        return watch::run(args);
+    }
+    let mut input = args.origin.load()?;
+    select::narrow(&mut input, &args.objects, &args.origin).map_err(Failure::Usage)?;
+    args.print(&input)?;
+    Ok(input.verdict(input.has_errors || !args.problems(&input).is_empty()))
+}
+
+impl Args {
+    fn print(&self, input: &Input) -> Result<(), Failure> {
+        let list = || {
+            let Input { snapshot, translation, .. } = input;
+            let objects = &snapshot.objects;
+            let statuses =
+                stamp::stamped(translation.statuses.clone(), &stamp::present(objects), stamp::now());
+            stamp::list(objects, &snapshot.settings.controller_name, &statuses, |it| self.origin.shows(it))
+        };
+        output::print(self.output, list, || self.text(input))
+    }
+
+    fn text(&self, input: &Input) -> String {
+        if self.quiet {
+            let problems = self.problems(input).into_iter();
+            let line = |Finding { subject, fact, .. }| format!("{}: {fact}\n", paint(WARN, subject));
+            return problems.map(line).collect();
+        }
+        let Input { snapshot, translation, differences, .. } = input;
+        view::text(&snapshot.objects, translation, differences, |namespace| self.origin.shows(namespace))
+    }
+
+    /// Returns the unhealthy conditions, and the statuses in a cluster that are out of date.
+    fn problems(&self, input: &Input) -> Vec<Finding> {
+        let mut problems = conditions::findings(&input.translation.statuses);
+        problems.extend(input.differences.iter().map(|difference| Finding {
+            fact: format!("its status in the cluster is out of date ({})", difference.fact),
+            ..difference.clone()
+        }));
+        problems.retain(|problem| self.origin.shows(&problem.namespace));
+        problems
+    }
+}

@@ -1,0 +1,98 @@
+//! `postern status --watch`: prints the status again whenever it changes.
+
+use std::time::{Duration, Instant};
+
+use postern_translate::Statuses;
+
+use super::{Args, select};
+use crate::input::live::access::Connection;
+use crate::input::{self, Input, live};
+use crate::output::failure::{Failure, Message, Verdict};
+use crate::output::{self, Format};
+use crate::standalone::sources::{self, LoadedFiles};
+
+/// The shortest pause between two readings of a cluster.
+const INTERVAL: Duration = Duration::from_secs(2);
+/// The pause is at least this many times as long as the last reading took, so that a large cluster is not listed all the time.
+const PAUSE_FACTOR: u32 = 5;
+
+/// Runs until the process is stopped. Fails if the objects cannot be read the first time, or if the output is closed.
+pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    let mut printer = Printer { args, printed: None, warning: None };
+    if let Some(connection) = args.origin.connect()? {
+        return follow_cluster(&connection, &mut printer);
+    }
+    let mut changes = sources::follow(args.origin.files().clone());
+    while let Some(files) = changes.blocking_recv() {
+        let LoadedFiles { loaded, warnings } = files?;
+        let lines = warnings.iter().map(output::as_warning).chain(input::load_messages(&loaded));
+        lines.for_each(|line| output::stderr(&line));
+        printer.show(input::translate(loaded))?;
+    }
+    Ok(Verdict::Success)
+}
+
+fn follow_cluster(connection: &Connection, printer: &mut Printer<'_>) -> Result<Verdict, Failure> {
+    let namespace = printer.args.origin.namespace().unwrap_or(&connection.namespace);
+    let mut began = Instant::now();
+    printer.show(live::load(connection, Some(namespace))?)?;
+    loop {
+        std::thread::sleep(INTERVAL.max(began.elapsed() * PAUSE_FACTOR));
+        began = Instant::now();
+        match connection.runtime.block_on(live::read_again(connection, namespace)) {
+            Ok(input) => printer.show(input)?,
+            Err(Failure::Unreadable(message)) => printer.warn(Some(&message)),
+            Err(failure) => return Err(failure),
+        }
+    }
+}
+
+/// Prints only what differs from the last time.
+struct Printer<'a> {
+    args: &'a Args,
+    /// The last text, and the statuses if they are printed in full.
+    printed: Option<(String, Option<Statuses>)>,
+    warning: Option<String>,
+}
+
+impl Printer<'_> {
+    fn show(&mut self, mut input: Input) -> Result<(), Failure> {
+        let args = self.args;
+        // An object that is missing may be created later.
+        let missing = select::narrow(&mut input, &args.objects, &args.origin).err();
+        let unlisted =
+            input.is_incomplete.then(|| Message::new("the API server failed to list some objects"));
+        let warning = unlisted.or(missing);
+        self.warn(warning.as_ref());
+        let statuses = (args.output != Format::Text).then(|| input.translation.statuses.clone());
+        let mut text = args.text(&input);
+        // Otherwise the last problem would stay the last line after it is fixed.
+        let is_clean = args.quiet && text.is_empty() && !input.has_errors && warning.is_none();
+        if is_clean {
+            text = "no problems\n".into();
+        }
+        let current = (text, statuses);
+        if self.printed.as_ref() == Some(&current) {
+            return Ok(());
+        }
+        match args.output {
+            Format::Text if self.printed.is_some() => output::stdout("\n")?,
+            Format::Yaml => output::stdout("---\n")?,
+            Format::Text | Format::Json => {}
+        }
+        if is_clean {
+            output::stdout(&current.0)?;
+        } else {
+            args.print(&input)?;
+        }
+        self.printed = Some(current);
+        Ok(())
+    }
+
+    fn warn(&mut self, message: Option<&Message>) {
+        let warning =
+            message.map(|message| output::as_warning(format!("{}; still watching", message.fact())));
+        warning.iter().filter(|_| warning != self.warning).for_each(|line| output::stderr(line));
+        self.warning = warning;
+    }
+}

@@ -1,0 +1,71 @@
+//! Warns about what `serve` lacks without `--dev`, and names the options that provide it.
+
+use std::collections::BTreeSet;
+
+use postern_config::{BackendKind, ObjectKey, SharedMap};
+use postern_translate::Plan;
+use postern_translate::snapshot::Snapshot;
+
+use super::certificate::missing_secrets;
+use crate::describe::service_of;
+use crate::input::slices;
+use crate::output::{self, TITLE, paint};
+
+/// Maximum number of objects that one warning names.
+const MAX_NAMED: usize = 5;
+
+/// Returns warnings about backends without endpoints and about missing certificates.
+pub fn warnings(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>) -> Vec<String> {
+    let mut lines = Vec::from_iter(without_endpoints(snapshot, plans));
+    lines.extend(slices::x_backends_without_slices(&snapshot.objects).into_iter().map(|key| {
+        warning(
+            &format!("XBackend {key}: its pods are not in the files, so requests for it get 503"),
+            &format!("add --dev for an echo backend, or --backend XBackend/{key}=URL for your own process"),
+        )
+    }));
+    let secrets = Vec::from_iter(missing_secrets(snapshot).keys().map(ToString::to_string));
+    if !secrets.is_empty() {
+        let fact = format!("listeners refer to Secrets that are not in the files: {}", first_few(&secrets));
+        lines.push(warning(&fact, "add --dev to generate self-signed certificates for them"));
+    }
+    lines
+}
+
+/// Returns one warning for all Services and ServiceImports that routes use and that have no EndpointSlice.
+fn without_endpoints(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>) -> Option<String> {
+    let lacking = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
+    let backends = plans.values().flat_map(|plan| &plan.config.backends);
+    let empty = backends.filter(|(key, backend)| {
+        key.kind != BackendKind::XBackend
+            && backend.endpoints.is_empty()
+            && backend.external_hostname.is_none()
+            && lacking.contains(&service_of(key))
+    });
+    // As `--backend` takes them.
+    let names = empty.map(|(key, _)| match key.kind {
+        BackendKind::Service => key.object.to_string(),
+        kind => format!("{kind}/{}", key.object),
+    });
+    let names = Vec::from_iter(BTreeSet::from_iter(names));
+    let first = names.first()?;
+    Some(warning(
+        &format!(
+            "these backends have no endpoints in the files, so requests for them get 503: {}",
+            first_few(&names)
+        ),
+        &format!(
+            "add --dev for echo backends, or --backend {first}=http://127.0.0.1:PORT for your own process"
+        ),
+    ))
+}
+
+fn first_few(names: &[String]) -> String {
+    match names.split_at_checked(MAX_NAMED) {
+        Some((first, more)) if !more.is_empty() => format!("{} and {} more", first.join(", "), more.len()),
+        _ => names.join(", "),
+    }
+}
+
+fn warning(fact: &str, hint: &str) -> String {
+    format!("{}\n  {}: {hint}", output::as_warning(fact), paint(TITLE, "hint"))
+}
