@@ -29,35 +29,39 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Settings for the data planes of Gateways: for all Gateways of a GatewayClass that refers to it in `parametersRef`, or for one Gateway that refers to it in `infrastructure.parametersRef`. If both do, the fields of the Gateway's win."
+        description: >-
+          Settings for the data planes of Gateways. A GatewayClass refers to them in
+          `parametersRef` for all of its Gateways, and a Gateway in
+          `infrastructure.parametersRef` for itself. If both set a field, the Gateway's value takes precedence.
         properties:
           spec:
-            description: "Settings for the data planes of Gateways. Every field is optional: an unset field takes its value from the GatewayClass's parameters, or else its default. Lists, references and fractions are replaced as a whole, everything else is merged field by field."
+            description: >-
+              Settings for the data planes of Gateways. Every field is optional. A field that
+              is not set takes its value from the parameters of the GatewayClass, or else has
+              its default. Lists, `backendRef`, `samplingRate` and `clientAddress` are replaced
+              as a whole. Everything else is merged field by field. `postern serve` applies
+              only `dataPlane`, `backends`, `telemetry`, `listenerSets` and `locked`, because it
+              runs no pods and no Service.
             properties:
               autoscaling:
-                description: >-
-                  Scales the pods by their load, with a HorizontalPodAutoscaler for each Gateway.
-                  Replaces `replicas` of the GatewayClass's parameters, as `replicas` replaces
-                  this.
+                description: "Creates a HorizontalPodAutoscaler for each Gateway, which scales the pods by CPU usage. `{}` turns it on with the defaults. The cluster needs a metrics server. In a Gateway's parameters, it replaces `replicas` of the GatewayClass, and the other way round. Default: off."
                 properties:
                   cpu:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: >-
-                      The CPU that a pod uses on average when their number is right; 500m by default.
-                      There are more pods when they use more.
+                    description: "The target for the average CPU usage of a pod. The autoscaler adds pods when the usage is higher. Default: `500m`."
                     minimum: 0
                     pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                     x-kubernetes-int-or-string: true
                   maxReplicas:
-                    description: The greatest number of pods; 10 by default.
+                    description: "The maximum number of pods. Default: `10`, or `minReplicas` if that is more."
                     format: int32
                     maximum: 1000
                     minimum: 1
                     type: integer
                   minReplicas:
-                    description: The smallest number of pods; 1 by default.
+                    description: "The minimum number of pods. Default: `1`."
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -67,29 +71,28 @@ spec:
                 - message: minReplicas cannot be greater than maxReplicas
                   rule: "!has(self.minReplicas) || !has(self.maxReplicas) || self.minReplicas <= self.maxReplicas"
               backends:
-                description: How data planes reach Services and ServiceImports. A change restarts no pod.
+                description: >-
+                  Selects the addresses of Services and ServiceImports that receive traffic. A
+                  change restarts no pod.
                 properties:
                   sendTo:
-                    description: "`Endpoints` (the default) balances over the pods of a Service. `ClusterIP` sends to its cluster IP and leaves the balancing to the cluster, which service meshes need. Headless Services are always reached at their endpoints."
+                    description: "`Endpoints` balances requests over the pods of a Service. `ClusterIP` sends them to the Service's cluster IP, so that kube-proxy or a service mesh chooses the pod. Session persistence, ejection of failing endpoints and `zones` then have no effect. Headless Services are always reached at their endpoints. In `postern serve`, the Service needs a `clusterIP` in its file. Default: `Endpoints`."
                     enum:
                     - Endpoints
                     - ClusterIP
                     type: string
                   zones:
-                    description: "`Ignore` (the default) balances over all endpoints. `FollowHints` prefers those that EndpointSlices hint for the zone of the data plane, and uses all where there are no such hints or those endpoints fail."
+                    description: "`Ignore` balances over the endpoints of all zones. `FollowHints` prefers the endpoints that EndpointSlices hint for the data plane's zone, and uses all endpoints if there are no such hints or the preferred endpoints fail. `postern serve` needs `--zone` for it. Default: `Ignore`."
                     enum:
                     - Ignore
                     - FollowHints
                     type: string
                 type: object
               daemonSet:
-                description: >-
-                  Runs each Gateway as a DaemonSet with host ports instead of a Deployment, if it
-                  is present. `replicas`, `autoscaling` and `disruption` then have no effect. Only
-                  the parameters of a GatewayClass may set it.
+                description: "Runs each Gateway as a DaemonSet with host ports instead of a Deployment. `{}` turns it on. `replicas`, `autoscaling`, `disruption`, `rollout.maxSurge` and `pod.topologySpreadConstraints` then have no effect. Adding or removing it replaces the pods. Only the parameters of a GatewayClass may set it. Default: off."
                 properties:
                   namespaces:
-                    description: The namespaces whose Gateways may use the class; all by default.
+                    description: "The namespaces whose Gateways may use the GatewayClass. Set it if several teams can create Gateways, because the first Gateway that requests a host port gets it. Default: all."
                     items:
                       maxLength: 63
                       minLength: 1
@@ -97,10 +100,7 @@ spec:
                     maxItems: 256
                     type: array
                   ports:
-                    description: >-
-                      The ports that listeners may have; 80 and 443 by default. A listener on another
-                      port is not accepted, since it could take over the traffic of a service of the
-                      nodes, such as SSH.
+                    description: "The TCP and UDP ports that listeners may use. A listener on another port is not accepted, because it could take over the traffic of a service on the nodes, such as SSH. The chart's admission policy must allow these ports too. Default: `80` and `443`."
                     items:
                       format: int32
                       maximum: 65535
@@ -111,32 +111,36 @@ spec:
                     type: array
                 type: object
               dataPlane:
-                description: The data plane in the pods. A change replaces them one by one.
+                description: >-
+                  Settings of the proxy that runs in the pods. A change replaces the pods in a
+                  rollout. `postern serve` ignores `adminPort`, `logLevel` and
+                  `shutdownDelaySeconds`. It needs `--all-parameters` for `workers`, `accessLog`, `drainSeconds`,
+                  `connections`, `connectionsPerClient`, `trustedProxies`, `proxyProtocol`, and a
+                  `clientAddress` that relies on `trustedProxies`. It always applies the other fields.
                 properties:
                   accessLog:
-                    description: The access log on standard output; `JSON` by default.
+                    description: "`JSON` writes the access log to standard output, in the format that `telemetry.accessLog` sets. `None` turns this output off. `postern serve` also needs `--access-log` to write it. Default: `JSON`."
                     enum:
                     - JSON
                     - None
                     type: string
                   adminPort:
-                    description: >-
-                      The port for probes and metrics, which no listener can have; 15021 by default.
-                      Istio's sidecar needs the ports from 15000 to 15090 for itself.
+                    description: "The port for health probes and metrics. A listener on this port is not accepted. To run with Istio's sidecar, choose a port outside of the range from 15000 to 15090. Default: `15021`."
                     format: int32
                     maximum: 65535
                     minimum: 1
                     type: integer
                   bufferedBodies:
                     description: >-
-                      How much memory request bodies may take that are kept for authorization,
-                      retries and mirrors.
+                      Limits the memory for request bodies that are buffered. Half of each amount is
+                      for authorization filters, a quarter for retries, and a quarter for mirrors. Each
+                      amount is from `1Ki` to `1Ti`.
                     properties:
                       perConnection:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: For one client connection; 32Mi by default.
+                        description: "The memory for the bodies of one client connection. Default: `32Mi`."
                         minimum: 0
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                         x-kubernetes-int-or-string: true
@@ -144,27 +148,23 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: >-
-                          For all connections of a pod; by default 256Mi, or a quarter of its memory
-                          limit if that is less.
+                        description: "The memory for the bodies of all connections of a pod. Default: `256Mi`, or a quarter of the pod's memory limit if that is less."
                         minimum: 0
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                         x-kubernetes-int-or-string: true
                     type: object
                   clientAddress:
-                    description: >-
-                      Where the client's address in logs, traces and authorization requests comes
-                      from; the connection by default. It is replaced as a whole.
+                    description: "Selects the source of the client address in logs, traces and authorization requests. A Gateway's value replaces that of the GatewayClass as a whole. Default: the address of the connection."
                     properties:
                       from:
-                        description: The source of the address.
+                        description: "`Connection` uses the peer's address, or the address in its PROXY protocol header. `TrustedProxies` uses the last address in `X-Forwarded-For` that is not in `trustedProxies`, and needs that field. `Hops` uses the address at position `hops` from the right of that header. Without `trustedProxies`, `Hops` trusts the header of every peer."
                         enum:
                         - Connection
                         - TrustedProxies
                         - Hops
                         type: string
                       hops:
-                        description: "With `from: Hops`, the number of proxies in front of the Gateway that add to `X-Forwarded-For`."
+                        description: "The number of proxies in front of the Gateway that append to `X-Forwarded-For`. It is required with `from: Hops`, and not allowed otherwise. Default: none."
                         format: int32
                         maximum: 255
                         minimum: 1
@@ -176,38 +176,33 @@ spec:
                     - message: hops must be set if from is Hops, and only then
                       rule: has(self.hops) == (has(self.from) && self.from == 'Hops')
                   connections:
-                    description: >-
-                      The maximum number of client connections per pod; as many as its file
-                      descriptors allow by default.
+                    description: "The maximum number of client connections per pod. Further connections are closed at once. Default: about half of the pod's limit on open files."
                     format: int32
                     minimum: 1
                     type: integer
                   connectionsPerClient:
-                    description: The maximum number of connections per client and pod; unlimited by default.
+                    description: "The maximum number of connections per pod from one client address, or from one /64 network for IPv6. Further connections are closed at once. Default: no separate limit."
                     format: int32
                     minimum: 1
                     type: integer
                   drainSeconds:
-                    description: >-
-                      How long open requests may take when a pod stops or a listener's port is
-                      removed, in seconds; 10 by default. For a pod, this time begins after
-                      `shutdownDelaySeconds`.
+                    description: "How long open requests may take to finish when a pod stops or a listener's port is removed, in seconds. After that they are aborted, whatever their timeouts are. For a stopping pod, this time begins after `shutdownDelaySeconds`. Default: `10`."
                     format: int32
                     maximum: 3600
                     minimum: 1
                     type: integer
                   forwardClientCertificate:
-                    description: "What backends get of a verified client certificate, in the headers of RFC 9440: nothing (`None`, the default), `Client-Cert` (`Leaf`), or also `Client-Cert-Chain` (`Chain`)."
+                    description: "Sends a verified client certificate to backends, in the headers of RFC 9440. `Leaf` sets `Client-Cert`, `Chain` also sets `Client-Cert-Chain`, and `None` sets neither. Default: `None`."
                     enum:
                     - None
                     - Leaf
                     - Chain
                     type: string
                   grpcWeb:
-                    description: Whether gRPC-Web calls on GRPCRoutes are translated to gRPC; false by default.
+                    description: "Translates gRPC-Web calls on GRPCRoutes to gRPC. Default: `false`."
                     type: boolean
                   logLevel:
-                    description: "Deprecated: use `telemetry.logLevel`, which wins if one object sets both."
+                    description: "Deprecated: use `telemetry.logLevel`, which takes precedence if one object sets both. A lock on either field covers both. Default: `Info`."
                     enum:
                     - Error
                     - Warn
@@ -215,33 +210,22 @@ spec:
                     - Debug
                     type: string
                   maxHeadBytes:
-                    description: >-
-                      The maximum size of a request head in bytes, with its URL and all headers;
-                      65536 by default. Larger requests get 431.
+                    description: "The maximum size of a request's URL and headers together, in bytes. Larger requests get 431. Default: `65536`."
                     format: int32
                     maximum: 1048576
                     minimum: 1024
                     type: integer
                   preserveHeaderCase:
-                    description: >-
-                      Whether header names keep their case between HTTP/1 clients and HTTP/1
-                      backends; false by default.
+                    description: "Keeps the case of header names between HTTP/1 clients and HTTP/1 backends. Otherwise, names are sent in lower case. Default: `false`."
                     type: boolean
                   proxyProtocol:
-                    description: >-
-                      Requires the PROXY protocol (version 1 or 2), by which load balancers tell the
-                      address of the client. Connections from others than `trustedProxies`, and those
-                      without a valid header, are refused.
+                    description: "Requires a PROXY protocol header (version 1 or 2), in which a load balancer sends the client's address. `{}` turns it on for all ports. It needs `trustedProxies`. Connections from other peers, and connections without a valid header, are closed. Default: off."
                     properties:
                       optional:
-                        description: >-
-                          Whether those ports also accept connections without a header, from anybody;
-                          false by default. Only `trustedProxies` may send one.
+                        description: "Also accepts connections without a header on these ports, from any peer. Only `trustedProxies` may send a header. Default: `false`."
                         type: boolean
                       ports:
-                        description: >-
-                          The listener ports that require it; all by default, and none if the list is
-                          empty.
+                        description: "The listener ports that require the header. An empty list turns the PROXY protocol off. Default: all."
                         items:
                           format: int32
                           maximum: 65535
@@ -251,48 +235,40 @@ spec:
                         type: array
                     type: object
                   requestId:
-                    description: >-
-                      Gives each request an ID, which backends, clients and the access log get.
-                      Requests have none by default.
+                    description: "Gives each request an ID, which is sent to the backend and to the client, and written to the access log. `{}` turns it on. Default: off."
                     properties:
                       header:
-                        description: The header that carries it; x-request-id by default.
+                        description: "The header that carries the ID. A header with another meaning, such as `Host`, is rejected. Default: `x-request-id`."
                         maxLength: 256
                         minLength: 1
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
                     type: object
                   shutdownDelaySeconds:
-                    description: >-
-                      How long a pod keeps accepting connections after it is told to stop, in
-                      seconds. It has to cover the time that the load balancer needs to drop a pod. The
-                      default is 45 for a Service of type LoadBalancer, and 3 for others.
+                    description: "How long a pod keeps accepting connections after SIGTERM, in seconds. Set it above the time that your load balancer needs to remove a pod. Default: `45` for a Service of type LoadBalancer, and `3` for other types."
                     format: int32
                     maximum: 600
                     minimum: 0
                     type: integer
                   streamsPerConnection:
-                    description: >-
-                      The maximum number of concurrent streams of an HTTP/2 client connection; 100 by
-                      default.
+                    description: "The maximum number of concurrent streams on an HTTP/2 client connection. Each stream can hold one flow-control window of an upload in memory. Default: `100`."
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   timeouts:
-                    description: Time limits for clients, backends and other services.
+                    description: >-
+                      Timeouts for clients, backends and authorization services. Each is a duration
+                      such as `500ms`, `30s` or `1h30m`. Only `backendIdle` and `tunnelIdle` accept
+                      `0s`, which means no limit.
                     properties:
                       backendIdle:
-                        description: >-
-                          How long a backend may take to read more of a request, or to send more of a
-                          response; 60s by default, and 0s for no limit. The `timeouts` of a rule replace it.
+                        description: "How long a backend may pause while it reads a request or sends a response. After that, the client gets 504 or the response is aborted. If a rule has `timeouts`, they apply instead. `0s` means no limit. Default: `60s`."
                         maxLength: 28
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
                       callout:
-                        description: >-
-                          How long an authorization service may take to decide on a request; 10s by
-                          default.
+                        description: "How long an authorization service may take to decide on a request. After that, the client gets 503. Default: `10s`."
                         maxLength: 28
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
@@ -300,9 +276,7 @@ spec:
                         - message: this timeout must be longer than 0s
                           rule: self.matches('[1-9]')
                       clientIdle:
-                        description: >-
-                          How long a client may take to send more of a request body, or to take more of a
-                          response; 60s by default.
+                        description: "How long a client may pause while it sends a request body or reads a response. After that, it gets 408 or the response is aborted. Default: `60s`."
                         maxLength: 28
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
@@ -310,9 +284,7 @@ spec:
                         - message: this timeout must be longer than 0s
                           rule: self.matches('[1-9]')
                       connect:
-                        description: >-
-                          How long connecting to an endpoint may take, and then the TLS handshake; 5s by
-                          default.
+                        description: "How long connecting to an endpoint may take. The TLS handshake then gets the same time again. Linux itself gives up after about two minutes. Default: `5s`."
                         maxLength: 28
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
@@ -320,10 +292,7 @@ spec:
                         - message: this timeout must be longer than 0s
                           rule: self.matches('[1-9]')
                       keepAlive:
-                        description: >-
-                          How long a client connection may stay without a request; 60s by default. For
-                          connections of `trustedProxies` the default is 620s, unless `connections` or
-                          `connectionsPerClient` is set.
+                        description: "How long a client connection may stay open without a request. Set it above the idle timeout of a load balancer in front of the Gateway. With `1ms`, each connection is closed after its responses: a new connection always gets time for its first request. Default: `60s`, and `620s` for `trustedProxies` unless `connections` or `connectionsPerClient` is set."
                         maxLength: 28
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
@@ -331,15 +300,12 @@ spec:
                         - message: this timeout must be longer than 0s
                           rule: self.matches('[1-9]')
                       tunnelIdle:
-                        description: >-
-                          How long WebSockets, other upgraded connections, gRPC calls and connections of
-                          TCPRoutes and TLSRoutes may be silent; 1h by default, and 0s for no limit. The
-                          `timeouts` of a rule can extend it.
+                        description: "How long WebSockets, other upgraded connections, gRPC calls, and connections of TCPRoutes and TLSRoutes may stay idle before they are closed. The `timeouts` of a rule can extend it. `0s` means no limit. Default: `1h`."
                         maxLength: 28
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
                       udpSession:
-                        description: How long a UDP session may stay without a datagram; 60s by default.
+                        description: "How long a UDP session may stay without a datagram before it ends. Default: `60s`."
                         maxLength: 28
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
@@ -348,10 +314,7 @@ spec:
                           rule: self.matches('[1-9]')
                     type: object
                   trustedProxies:
-                    description: >-
-                      Networks of trusted proxies in front of the Gateway, such as 10.0.0.0/8. Their
-                      `X-Forwarded-*` and `Forwarded` headers are kept; those of other clients are
-                      replaced. They alone may use the PROXY protocol.
+                    description: "The networks of trusted proxies in front of the Gateway, such as `10.0.0.0/8`. Forwarding headers such as `X-Forwarded-For` are kept only if these proxies send them, and are removed or replaced otherwise. Only these proxies may use the PROXY protocol. Default: none."
                     items:
                       maxLength: 64
                       pattern: ^[0-9A-Fa-f:.]+/[0-9]{1,3}$
@@ -359,23 +322,17 @@ spec:
                     maxItems: 64
                     type: array
                   workers:
-                    description: >-
-                      The number of worker threads. By default it is the CPU request of
-                      `pod.resources` rounded up and at least 2, or else the CPU limit rounded up, or else 8; and
-                      never more than the cores of the node or the limit allow.
+                    description: "The number of worker threads. Unless you set it, there are never more workers than the node has cores, or than the CPU limit rounded up. Default: the CPU request in `pod.resources` rounded up and at least `2`, or else the CPU limit rounded up, or else `8`."
                     format: int32
                     maximum: 256
                     minimum: 1
                     type: integer
                 type: object
               disruption:
-                description: >-
-                  Limits how many pods may be evicted at a time, with a PodDisruptionBudget for
-                  each Gateway. Without this field the limit is one pod, unless another
-                  PodDisruptionBudget selects the pods.
+                description: "Sets the PodDisruptionBudget of each Gateway, which limits how many pods are evicted at a time. The operator never withdraws a budget that this field asks for. A change restarts no pod. Default: a budget of one pod, which the operator deletes while another budget selects the pods or while it would block node drains."
                 properties:
                   maxUnavailable:
-                    description: How many pods may be missing meanwhile; 1 by default.
+                    description: "How many pods may be unavailable because of evictions, such as during a node drain. A Gateway's only pod can always be evicted. Default: `1`."
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -383,11 +340,12 @@ spec:
                 type: object
               listenerSets:
                 description: >-
-                  Limits for the listeners of ListenerSets. Only the parameters of a GatewayClass
-                  may have this.
+                  Limits the listeners that ListenerSets may add to a Gateway. Other listeners of
+                  ListenerSets are not accepted, and the Gateway's own listeners are not limited.
+                  A change restarts no pod. Only the parameters of a GatewayClass may set it.
                 properties:
                   ports:
-                    description: The ports that listeners of ListenerSets may have; all by default.
+                    description: "The ports that listeners of ListenerSets may use. An empty list allows none. Default: all."
                     items:
                       format: int32
                       maximum: 65535
@@ -396,7 +354,7 @@ spec:
                     maxItems: 256
                     type: array
                   protocols:
-                    description: The protocols that listeners of ListenerSets may have; all by default.
+                    description: "The protocols that listeners of ListenerSets may use. An empty list allows none. Default: all."
                     items:
                       description: The protocol of a listener.
                       enum:
@@ -410,10 +368,7 @@ spec:
                     type: array
                 type: object
               locked:
-                description: >-
-                  Fields that the parameters of single Gateways may not set, such as `replicas`
-                  or `service.type`. The entry `infrastructure` forbids the labels and annotations
-                  in that field of Gateways. This counts in the parameters of a GatewayClass only.
+                description: "Fields that the parameters of a Gateway may not set, such as `replicas` or `service.type`. A Gateway that sets a locked field, or a field inside it, is not accepted. The entries `infrastructure`, `infrastructure.labels` and `infrastructure.annotations` forbid labels and annotations in the Gateway's `spec.infrastructure`. A lock also covers the field that could bypass it: `replicas` and `autoscaling` cover each other, `rollout.maxUnavailable` covers `rollout.strategy`, `dataPlane.trustedProxies` covers `dataPlane.clientAddress.hops`, `dataPlane.proxyProtocol.ports` covers `dataPlane.proxyProtocol.optional`, and `telemetry.tracing.samplingRate` covers `telemetry.tracing.routes`. It has an effect only in the parameters of a GatewayClass. Default: none."
                 items:
                   maxLength: 64
                   pattern: ^[A-Za-z]+(\.[A-Za-z]+)*$
@@ -422,35 +377,33 @@ spec:
                 type: array
               patches:
                 description: >-
-                  Patches for the generated objects, for what no other field sets. Only the
-                  parameters of a GatewayClass may set them.
+                  Strategic merge patches for the generated objects, for settings that have no
+                  field here. They are applied after all other parameters. A patch that changes the
+                  pod template replaces the pods. Only the parameters of a GatewayClass may set them.
                 properties:
                   deployment:
-                    description: >-
-                      The patch for the Deployment, or for the DaemonSet that runs in its place. It
-                      cannot add containers or volumes, or change the image, the command, the
-                      ServiceAccount, names, selectors or owners.
+                    description: "The patch for the Deployment, or for the DaemonSet that replaces it. It cannot add containers or volumes, or change the image, the command, the ServiceAccount, the confinement of the pods, `replicas`, host ports, the admin port, names, selectors or owners. Default: none."
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   service:
-                    description: >-
-                      The patch for the Gateway's own Service. It cannot change the name, the type,
-                      the selector or the owner.
+                    description: "The patch for the Gateway's main Service. It cannot change the name, the type, the cluster IP, the external IPs, the selector or the owner. Default: none."
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
               pod:
-                description: The pods and their scheduling. A change replaces them one by one.
+                description: >-
+                  The labels, resources and scheduling of the pods. A change replaces the pods in
+                  a rollout.
                 properties:
                   affinity:
-                    description: "Scheduling by the labels of nodes and of other pods: the `affinity` of a pod."
+                    description: "Scheduling by the labels of nodes and of other pods, as in `affinity` of a pod. Default: none."
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   annotations:
                     additionalProperties:
                       maxLength: 4096
                       type: string
-                    description: Annotations of the pods. Those of the Gateway's `infrastructure` win.
+                    description: "Annotations of the pods. Annotations in the Gateway's `spec.infrastructure` take precedence. AppArmor annotations are rejected. Default: none."
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:
@@ -469,9 +422,7 @@ spec:
                       maxLength: 63
                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                       type: string
-                    description: >-
-                      Labels of the pods. Those of the Gateway's `infrastructure` win, and Postern's
-                      own win over all.
+                    description: "Labels of the pods. Labels in the Gateway's `spec.infrastructure` take precedence, and Postern's own labels take precedence over both. Default: none."
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:
@@ -486,7 +437,7 @@ spec:
                       maxLength: 63
                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                       type: string
-                    description: Labels that a node must have to run the pods.
+                    description: "Labels that a node must have to run the pods. Default: none."
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:
@@ -497,15 +448,13 @@ spec:
                         self.all(key,
                         key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
                   priorityClassName:
-                    description: The PriorityClass of the pods.
+                    description: "The PriorityClass of the pods. Default: none."
                     maxLength: 253
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     type: string
                   resources:
-                    description: >-
-                      CPU and memory of the data plane's container. By default it requests cpu 20m
-                      and memory 32Mi, without limits.
+                    description: "CPU and memory of the data plane's container. The CPU also decides the default of `dataPlane.workers`, also in `postern serve --all-parameters`. Default: requests of `20m` CPU and `32Mi` memory, and no limits."
                     properties:
                       limits:
                         additionalProperties:
@@ -515,9 +464,7 @@ spec:
                           minimum: 0
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
-                        description: >-
-                          What a pod may use. A pod that uses more memory is killed, with all of its
-                          connections.
+                        description: "The maximum resources that a pod may use. A pod that exceeds its memory limit is killed, and loses all of its connections. Default: none."
                         maxProperties: 8
                         type: object
                       requests:
@@ -528,42 +475,40 @@ spec:
                           minimum: 0
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
-                        description: >-
-                          What a node must have free for a pod. Resources with a limit but no request are
-                          requested up to the limit.
+                        description: "The resources that a node reserves for each pod. If a resource has a limit and no request, Kubernetes requests the limit. Default: none if `resources` is set."
                         maxProperties: 8
                         type: object
                     type: object
                   tolerations:
-                    description: Taints that the pods tolerate.
+                    description: "Taints that the pods tolerate, as in `tolerations` of a pod. Default: none."
                     items:
                       description: A taint that pods tolerate.
                       properties:
                         effect:
-                          description: The effect of the taint; all effects by default.
+                          description: "The effect of the taint. Default: all effects."
                           enum:
                           - NoSchedule
                           - PreferNoSchedule
                           - NoExecute
                           type: string
                         key:
-                          description: The key of the taint; all keys by default.
+                          description: "The key of the taint. Default: all keys."
                           maxLength: 317
                           minLength: 1
                           type: string
                         operator:
-                          description: "`Equal` (the default) compares the value, `Exists` only the key."
+                          description: "`Equal` compares the key and the value of the taint. `Exists` compares only the key. Default: `Equal`."
                           enum:
                           - Exists
                           - Equal
                           type: string
                         tolerationSeconds:
-                          description: How long a pod stays on a node that gets the taint; forever by default.
+                          description: "How long a pod stays on a node after the node gets a `NoExecute` taint, in seconds. Default: no limit."
                           format: int32
                           minimum: 0
                           type: integer
                         value:
-                          description: The value of the taint.
+                          description: "The value of the taint, for the operator `Equal`. Default: empty."
                           maxLength: 63
                           type: string
                       type: object
@@ -577,28 +522,24 @@ spec:
                     maxItems: 32
                     type: array
                   topologySpreadConstraints:
-                    description: >-
-                      How the pods of a Gateway are spread. By default they are spread over nodes as
-                      far as possible; an empty list leaves it to the scheduler.
+                    description: "Spreads the pods of a Gateway over nodes or zones. A constraint has no label selector: it counts the pods of its Gateway. An empty list leaves the placement to the scheduler. Default: the pods are spread over nodes where possible."
                     items:
                       description: A spread constraint for the pods of one Gateway, which needs no label selector.
                       properties:
                         maxSkew:
-                          description: By how many pods two domains may differ; 1 by default.
+                          description: "The maximum difference in the number of pods between two domains. Default: `1`."
                           format: int32
                           minimum: 1
                           type: integer
                         topologyKey:
                           description: >-
                             The node label whose values are the domains to spread over, such as
-                            topology.kubernetes.io/zone.
+                            `topology.kubernetes.io/zone`.
                           maxLength: 317
                           minLength: 1
                           type: string
                         whenUnsatisfiable:
-                          description: >-
-                            What happens to a pod that cannot satisfy the constraint; `ScheduleAnyway` by
-                            default.
+                          description: "What happens to a pod that cannot satisfy the constraint. With `DoNotSchedule` it stays pending, and with `ScheduleAnyway` it is placed as evenly as possible. Default: `ScheduleAnyway`."
                           enum:
                           - DoNotSchedule
                           - ScheduleAnyway
@@ -610,19 +551,19 @@ spec:
                     type: array
                 type: object
               replicas:
-                description: "The number of pods per Gateway. Leave it out if something else scales them: then a new Gateway starts with two, and the number is never written again."
+                description: "The number of pods per Gateway. Leave it out if you scale with `kubectl scale` or your own autoscaler. If you remove it, the running pods stay. It cannot be set together with `autoscaling`. Default: a new Gateway starts with `2` pods, and the operator never changes the number."
                 format: int32
                 maximum: 1000
                 minimum: 1
                 type: integer
               rollout:
-                description: How pods are replaced. A change restarts no pod.
+                description: The strategy and pace of rollouts. A change restarts no pod.
                 properties:
                   maxSurge:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: "How many additional pods may run during a RollingUpdate: a number, or a percentage that is rounded up; 25% by default."
+                    description: "How many additional pods may run during a rolling update: a number, or a percentage that is rounded up. Set it to 0 if the cluster has no room for another pod. Default: `25%`."
                     minimum: 0
                     pattern: ^(100|[1-9]?[0-9])%$
                     x-kubernetes-int-or-string: true
@@ -630,21 +571,18 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: "How many pods may be missing during a RollingUpdate: a number, or a percentage that is rounded down. The default is 0, and 1 if `maxSurge` is 0."
+                    description: "How many pods may be unavailable during a rolling update: a number, or a percentage that is rounded down. It cannot be 0 together with `maxSurge`. A DaemonSet replaces at least one pod at a time. Default: zero, or one if `maxSurge` is zero."
                     minimum: 0
                     pattern: ^(100|[1-9]?[0-9])%$
                     x-kubernetes-int-or-string: true
                   minReadySeconds:
-                    description: >-
-                      How long a new pod has to be ready before an old one is stopped, in seconds. It
-                      has to cover the time that the load balancer needs to add a pod. The default is
-                      40 for a Service of type LoadBalancer, and 0 for others.
+                    description: "How long a new pod must be ready before an old pod is stopped, in seconds. Set it above the time that your load balancer needs to add a pod. Default: `40` for a Service of type LoadBalancer, and zero for other types."
                     format: int32
                     maximum: 600
                     minimum: 0
                     type: integer
                   strategy:
-                    description: "`RollingUpdate`, the default, replaces a few pods at a time. `Recreate` stops all pods before it starts new ones, so the Gateway is down in between."
+                    description: "`RollingUpdate` replaces a few pods at a time. `Recreate` stops all pods before it starts new ones, so the Gateway is down in between. Default: `RollingUpdate`."
                     enum:
                     - RollingUpdate
                     - Recreate
@@ -652,21 +590,18 @@ spec:
                 type: object
               service:
                 description: >-
-                  The Service through which a Gateway is reached. A change restarts no pod,
-                  unless a new type changes the default of `dataPlane.shutdownDelaySeconds`.
+                  The Service through which clients reach a Gateway. A field that does not apply
+                  to the Service's type has no effect. A change restarts no pod, unless a new
+                  `type` changes the default of `dataPlane.shutdownDelaySeconds`.
                 properties:
                   allocateLoadBalancerNodePorts:
-                    description: >-
-                      Whether a Service of the type LoadBalancer gets ports of the nodes; true by
-                      default. Load balancers that send to pods do not need them.
+                    description: "Allocates node ports for a Service of type LoadBalancer. Load balancers that send traffic directly to pods do not need them. With `false`, existing ports keep their node ports. Default: `true`."
                     type: boolean
                   annotations:
                     additionalProperties:
                       maxLength: 4096
                       type: string
-                    description: >-
-                      Annotations of the Service, such as those that a load balancer reads. Those of
-                      the Gateway's `infrastructure` win.
+                    description: "Annotations of the Service, such as settings for a load balancer. Annotations in the Gateway's `spec.infrastructure` take precedence. Default: none."
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:
@@ -677,10 +612,7 @@ spec:
                         self.all(key,
                         key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
                   externalIPs:
-                    description: >-
-                      Addresses that the network routes to the nodes, at which the Gateway is
-                      reached. Since they can capture the traffic of others, only Gateways in the namespace of
-                      their GatewayClass's parameters get them.
+                    description: "Addresses that your network routes to the nodes, for all types except Headless. Unless the type is LoadBalancer, they replace the cluster IP in the Gateway's status. They can capture the traffic of other Services, so only Gateways in the namespace of their GatewayClass's parameters get them, and the chart's admission policy must list them. Default: none."
                     items:
                       maxLength: 45
                       pattern: ^[0-9A-Fa-f:.]+$
@@ -688,18 +620,13 @@ spec:
                     maxItems: 16
                     type: array
                   externalTrafficPolicy:
-                    description: >-
-                      Whether nodes forward connections to pods on other nodes (`Cluster`) or only to
-                      their own (`Local`), which preserves client IPs. For the types LoadBalancer and
-                      NodePort.
+                    description: "With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which preserves client addresses. It applies to the types LoadBalancer and NodePort. Default: `Cluster`."
                     enum:
                     - Cluster
                     - Local
                     type: string
                   ipFamilies:
-                    description: >-
-                      The IP families of the Service, in the order of preference; those of the
-                      cluster by default. The first one cannot be changed.
+                    description: "The IP families of the Service, in order of preference. To change the first family, delete the Service: it is recreated with new addresses. Default: chosen by the cluster."
                     items:
                       description: An IP family.
                       enum:
@@ -709,25 +636,21 @@ spec:
                     maxItems: 2
                     type: array
                   ipFamilyPolicy:
-                    description: "`PreferDualStack` has both IP families where the cluster has them, `RequireDualStack` fails where it does not."
+                    description: "`SingleStack` gives the Service an address of one IP family. `PreferDualStack` gives it both families if the cluster has both. `RequireDualStack` fails if the cluster does not. Default: `SingleStack`."
                     enum:
                     - SingleStack
                     - PreferDualStack
                     - RequireDualStack
                     type: string
                   loadBalancerClass:
-                    description: >-
-                      The load balancer implementation; the cluster's default one by default. It
-                      cannot be changed while the type is LoadBalancer.
+                    description: "The load balancer implementation, for the type LoadBalancer. Kubernetes does not allow a change while the Service has this type, so change `type` first. Default: the cluster's default implementation."
                     maxLength: 317
                     minLength: 1
                     pattern: >-
                       ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
                     type: string
                   loadBalancerSourceRanges:
-                    description: >-
-                      Client networks that the load balancer admits, such as 203.0.113.0/24; all by
-                      default.
+                    description: "The client networks that the load balancer admits, such as `203.0.113.0/24`, for the type LoadBalancer. Default: all."
                     items:
                       maxLength: 64
                       pattern: ^[0-9A-Fa-f:.]+/[0-9]{1,3}$
@@ -735,28 +658,26 @@ spec:
                     maxItems: 64
                     type: array
                   nodePorts:
-                    description: >-
-                      Fixed ports of the nodes for the ports of listeners. Kubernetes chooses those
-                      of all other ports. An entry for a port without a listener has no effect.
+                    description: "Fixed node ports for listener ports, for the types NodePort and LoadBalancer. Only one Service can have a node port, so set them for a single Gateway. The condition `Programmed` reports a port that is taken. An entry for a port without a listener has no effect. Default: Kubernetes chooses the node ports."
                     items:
                       description: The port of the nodes that leads to a port of listeners.
                       properties:
                         nodePort:
                           description: >-
-                            The port of the nodes. It has to be free, and in the cluster's range, which is
-                            30000 to 32767 by default.
+                            The node port. It must be free and within the cluster's range, which is usually
+                            30000 to 32767.
                           format: int32
                           maximum: 65535
                           minimum: 1
                           type: integer
                         port:
-                          description: The port of the listeners.
+                          description: The listener port.
                           format: int32
                           maximum: 65535
                           minimum: 1
                           type: integer
                         protocol:
-                          description: The transport protocol of a port; `TCP` by default.
+                          description: "The transport protocol of the listener port. Default: `TCP`."
                           enum:
                           - TCP
                           - UDP
@@ -768,13 +689,10 @@ spec:
                     maxItems: 256
                     type: array
                   omitLoadBalancerIP:
-                    description: >-
-                      Whether the address in `spec.addresses` of the Gateway is left out of
-                      `loadBalancerIP`; false by default. Set it for load balancers that are asked for addresses
-                      by annotations.
+                    description: "Does not copy the address from the Gateway's `spec.addresses` to `loadBalancerIP` of the Service. Set it if an annotation requests the address. The Gateway is still programmed only if it gets that address. Default: `false`."
                     type: boolean
                   type:
-                    description: "How the Gateway is reached: at addresses of a load balancer, at a cluster IP, at that and at ports of the nodes, or at the IPs of the pods. The default is set when the operator is installed: LoadBalancer unless changed."
+                    description: "The type of the Service. `Headless` is a Service without a cluster IP, so clients reach the pods directly. A change to or from `Headless` recreates the Service. A Gateway that requests only cluster-internal addresses always gets `ClusterIP`. Default: the chart value `dataPlane.serviceType`, which is `LoadBalancer` unless changed, or `ClusterIP` with `daemonSet`."
                     enum:
                     - LoadBalancer
                     - ClusterIP
@@ -796,13 +714,15 @@ spec:
                 - message: allocateLoadBalancerNodePorts needs the type LoadBalancer
                   rule: "!has(self.allocateLoadBalancerNodePorts) || !has(self.type) || self.type == 'LoadBalancer'"
               telemetry:
-                description: What data planes tell about requests and themselves. A change restarts no pod.
+                description: >-
+                  Logs, traces and metrics of the data planes. A change applies at once and
+                  restarts no pod.
                 properties:
                   accessLog:
-                    description: Which lines the access log has, and in what form.
+                    description: Selects the requests and fields in the access log, and its format.
                     properties:
                       fields:
-                        description: The keys of a line, in order; all by default.
+                        description: "The keys in each line, in this order. `http.request.header` stands for all `requestHeaders`. Default: all."
                         items:
                           enum:
                           - time
@@ -846,15 +766,15 @@ spec:
                         type: array
                         x-kubernetes-list-type: set
                       filter:
-                        description: What is logged at all.
+                        description: Logs only the requests that meet all of these conditions.
                         properties:
                           minMilliseconds:
-                            description: It has taken at least so many milliseconds.
+                            description: "Logs only requests that took at least this many milliseconds. Default: no minimum."
                             format: int32
                             minimum: 0
                             type: integer
                           routes:
-                            description: One of these routes has taken it, each as `KIND/NAMESPACE/NAME`.
+                            description: "Logs only requests that matched one of these routes, each written as `KIND/NAMESPACE/NAME`. Default: all."
                             items:
                               maxLength: 600
                               pattern: ^(GRPC|HTTP|TCP|TLS|UDP)Route/[-a-z0-9]+/[^/]+$
@@ -862,7 +782,7 @@ spec:
                             maxItems: 64
                             type: array
                           statuses:
-                            description: "The response has one of these statuses: `404`, `5xx`, or `0` for none."
+                            description: "Logs only responses with one of these statuses, such as `\"404\"` or `5xx`. `\"0\"` selects requests that got no response. Default: all."
                             items:
                               pattern: ^([1-5](xx|[0-9]{2})|0)$
                               type: string
@@ -870,38 +790,43 @@ spec:
                             type: array
                         type: object
                       format:
-                        description: "`JSON`, the default, or `Text` for `key=value` pairs."
+                        description: "The format of lines on standard output: `JSON`, or `Text` for `key=value` pairs. Default: `JSON`."
                         enum:
                         - JSON
                         - Text
                         type: string
                       provider:
-                        description: A collector that gets the lines, too.
+                        description: "An OTLP collector that also receives the lines, as OpenTelemetry log records. A Gateway that sets it inherits no part of the provider of its GatewayClass. Default: none."
                         properties:
                           backendRef:
-                            description: "The collector: a port of a Service, or an XBackend. As with routes, it is spoken to over TLS if a BackendTLSPolicy asks for it, and a Service in another namespace needs a ReferenceGrant there."
+                            description: "The collector: a port of a Service, or an XBackend. As for routes, a BackendTLSPolicy turns on TLS, and a Service in another namespace needs a ReferenceGrant."
                             properties:
                               group:
                                 default: ""
+                                description: "The API group: empty for a Service, and `gateway.networking.x-k8s.io` for an XBackend."
                                 maxLength: 253
                                 pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                 type: string
                               kind:
                                 default: Service
+                                description: The kind of the backend, such as `Service` or `XBackend`.
                                 maxLength: 63
                                 minLength: 1
                                 pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
                                 type: string
                               name:
+                                description: The name of the backend.
                                 maxLength: 253
                                 minLength: 1
                                 type: string
                               namespace:
+                                description: "The namespace of the backend. Default: the namespace of these parameters."
                                 maxLength: 63
                                 minLength: 1
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 type: string
                               port:
+                                description: "The port of the backend. It is required for a Service. Default: the port of the XBackend."
                                 format: int32
                                 maximum: 65535
                                 minimum: 1
@@ -914,12 +839,12 @@ spec:
                             - message: Must have port for Service reference
                               rule: "(size(self.group) == 0 && self.kind == 'Service') ? has(self.port) : true"
                           headersSecretName:
-                            description: "A Secret in the namespace of these parameters, whose entry `otlp-headers` has a line `NAME: VALUE` for each header that the collector gets. Gateways of other namespaces need a ReferenceGrant for it, since their data planes get the headers."
+                            description: "A Secret in the namespace of these parameters, with headers to send to the collector. Its entry `otlp-headers` has one line `NAME: VALUE` for each header. Gateways in other namespaces need a ReferenceGrant for it, because their data planes receive the headers. Default: none."
                             maxLength: 253
                             minLength: 1
                             type: string
                           protocol:
-                            description: "`GRPC`, the default, or `HTTP` for Protobuf at `/v1/traces` and `/v1/logs`."
+                            description: "`GRPC` is OTLP over gRPC. `HTTP` is OTLP over HTTP, with Protobuf at `/v1/traces` and `/v1/logs`. Default: `GRPC`."
                             enum:
                             - GRPC
                             - HTTP
@@ -928,9 +853,7 @@ spec:
                         - backendRef
                         type: object
                       requestHeaders:
-                        description: >-
-                          Headers of requests that are logged, in lower case; none by default. Cookies
-                          and authorization never are.
+                        description: "Request headers to log as `http.request.header.NAME`, named in lower case. The log has their values after filters have run. `Cookie`, `Authorization` and `Proxy-Authorization` are never logged. Default: none."
                         items:
                           maxLength: 256
                           pattern: ^[-_.a-z0-9]+$
@@ -938,16 +861,16 @@ spec:
                         maxItems: 16
                         type: array
                       samplingRate:
-                        description: >-
-                          The share of successes that is logged; all by default. It never leaves out a
-                          failure.
+                        description: "The fraction of successful requests that are logged. Sampling never omits a failed request. Default: all."
                         properties:
                           denominator:
                             default: 100
+                            description: The denominator of the fraction.
                             format: int32
                             minimum: 1
                             type: integer
                           numerator:
+                            description: The numerator of the fraction. It cannot be greater than the denominator.
                             format: int32
                             minimum: 0
                             type: integer
@@ -960,7 +883,7 @@ spec:
                           rule: self.numerator <= self.denominator
                     type: object
                   logLevel:
-                    description: The most detailed messages to log on standard error; `Info` by default.
+                    description: "The most detailed level that data planes log to standard error. `postern serve` ignores it, and takes the level from the environment variable `POSTERN_LOG`. Default: `Info`."
                     enum:
                     - Error
                     - Warn
@@ -968,50 +891,48 @@ spec:
                     - Debug
                     type: string
                   metrics:
-                    description: What metrics have beyond the default.
+                    description: >-
+                      Optional features of the metrics. A change resets the series of requests and
+                      backends to zero.
                     properties:
                       exemplars:
-                        description: Whether buckets name a sampled trace that fell into them; false by default.
+                        description: "Adds the ID of a sampled trace to the histogram bucket in which its request was counted. Default: `false`."
                         type: boolean
                       maxSeries:
-                        description: >-
-                          The most combinations of labels that a metric has before new ones count as
-                          `overflow`; 10,000 by default.
+                        description: "The maximum number of series per metric. Further series get the value `overflow` in the label `route` or `backend`. Default: `10000`."
                         format: int32
                         maximum: 100000
                         minimum: 1
                         type: integer
                       nativeHistograms:
-                        description: >-
-                          Whether histograms have exponential buckets, too, for scrapers that take
-                          Protobuf; false by default.
+                        description: "Adds exponential buckets to histograms, for scrapers that request the Protobuf format. Default: `false`."
                         type: boolean
                     type: object
                   tracing:
-                    description: Traces of requests, in the form of OpenTelemetry.
+                    description: >-
+                      Exports OpenTelemetry traces of requests. Tracing is off without a `provider`.
+                      The settings of an XTelemetryPolicy take precedence.
                     properties:
                       mode:
-                        description: "`Disabled` turns off what the parameters of the GatewayClass ask for; `Enabled` by default."
+                        description: "`Disabled` turns tracing off for a Gateway whose GatewayClass has a `provider`. Trace headers are then forwarded unchanged. Default: `Enabled`."
                         enum:
                         - Enabled
                         - Disabled
                         type: string
                       parentBasedSampling:
-                        description: What holds for requests that belong to a trace already.
+                        description: Sampling of requests that already belong to a trace.
                         properties:
                           mode:
-                            description: "`Enabled`, the default, samples a request if the trace is sampled that it belongs to, so that clients decide. `Disabled` samples it by the `samplingRate`."
+                            description: "With `Enabled`, a request is sampled if its trace is sampled, so clients can request sampling. With `Disabled`, `samplingRate` decides for every request. Default: `Enabled`."
                             enum:
                             - Enabled
                             - Disabled
                             type: string
                         type: object
                       propagation:
-                        description: >-
-                          The headers that tell which trace a request belongs to; `W3C` by default. They
-                          are read from the first format that a request has, and backends get all of them.
+                        description: "The formats of trace headers: `W3C` (`traceparent` and `tracestate`), `B3` (`b3`), `B3Multi` (`x-b3-traceid` and others) and `Jaeger` (`uber-trace-id`). The data plane reads the first listed format that a request has, and sends all listed formats to backends. Default: `W3C`."
                         items:
-                          description: "Headers that tell which trace a request belongs to: `W3C` (`traceparent` and `tracestate`), `B3` (`b3`), `B3Multi` (`x-b3-traceid` and others) or `Jaeger` (`uber-trace-id`)."
+                          description: A format of trace headers.
                           enum:
                           - W3C
                           - B3
@@ -1022,32 +943,37 @@ spec:
                         minItems: 1
                         type: array
                       provider:
-                        description: Who gets the spans.
+                        description: "The OTLP collector that receives the spans. A Gateway that sets it inherits no part of the provider of its GatewayClass. Default: none."
                         properties:
                           backendRef:
-                            description: "The collector: a port of a Service, or an XBackend. As with routes, it is spoken to over TLS if a BackendTLSPolicy asks for it, and a Service in another namespace needs a ReferenceGrant there."
+                            description: "The collector: a port of a Service, or an XBackend. As for routes, a BackendTLSPolicy turns on TLS, and a Service in another namespace needs a ReferenceGrant."
                             properties:
                               group:
                                 default: ""
+                                description: "The API group: empty for a Service, and `gateway.networking.x-k8s.io` for an XBackend."
                                 maxLength: 253
                                 pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                 type: string
                               kind:
                                 default: Service
+                                description: The kind of the backend, such as `Service` or `XBackend`.
                                 maxLength: 63
                                 minLength: 1
                                 pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
                                 type: string
                               name:
+                                description: The name of the backend.
                                 maxLength: 253
                                 minLength: 1
                                 type: string
                               namespace:
+                                description: "The namespace of the backend. Default: the namespace of these parameters."
                                 maxLength: 63
                                 minLength: 1
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 type: string
                               port:
+                                description: "The port of the backend. It is required for a Service. Default: the port of the XBackend."
                                 format: int32
                                 maximum: 65535
                                 minimum: 1
@@ -1060,12 +986,12 @@ spec:
                             - message: Must have port for Service reference
                               rule: "(size(self.group) == 0 && self.kind == 'Service') ? has(self.port) : true"
                           headersSecretName:
-                            description: "A Secret in the namespace of these parameters, whose entry `otlp-headers` has a line `NAME: VALUE` for each header that the collector gets. Gateways of other namespaces need a ReferenceGrant for it, since their data planes get the headers."
+                            description: "A Secret in the namespace of these parameters, with headers to send to the collector. Its entry `otlp-headers` has one line `NAME: VALUE` for each header. Gateways in other namespaces need a ReferenceGrant for it, because their data planes receive the headers. Default: none."
                             maxLength: 253
                             minLength: 1
                             type: string
                           protocol:
-                            description: "`GRPC`, the default, or `HTTP` for Protobuf at `/v1/traces` and `/v1/logs`."
+                            description: "`GRPC` is OTLP over gRPC. `HTTP` is OTLP over HTTP, with Protobuf at `/v1/traces` and `/v1/logs`. Default: `GRPC`."
                             enum:
                             - GRPC
                             - HTTP
@@ -1074,7 +1000,7 @@ spec:
                         - backendRef
                         type: object
                       routes:
-                        description: Routes that have another `samplingRate`.
+                        description: "Sampling rates for single routes. They do not apply on a listener with filters, where a span begins before a route is selected. Default: none."
                         items:
                           description: The sampling rate of one route.
                           properties:
@@ -1084,14 +1010,16 @@ spec:
                               pattern: ^(GRPC|HTTP|TCP|TLS|UDP)Route/[-a-z0-9]+/[^/]+$
                               type: string
                             samplingRate:
-                              description: The share of its new traces that are sampled.
+                              description: The fraction of this route's new traces that are sampled.
                               properties:
                                 denominator:
                                   default: 100
+                                  description: The denominator of the fraction.
                                   format: int32
                                   minimum: 1
                                   type: integer
                                 numerator:
+                                  description: The numerator of the fraction. It cannot be greater than the denominator.
                                   format: int32
                                   minimum: 0
                                   type: integer
@@ -1109,14 +1037,16 @@ spec:
                         maxItems: 64
                         type: array
                       samplingRate:
-                        description: The share of new traces that are sampled; all by default.
+                        description: "The fraction of new traces that are sampled. Default: all."
                         properties:
                           denominator:
                             default: 100
+                            description: The denominator of the fraction.
                             format: int32
                             minimum: 1
                             type: integer
                           numerator:
+                            description: The numerator of the fraction. It cannot be greater than the denominator.
                             format: int32
                             minimum: 0
                             type: integer

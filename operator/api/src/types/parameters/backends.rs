@@ -15,8 +15,10 @@ pub struct BackendParameters {
     pub zones: Option<ZoneBalancing>,
 }
 
-/// `Endpoints` (the default) balances over the pods of a Service. `ClusterIP` sends to its cluster IP and leaves the
-/// balancing to the cluster, which service meshes need. Headless Services are always reached at their endpoints.
+/// `Endpoints` balances requests over the pods of a Service. `ClusterIP` sends them to the Service's cluster IP, so that
+/// kube-proxy or a service mesh chooses the pod. Session persistence, ejection of failing endpoints and `zones` then have no
+/// effect. Headless Services are always reached at their endpoints. In `postern serve`, the Service needs a `clusterIP` in its
+/// file. Default: `Endpoints`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum SendTo {
     /// To the addresses in EndpointSlices
@@ -26,8 +28,9 @@ pub enum SendTo {
     ClusterIp,
 }
 
-/// `Ignore` (the default) balances over all endpoints. `FollowHints` prefers those that EndpointSlices hint for the
-/// zone of the data plane, and uses all where there are no such hints or those endpoints fail.
+/// `Ignore` balances over the endpoints of all zones. `FollowHints` prefers the endpoints that EndpointSlices hint for the data
+/// plane's zone, and uses all endpoints if there are no such hints or the preferred endpoints fail. `postern serve` needs
+/// `--zone` for it. Default: `Ignore`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ZoneBalancing {
     /// All endpoints are equal

@@ -9,78 +9,90 @@ use super::{LogLevel, Quantity, schema};
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DataPlaneParameters {
-    /// The number of worker threads. By default it is the CPU request of `pod.resources` rounded up and at least 2, or else
-    /// the CPU limit rounded up, or else 8; and never more than the cores of the node or the limit allow.
+    /// The number of worker threads. Unless you set it, there are never more workers than the node has cores, or than the CPU
+    /// limit rounded up. Default: the CPU request in `pod.resources` rounded up and at least `2`, or else the CPU limit rounded
+    /// up, or else `8`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 256))]
     pub workers: Option<i32>,
-    /// The port for probes and metrics, which no listener can have; 15021 by default. Istio's sidecar needs the ports from 15000
-    /// to 15090 for itself.
+    /// The port for health probes and metrics. A listener on this port is not accepted. To run with Istio's sidecar, choose a
+    /// port outside of the range from 15000 to 15090. Default: `15021`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 65535))]
     pub admin_port: Option<i32>,
     /// The access log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_log: Option<AccessLog>,
-    /// Deprecated: use `telemetry.logLevel`, which wins if one object sets both.
+    /// Deprecated: use `telemetry.logLevel`, which takes precedence if one object sets both. A lock on either field covers both.
+    /// Default: `Info`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::log_level")]
     pub log_level: Option<LogLevel>,
-    /// How long a pod keeps accepting connections after it is told to stop, in seconds. It has to cover the time that the load
-    /// balancer needs to drop a pod. The default is 45 for a Service of type LoadBalancer, and 3 for others.
+    /// How long a pod keeps accepting connections after SIGTERM, in seconds. Set it above the time that your load balancer needs
+    /// to remove a pod. Default: `45` for a Service of type LoadBalancer, and `3` for other types.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 600))]
     pub shutdown_delay_seconds: Option<i32>,
-    /// How long open requests may take when a pod stops or a listener's port is removed, in seconds; 10 by
-    /// default. For a pod, this time begins after `shutdownDelaySeconds`.
+    /// How long open requests may take to finish when a pod stops or a listener's port is removed, in seconds. After that they
+    /// are aborted, whatever their timeouts are. For a stopping pod, this time begins after `shutdownDelaySeconds`. Default:
+    /// `10`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 3600))]
     pub drain_seconds: Option<i32>,
-    /// The maximum number of client connections per pod; as many as its file descriptors allow by default.
+    /// The maximum number of client connections per pod. Further connections are closed at once. Default: about half of the pod's
+    /// limit on open files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub connections: Option<i32>,
-    /// The maximum number of connections per client and pod; unlimited by default.
+    /// The maximum number of connections per pod from one client address, or from one /64 network for IPv6. Further connections
+    /// are closed at once. Default: no separate limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub connections_per_client: Option<i32>,
-    /// Networks of trusted proxies in front of the Gateway, such as 10.0.0.0/8. Their `X-Forwarded-*` and
-    /// `Forwarded` headers are kept; those of other clients are replaced. They alone may use the PROXY protocol.
+    /// The networks of trusted proxies in front of the Gateway, such as `10.0.0.0/8`. Forwarding headers such as
+    /// `X-Forwarded-For` are kept only if these proxies send them, and are removed or replaced otherwise. Only these proxies may
+    /// use the PROXY protocol. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(length(max = 64), regex(pattern = r"^[0-9A-Fa-f:.]+/[0-9]{1,3}$")))]
     pub trusted_proxies: Option<Vec<String>>,
-    /// Requires the PROXY protocol (version 1 or 2), by which load balancers tell the address of the client.
-    /// Connections from others than `trustedProxies`, and those without a valid header, are refused.
+    /// Requires a PROXY protocol header (version 1 or 2), in which a load balancer sends the client's address. `{}` turns it on
+    /// for all ports. It needs `trustedProxies`. Connections from other peers, and connections without a valid header, are
+    /// closed. Default: off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy_protocol: Option<ProxyProtocolParameters>,
-    /// Where the client's address in logs, traces and authorization requests comes from; the connection by default. It is
-    /// replaced as a whole.
+    /// Selects the source of the client address in logs, traces and authorization requests. A Gateway's value replaces that of
+    /// the GatewayClass as a whole. Default: the address of the connection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_address: Option<ClientAddressParameters>,
-    /// Gives each request an ID, which backends, clients and the access log get. Requests have none by default.
+    /// Gives each request an ID, which is sent to the backend and to the client, and written to the access log. `{}` turns it on.
+    /// Default: off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_id: Option<RequestIdParameters>,
     /// What backends get of a verified client certificate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forward_client_certificate: Option<ForwardClientCertificate>,
-    /// Whether header names keep their case between HTTP/1 clients and HTTP/1 backends; false by default.
+    /// Keeps the case of header names between HTTP/1 clients and HTTP/1 backends. Otherwise, names are sent in lower case.
+    /// Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preserve_header_case: Option<bool>,
-    /// Whether gRPC-Web calls on GRPCRoutes are translated to gRPC; false by default.
+    /// Translates gRPC-Web calls on GRPCRoutes to gRPC. Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub grpc_web: Option<bool>,
-    /// Time limits for clients, backends and other services.
+    /// Timeouts for clients, backends and authorization services. Each is a duration such as `500ms`, `30s` or `1h30m`. Only
+    /// `backendIdle` and `tunnelIdle` accept `0s`, which means no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeouts: Option<TimeoutParameters>,
-    /// The maximum number of concurrent streams of an HTTP/2 client connection; 100 by default.
+    /// The maximum number of concurrent streams on an HTTP/2 client connection. Each stream can hold one flow-control window of
+    /// an upload in memory. Default: `100`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 10_000))]
     pub streams_per_connection: Option<i32>,
-    /// The maximum size of a request head in bytes, with its URL and all headers; 65536 by default. Larger requests get 431.
+    /// The maximum size of a request's URL and headers together, in bytes. Larger requests get 431. Default: `65536`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1024, max = 1_048_576))]
     pub max_head_bytes: Option<i32>,
-    /// How much memory request bodies may take that are kept for authorization, retries and mirrors.
+    /// Limits the memory for request bodies that are buffered. Half of each amount is for authorization filters, a quarter for
+    /// retries, and a quarter for mirrors. Each amount is from `1Ki` to `1Ti`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub buffered_bodies: Option<BufferedBodiesParameters>,
 }
@@ -89,17 +101,18 @@ pub struct DataPlaneParameters {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ProxyProtocolParameters {
-    /// The listener ports that require it; all by default, and none if the list is empty.
+    /// The listener ports that require the header. An empty list turns the PROXY protocol off. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(range(min = 1, max = 65535)))]
     pub ports: Option<Vec<i32>>,
-    /// Whether those ports also accept connections without a header, from anybody; false by default. Only `trustedProxies`
-    /// may send one.
+    /// Also accepts connections without a header on these ports, from any peer. Only `trustedProxies` may send a header. Default:
+    /// `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub optional: Option<bool>,
 }
 
-/// The access log on standard output; `JSON` by default.
+/// `JSON` writes the access log to standard output, in the format that `telemetry.accessLog` sets. `None` turns this output off.
+/// `postern serve` also needs `--access-log` to write it. Default: `JSON`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum AccessLog {
     /// One JSON object per request
@@ -113,34 +126,37 @@ pub enum AccessLog {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct TimeoutParameters {
-    /// How long a client connection may stay without a request; 60s by default. For connections of `trustedProxies` the
-    /// default is 620s, unless `connections` or `connectionsPerClient` is set.
+    /// How long a client connection may stay open without a request. Set it above the idle timeout of a load balancer in front of
+    /// the Gateway. With `1ms`, each connection is closed after its responses: a new connection always gets time for its first
+    /// request. Default: `60s`, and `620s` for `trustedProxies` unless `connections` or `connectionsPerClient` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::timeout")]
     pub keep_alive: Option<String>,
-    /// How long a client may take to send more of a request body, or to take more of a response; 60s by default.
+    /// How long a client may pause while it sends a request body or reads a response. After that, it gets 408 or the response is
+    /// aborted. Default: `60s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::timeout")]
     pub client_idle: Option<String>,
-    /// How long a backend may take to read more of a request, or to send more of a response; 60s by default, and 0s for no
-    /// limit. The `timeouts` of a rule replace it.
+    /// How long a backend may pause while it reads a request or sends a response. After that, the client gets 504 or the response
+    /// is aborted. If a rule has `timeouts`, they apply instead. `0s` means no limit. Default: `60s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::duration")]
     pub backend_idle: Option<String>,
-    /// How long WebSockets, other upgraded connections, gRPC calls and connections of TCPRoutes and TLSRoutes may be silent;
-    /// 1h by default, and 0s for no limit. The `timeouts` of a rule can extend it.
+    /// How long WebSockets, other upgraded connections, gRPC calls, and connections of TCPRoutes and TLSRoutes may stay idle
+    /// before they are closed. The `timeouts` of a rule can extend it. `0s` means no limit. Default: `1h`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::duration")]
     pub tunnel_idle: Option<String>,
-    /// How long connecting to an endpoint may take, and then the TLS handshake; 5s by default.
+    /// How long connecting to an endpoint may take. The TLS handshake then gets the same time again. Linux itself gives up after
+    /// about two minutes. Default: `5s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::timeout")]
     pub connect: Option<String>,
-    /// How long an authorization service may take to decide on a request; 10s by default.
+    /// How long an authorization service may take to decide on a request. After that, the client gets 503. Default: `10s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::timeout")]
     pub callout: Option<String>,
-    /// How long a UDP session may stay without a datagram; 60s by default.
+    /// How long a UDP session may stay without a datagram before it ends. Default: `60s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::timeout")]
     pub udp_session: Option<String>,
@@ -153,9 +169,12 @@ pub struct TimeoutParameters {
     { "rule": "has(self.hops) == (has(self.from) && self.from == 'Hops')", "message": "hops must be set if from is Hops, and only then" },
 ]))]
 pub struct ClientAddressParameters {
-    /// The source of the address.
+    /// `Connection` uses the peer's address, or the address in its PROXY protocol header. `TrustedProxies` uses the last address
+    /// in `X-Forwarded-For` that is not in `trustedProxies`, and needs that field. `Hops` uses the address at position `hops`
+    /// from the right of that header. Without `trustedProxies`, `Hops` trusts the header of every peer.
     pub from: ClientAddressSource,
-    /// With `from: Hops`, the number of proxies in front of the Gateway that add to `X-Forwarded-For`.
+    /// The number of proxies in front of the Gateway that append to `X-Forwarded-For`. It is required with `from: Hops`, and not
+    /// allowed otherwise. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 255))]
     pub hops: Option<i32>,
@@ -177,14 +196,14 @@ pub enum ClientAddressSource {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RequestIdParameters {
-    /// The header that carries it; x-request-id by default.
+    /// The header that carries the ID. A header with another meaning, such as `Host`, is rejected. Default: `x-request-id`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 256), regex(pattern = r"^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$"))]
     pub header: Option<String>,
 }
 
-/// What backends get of a verified client certificate, in the headers of RFC 9440: nothing (`None`, the default), `Client-Cert`
-/// (`Leaf`), or also `Client-Cert-Chain` (`Chain`).
+/// Sends a verified client certificate to backends, in the headers of RFC 9440. `Leaf` sets `Client-Cert`, `Chain` also sets
+/// `Client-Cert-Chain`, and `None` sets neither. Default: `None`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ForwardClientCertificate {
     /// No header
@@ -199,11 +218,12 @@ pub enum ForwardClientCertificate {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct BufferedBodiesParameters {
-    /// For one client connection; 32Mi by default.
+    /// The memory for the bodies of one client connection. Default: `32Mi`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::quantity")]
     pub per_connection: Option<Quantity>,
-    /// For all connections of a pod; by default 256Mi, or a quarter of its memory limit if that is less.
+    /// The memory for the bodies of all connections of a pod. Default: `256Mi`, or a quarter of the pod's memory limit if that is
+    /// less.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::quantity")]
     pub total: Option<Quantity>,

@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ListenerSetParameters {
-    /// The protocols that listeners of ListenerSets may have; all by default.
+    /// The protocols that listeners of ListenerSets may use. An empty list allows none. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 5))]
     pub protocols: Option<Vec<ListenerProtocol>>,
-    /// The ports that listeners of ListenerSets may have; all by default.
+    /// The ports that listeners of ListenerSets may use. An empty list allows none. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256), inner(range(min = 1, max = 65_535)))]
     pub ports: Option<Vec<i32>>,

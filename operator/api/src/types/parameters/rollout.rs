@@ -11,24 +11,25 @@ pub struct RolloutParameters {
     /// The strategy of the Deployment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub strategy: Option<RolloutStrategy>,
-    /// How many additional pods may run during a RollingUpdate: a number, or a percentage that is rounded up; 25% by default.
+    /// How many additional pods may run during a rolling update: a number, or a percentage that is rounded up. Set it to 0 if the
+    /// cluster has no room for another pod. Default: `25%`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "pods")]
     pub max_surge: Option<IntOrString>,
-    /// How many pods may be missing during a RollingUpdate: a number, or a percentage that is rounded down. The default is 0,
-    /// and 1 if `maxSurge` is 0.
+    /// How many pods may be unavailable during a rolling update: a number, or a percentage that is rounded down. It cannot be 0
+    /// together with `maxSurge`. A DaemonSet replaces at least one pod at a time. Default: zero, or one if `maxSurge` is zero.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "pods")]
     pub max_unavailable: Option<IntOrString>,
-    /// How long a new pod has to be ready before an old one is stopped, in seconds. It has to cover the time that the load
-    /// balancer needs to add a pod. The default is 40 for a Service of type LoadBalancer, and 0 for others.
+    /// How long a new pod must be ready before an old pod is stopped, in seconds. Set it above the time that your load balancer
+    /// needs to add a pod. Default: `40` for a Service of type LoadBalancer, and zero for other types.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 600))]
     pub min_ready_seconds: Option<i32>,
 }
 
-/// `RollingUpdate`, the default, replaces a few pods at a time. `Recreate` stops all pods before it starts new ones, so the
-/// Gateway is down in between.
+/// `RollingUpdate` replaces a few pods at a time. `Recreate` stops all pods before it starts new ones, so the Gateway is down in
+/// between. Default: `RollingUpdate`.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum RolloutStrategy {
     /// A few pods at a time

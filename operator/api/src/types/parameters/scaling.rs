@@ -12,16 +12,15 @@ use super::{Quantity, schema};
     { "rule": "!has(self.minReplicas) || !has(self.maxReplicas) || self.minReplicas <= self.maxReplicas", "message": "minReplicas cannot be greater than maxReplicas" },
 ]))]
 pub struct AutoscalingParameters {
-    /// The smallest number of pods; 1 by default.
+    /// The minimum number of pods. Default: `1`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000))]
     pub min_replicas: Option<i32>,
-    /// The greatest number of pods; 10 by default.
+    /// The maximum number of pods. Default: `10`, or `minReplicas` if that is more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000))]
     pub max_replicas: Option<i32>,
-    /// The CPU that a pod uses on average when their number is right; 500m by default. There are more pods when
-    /// they use more.
+    /// The target for the average CPU usage of a pod. The autoscaler adds pods when the usage is higher. Default: `500m`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::quantity")]
     pub cpu: Option<Quantity>,
@@ -32,7 +31,8 @@ pub struct AutoscalingParameters {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DisruptionParameters {
-    /// How many pods may be missing meanwhile; 1 by default.
+    /// How many pods may be unavailable because of evictions, such as during a node drain. A Gateway's only pod can always be
+    /// evicted. Default: `1`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000))]
     pub max_unavailable: Option<i32>,

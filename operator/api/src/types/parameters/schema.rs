@@ -134,18 +134,24 @@ pub(super) fn backend(_: &mut SchemaGenerator) -> Schema {
         "type": "object",
         "properties": {
             "group": {
+                "description": "The API group: empty for a Service, and `gateway.networking.x-k8s.io` for an XBackend.",
                 "type": "string", "default": "", "maxLength": 253,
                 "pattern": r"^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$",
             },
             "kind": {
+                "description": "The kind of the backend, such as `Service` or `XBackend`.",
                 "type": "string", "default": "Service", "minLength": 1, "maxLength": 63,
                 "pattern": r"^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$",
             },
-            "name": { "type": "string", "minLength": 1, "maxLength": 253 },
+            "name": { "description": "The name of the backend.", "type": "string", "minLength": 1, "maxLength": 253 },
             "namespace": {
+                "description": "The namespace of the backend. Default: the namespace of these parameters.",
                 "type": "string", "minLength": 1, "maxLength": 63, "pattern": r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?$",
             },
-            "port": { "type": "integer", "format": "int32", "minimum": 1, "maximum": 65535 },
+            "port": {
+                "description": "The port of the backend. It is required for a Service. Default: the port of the XBackend.",
+                "type": "integer", "format": "int32", "minimum": 1, "maximum": 65535,
+            },
         },
         "required": ["name"],
         "x-kubernetes-map-type": "atomic",
@@ -161,8 +167,14 @@ pub(super) fn fraction(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "type": "object",
         "properties": {
-            "numerator": { "type": "integer", "format": "int32", "minimum": 0 },
-            "denominator": { "type": "integer", "format": "int32", "minimum": 1, "default": 100 },
+            "numerator": {
+                "description": "The numerator of the fraction. It cannot be greater than the denominator.",
+                "type": "integer", "format": "int32", "minimum": 0,
+            },
+            "denominator": {
+                "description": "The denominator of the fraction.",
+                "type": "integer", "format": "int32", "minimum": 1, "default": 100,
+            },
         },
         "required": ["numerator"],
         "x-kubernetes-map-type": "atomic",

@@ -22,16 +22,16 @@ pub struct ServiceParameters {
     /// The type of the Service.
     #[serde(default, rename = "type", skip_serializing_if = "Option::is_none")]
     pub kind: Option<ServiceKind>,
-    /// Annotations of the Service, such as those that a load balancer reads. Those of the Gateway's
-    /// `infrastructure` win.
+    /// Annotations of the Service, such as settings for a load balancer. Annotations in the Gateway's `spec.infrastructure` take
+    /// precedence. Default: none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(schema_with = "schema::annotations")]
     pub annotations: BTreeMap<String, String>,
     /// How nodes forward connections.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external_traffic_policy: Option<ExternalTrafficPolicy>,
-    /// The load balancer implementation; the cluster's default one by default. It cannot be changed while the
-    /// type is LoadBalancer.
+    /// The load balancer implementation, for the type LoadBalancer. Kubernetes does not allow a change while the Service has this
+    /// type, so change `type` first. Default: the cluster's default implementation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(
         length(min = 1, max = 317),
@@ -40,34 +40,36 @@ pub struct ServiceParameters {
         )
     )]
     pub load_balancer_class: Option<String>,
-    /// Client networks that the load balancer admits, such as 203.0.113.0/24; all by default.
+    /// The client networks that the load balancer admits, such as `203.0.113.0/24`, for the type LoadBalancer. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(length(max = 64), regex(pattern = r"^[0-9A-Fa-f:.]+/[0-9]{1,3}$")))]
     pub load_balancer_source_ranges: Option<Vec<String>>,
     /// Whether the Service has an address of one IP family or of both; SingleStack by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ip_family_policy: Option<IpFamilyPolicy>,
-    /// The IP families of the Service, in the order of preference; those of the cluster by default. The first one
-    /// cannot be changed.
+    /// The IP families of the Service, in order of preference. To change the first family, delete the Service: it is recreated
+    /// with new addresses. Default: chosen by the cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 2))]
     pub ip_families: Option<Vec<IpFamily>>,
-    /// Fixed ports of the nodes for the ports of listeners. Kubernetes chooses those of all other ports. An entry
-    /// for a port without a listener has no effect.
+    /// Fixed node ports for listener ports, for the types NodePort and LoadBalancer. Only one Service can have a node port, so
+    /// set them for a single Gateway. The condition `Programmed` reports a port that is taken. An entry for a port without a
+    /// listener has no effect. Default: Kubernetes chooses the node ports.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub node_ports: Option<Vec<NodePort>>,
-    /// Addresses that the network routes to the nodes, at which the Gateway is reached. Since they can capture the
-    /// traffic of others, only Gateways in the namespace of their GatewayClass's parameters get them.
+    /// Addresses that your network routes to the nodes, for all types except Headless. Unless the type is LoadBalancer, they
+    /// replace the cluster IP in the Gateway's status. They can capture the traffic of other Services, so only Gateways in the
+    /// namespace of their GatewayClass's parameters get them, and the chart's admission policy must list them. Default: none.
     #[serde(default, rename = "externalIPs", skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 16), inner(length(max = 45), regex(pattern = r"^[0-9A-Fa-f:.]+$")))]
     pub external_ips: Option<Vec<String>>,
-    /// Whether a Service of the type LoadBalancer gets ports of the nodes; true by default. Load balancers that
-    /// send to pods do not need them.
+    /// Allocates node ports for a Service of type LoadBalancer. Load balancers that send traffic directly to pods do not need
+    /// them. With `false`, existing ports keep their node ports. Default: `true`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allocate_load_balancer_node_ports: Option<bool>,
-    /// Whether the address in `spec.addresses` of the Gateway is left out of `loadBalancerIP`; false by default.
-    /// Set it for load balancers that are asked for addresses by annotations.
+    /// Does not copy the address from the Gateway's `spec.addresses` to `loadBalancerIP` of the Service. Set it if an annotation
+    /// requests the address. The Gateway is still programmed only if it gets that address. Default: `false`.
     #[serde(default, rename = "omitLoadBalancerIP", skip_serializing_if = "Option::is_none")]
     pub omit_load_balancer_ip: Option<bool>,
 }
@@ -76,18 +78,18 @@ pub struct ServiceParameters {
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NodePort {
-    /// The port of the listeners.
+    /// The listener port.
     #[schemars(range(min = 1, max = 65_535))]
     pub port: i32,
     /// The transport protocol of that port.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub protocol: Option<PortProtocol>,
-    /// The port of the nodes. It has to be free, and in the cluster's range, which is 30000 to 32767 by default.
+    /// The node port. It must be free and within the cluster's range, which is usually 30000 to 32767.
     #[schemars(range(min = 1, max = 65_535))]
     pub node_port: i32,
 }
 
-/// The transport protocol of a port; `TCP` by default.
+/// The transport protocol of the listener port. Default: `TCP`.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, JsonSchema, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum PortProtocol {
@@ -98,7 +100,8 @@ pub enum PortProtocol {
     Udp,
 }
 
-/// `PreferDualStack` has both IP families where the cluster has them, `RequireDualStack` fails where it does not.
+/// `SingleStack` gives the Service an address of one IP family. `PreferDualStack` gives it both families if the cluster has both.
+/// `RequireDualStack` fails if the cluster does not. Default: `SingleStack`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum IpFamilyPolicy {
     /// One IP family
@@ -120,9 +123,9 @@ pub enum IpFamily {
     V6,
 }
 
-/// How the Gateway is reached: at addresses of a load balancer, at a cluster IP, at that and at ports of the
-/// nodes, or at the IPs of the pods. The default is set when the operator is installed: LoadBalancer unless
-/// changed.
+/// The type of the Service. `Headless` is a Service without a cluster IP, so clients reach the pods directly. A change to or from
+/// `Headless` recreates the Service. A Gateway that requests only cluster-internal addresses always gets `ClusterIP`. Default:
+/// the chart value `dataPlane.serviceType`, which is `LoadBalancer` unless changed, or `ClusterIP` with `daemonSet`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ServiceKind {
     /// At addresses that a load balancer assigns
@@ -136,8 +139,8 @@ pub enum ServiceKind {
     Headless,
 }
 
-/// Whether nodes forward connections to pods on other nodes (`Cluster`) or only to their own (`Local`), which
-/// preserves client IPs. For the types LoadBalancer and NodePort.
+/// With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which
+/// preserves client addresses. It applies to the types LoadBalancer and NodePort. Default: `Cluster`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ExternalTrafficPolicy {
     /// To pods on all nodes

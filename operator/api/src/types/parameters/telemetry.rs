@@ -20,18 +20,20 @@ pub struct TelemetryParameters {
     /// The log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_level: Option<LogLevel>,
-    /// Traces of requests, in the form of OpenTelemetry.
+    /// Exports OpenTelemetry traces of requests. Tracing is off without a `provider`. The settings of an XTelemetryPolicy take
+    /// precedence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tracing: Option<TracingParameters>,
-    /// Which lines the access log has, and in what form.
+    /// Selects the requests and fields in the access log, and its format.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_log: Option<AccessLogParameters>,
-    /// What metrics have beyond the default.
+    /// Optional features of the metrics. A change resets the series of requests and backends to zero.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metrics: Option<MetricsParameters>,
 }
 
-/// The most detailed messages to log on standard error; `Info` by default.
+/// The most detailed level that data planes log to standard error. `postern serve` ignores it, and takes the level from the
+/// environment variable `POSTERN_LOG`. Default: `Info`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum LogLevel {
     /// Failures
@@ -51,28 +53,32 @@ pub struct TracingParameters {
     /// Whether requests are traced.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<TracingMode>,
-    /// Who gets the spans.
+    /// The OTLP collector that receives the spans. A Gateway that sets it inherits no part of the provider of its GatewayClass.
+    /// Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider: Option<OtlpProvider>,
-    /// The share of new traces that are sampled; all by default.
+    /// The fraction of new traces that are sampled. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::fraction")]
     pub sampling_rate: Option<Fraction>,
-    /// What holds for requests that belong to a trace already.
+    /// Sampling of requests that already belong to a trace.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent_based_sampling: Option<ParentBasedSampling>,
-    /// The headers that tell which trace a request belongs to; `W3C` by default. They are read from the first format that a
-    /// request has, and backends get all of them.
+    /// The formats of trace headers: `W3C` (`traceparent` and `tracestate`), `B3` (`b3`), `B3Multi` (`x-b3-traceid` and others)
+    /// and `Jaeger` (`uber-trace-id`). The data plane reads the first listed format that a request has, and sends all listed
+    /// formats to backends. Default: `W3C`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 4))]
     pub propagation: Option<Vec<TracePropagation>>,
-    /// Routes that have another `samplingRate`.
+    /// Sampling rates for single routes. They do not apply on a listener with filters, where a span begins before a route is
+    /// selected. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub routes: Option<Vec<RouteSampling>>,
 }
 
-/// `Disabled` turns off what the parameters of the GatewayClass ask for; `Enabled` by default.
+/// `Disabled` turns tracing off for a Gateway whose GatewayClass has a `provider`. Trace headers are then forwarded unchanged.
+/// Default: `Enabled`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum TracingMode {
     /// Requests are traced
@@ -85,15 +91,16 @@ pub enum TracingMode {
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct OtlpProvider {
-    /// The collector: a port of a Service, or an XBackend. As with routes, it is spoken to over TLS if a BackendTLSPolicy asks for
-    /// it, and a Service in another namespace needs a ReferenceGrant there.
+    /// The collector: a port of a Service, or an XBackend. As for routes, a BackendTLSPolicy turns on TLS, and a Service in
+    /// another namespace needs a ReferenceGrant.
     #[schemars(schema_with = "schema::backend")]
     pub backend_ref: ObjectReference,
     /// How it is spoken to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub protocol: Option<OtlpProtocol>,
-    /// A Secret in the namespace of these parameters, whose entry `otlp-headers` has a line `NAME: VALUE` for each header that the
-    /// collector gets. Gateways of other namespaces need a ReferenceGrant for it, since their data planes get the headers.
+    /// A Secret in the namespace of these parameters, with headers to send to the collector. Its entry `otlp-headers` has one
+    /// line `NAME: VALUE` for each header. Gateways in other namespaces need a ReferenceGrant for it, because their data planes
+    /// receive the headers. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub headers_secret_name: Option<String>,
@@ -108,8 +115,8 @@ pub struct ParentBasedSampling {
     pub mode: Option<ParentBasedSamplingMode>,
 }
 
-/// `Enabled`, the default, samples a request if the trace is sampled that it belongs to, so that clients decide. `Disabled` samples
-/// it by the `samplingRate`.
+/// With `Enabled`, a request is sampled if its trace is sampled, so clients can request sampling. With `Disabled`, `samplingRate`
+/// decides for every request. Default: `Enabled`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ParentBasedSamplingMode {
     /// The client
@@ -118,8 +125,7 @@ pub enum ParentBasedSamplingMode {
     Disabled,
 }
 
-/// Headers that tell which trace a request belongs to: `W3C` (`traceparent` and `tracestate`), `B3` (`b3`), `B3Multi` (`x-b3-traceid`
-/// and others) or `Jaeger` (`uber-trace-id`).
+/// A format of trace headers.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum TracePropagation {
     /// `traceparent` and `tracestate`
@@ -133,7 +139,7 @@ pub enum TracePropagation {
     Jaeger,
 }
 
-/// `GRPC`, the default, or `HTTP` for Protobuf at `/v1/traces` and `/v1/logs`.
+/// `GRPC` is OTLP over gRPC. `HTTP` is OTLP over HTTP, with Protobuf at `/v1/traces` and `/v1/logs`. Default: `GRPC`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum OtlpProtocol {
     /// OTLP over gRPC
@@ -151,7 +157,7 @@ pub struct RouteSampling {
     /// The route, as `KIND/NAMESPACE/NAME`.
     #[schemars(length(max = 600), regex(pattern = ROUTE))]
     pub route: String,
-    /// The share of its new traces that are sampled.
+    /// The fraction of this route's new traces that are sampled.
     #[schemars(schema_with = "schema::fraction")]
     pub sampling_rate: Fraction,
 }
@@ -163,27 +169,29 @@ pub struct AccessLogParameters {
     /// The form of a line on standard output.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub format: Option<AccessLogFormat>,
-    /// The keys of a line, in order; all by default.
+    /// The keys in each line, in this order. `http.request.header` stands for all `requestHeaders`. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::access_log_fields")]
     pub fields: Option<Vec<String>>,
-    /// Headers of requests that are logged, in lower case; none by default. Cookies and authorization never are.
+    /// Request headers to log as `http.request.header.NAME`, named in lower case. The log has their values after filters have
+    /// run. `Cookie`, `Authorization` and `Proxy-Authorization` are never logged. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 16), inner(length(max = 256), regex(pattern = HEADER)))]
     pub request_headers: Option<Vec<String>>,
-    /// What is logged at all.
+    /// Logs only the requests that meet all of these conditions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filter: Option<AccessLogFilter>,
-    /// The share of successes that is logged; all by default. It never leaves out a failure.
+    /// The fraction of successful requests that are logged. Sampling never omits a failed request. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::fraction")]
     pub sampling_rate: Option<Fraction>,
-    /// A collector that gets the lines, too.
+    /// An OTLP collector that also receives the lines, as OpenTelemetry log records. A Gateway that sets it inherits no part of
+    /// the provider of its GatewayClass. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider: Option<OtlpProvider>,
 }
 
-/// `JSON`, the default, or `Text` for `key=value` pairs.
+/// The format of lines on standard output: `JSON`, or `Text` for `key=value` pairs. Default: `JSON`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum AccessLogFormat {
     /// One JSON object
@@ -197,15 +205,16 @@ pub enum AccessLogFormat {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AccessLogFilter {
-    /// The response has one of these statuses: `404`, `5xx`, or `0` for none.
+    /// Logs only responses with one of these statuses, such as `"404"` or `5xx`. `"0"` selects requests that got no response.
+    /// Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 32), inner(regex(pattern = STATUS)))]
     pub statuses: Option<Vec<String>>,
-    /// It has taken at least so many milliseconds.
+    /// Logs only requests that took at least this many milliseconds. Default: no minimum.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0))]
     pub min_milliseconds: Option<i32>,
-    /// One of these routes has taken it, each as `KIND/NAMESPACE/NAME`.
+    /// Logs only requests that matched one of these routes, each written as `KIND/NAMESPACE/NAME`. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(length(max = 600), regex(pattern = ROUTE)))]
     pub routes: Option<Vec<String>>,
@@ -215,13 +224,14 @@ pub struct AccessLogFilter {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct MetricsParameters {
-    /// Whether histograms have exponential buckets, too, for scrapers that take Protobuf; false by default.
+    /// Adds exponential buckets to histograms, for scrapers that request the Protobuf format. Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub native_histograms: Option<bool>,
-    /// Whether buckets name a sampled trace that fell into them; false by default.
+    /// Adds the ID of a sampled trace to the histogram bucket in which its request was counted. Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exemplars: Option<bool>,
-    /// The most combinations of labels that a metric has before new ones count as `overflow`; 10,000 by default.
+    /// The maximum number of series per metric. Further series get the value `overflow` in the label `route` or `backend`.
+    /// Default: `10000`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 100_000))]
     pub max_series: Option<i32>,

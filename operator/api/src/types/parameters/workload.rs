@@ -10,12 +10,14 @@ use super::schema;
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DaemonSetParameters {
-    /// The ports that listeners may have; 80 and 443 by default. A listener on another port is not accepted, since it could
-    /// take over the traffic of a service of the nodes, such as SSH.
+    /// The TCP and UDP ports that listeners may use. A listener on another port is not accepted, because it could take over the
+    /// traffic of a service on the nodes, such as SSH. The chart's admission policy must allow these ports too. Default: `80` and
+    /// `443`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 256), inner(range(min = 1, max = 65535)))]
     pub ports: Option<Vec<i32>>,
-    /// The namespaces whose Gateways may use the class; all by default.
+    /// The namespaces whose Gateways may use the GatewayClass. Set it if several teams can create Gateways, because the first
+    /// Gateway that requests a host port gets it. Default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256), inner(length(min = 1, max = 63)))]
     pub namespaces: Option<Vec<String>>,
@@ -32,12 +34,14 @@ impl DaemonSetParameters {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct PatchParameters {
-    /// The patch for the Deployment, or for the DaemonSet that runs in its place. It cannot add containers or volumes, or change
-    /// the image, the command, the ServiceAccount, names, selectors or owners.
+    /// The patch for the Deployment, or for the DaemonSet that replaces it. It cannot add containers or volumes, or change the
+    /// image, the command, the ServiceAccount, the confinement of the pods, `replicas`, host ports, the admin port, names,
+    /// selectors or owners. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::open_object")]
     pub deployment: Option<Map<String, Value>>,
-    /// The patch for the Gateway's own Service. It cannot change the name, the type, the selector or the owner.
+    /// The patch for the Gateway's main Service. It cannot change the name, the type, the cluster IP, the external IPs, the
+    /// selector or the owner. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::open_object")]
     pub service: Option<Map<String, Value>>,
