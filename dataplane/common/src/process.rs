@@ -33,13 +33,13 @@ impl ProcessStats {
             gauges: [
                 (
                     "process_resident_memory_bytes",
-                    "Resident memory",
+                    "Resident memory of the process",
                     number_after(&status, "VmRSS:", 0) * 1024.0,
                 ),
                 ("process_open_fds", "Open file descriptors", open as f64),
-                ("process_max_fds", "The limit on open file descriptors", max as f64),
-                ("process_threads", "Threads", field(20)),
-                ("process_start_time_seconds", "When the process started, since 1970", started),
+                ("process_max_fds", "Maximum number of open file descriptors", max as f64),
+                ("process_threads", "Threads of the process", field(20)),
+                ("process_start_time_seconds", "Start time of the process, as a Unix timestamp", started),
             ],
         }
     }

@@ -7,7 +7,7 @@ use rustls::{AlertDescription, CertificateError, Error, InvalidMessage, PeerInco
 /// Why a handshake with a client failed.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) struct Failure {
-    /// The label in metrics. `docs/guides/observability.md` lists them.
+    /// The label in metrics. `docs/reference/metrics.md` lists them.
     pub(crate) reason: &'static str,
     /// The cause, for the log.
     pub(crate) cause: &'static str,

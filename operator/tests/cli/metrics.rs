@@ -1,4 +1,4 @@
-//! Dashboards and alerts of the chart use metrics that exist: the pages list them, and a scrape returns them.
+//! Dashboards and alerts of the chart use metrics that exist: the manual lists them, and a scrape returns them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,9 +16,9 @@ fn read(path: &str) -> String {
     fs::read_to_string(Path::new("..").join(path)).expect(path)
 }
 
-/// Returns the metrics in the table of a page.
-fn documented(page: &str) -> BTreeSet<String> {
-    postern_support::pages::metrics(&read(page))
+/// Returns the metrics in a section of the reference.
+fn documented(section: &str) -> BTreeSet<String> {
+    postern_support::pages::metrics(&read("docs/reference/metrics.md"), section)
 }
 
 /// Returns a file of the chart.
@@ -65,7 +65,7 @@ fn dashboards_and_alerts_use_documented_metrics() {
     for alert in source("alerts")["groups"][0]["rules"].as_array().expect("there are alerts") {
         expressions.extend(texts(&alert["expr"]));
     }
-    let documented = &documented("docs/guides/observability.md") | &documented("docs/reference/operator.md");
+    let documented = &documented("Data plane") | &documented("Operator");
     for expression in &expressions {
         let metrics = metrics(expression);
         assert!(!metrics.is_empty(), "no metric in {expression}");
@@ -91,7 +91,7 @@ fn data_planes_export_the_documented_metrics() {
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
     let exported =
         types.map(|(name, kind)| if kind == "counter" { format!("{name}_total") } else { name.into() });
-    assert_eq!(exported.collect::<BTreeSet<_>>(), documented("docs/guides/observability.md"));
+    assert_eq!(exported.collect::<BTreeSet<_>>(), documented("Data plane"));
 }
 
 #[test]

@@ -3,4 +3,5 @@
 mod files;
 mod layout;
 mod pages;
+mod reference;
 mod released;

@@ -15,7 +15,8 @@ impl Tally {
     fn encode_requests(&self, out: &mut Exposition) {
         let all = sorted(&self.requests);
         let all = || all.iter().map(|(key, series)| (series.labels(key), *series));
-        let help = "Duration of HTTP requests, from the end of the request head to the end of the response";
+        let help =
+            "Duration of HTTP requests, from the end of the request headers to the end of the response";
         out.histograms(
             "http_server_request_duration_seconds",
             help,
@@ -42,7 +43,7 @@ impl Tally {
         });
         out.histograms(
             "rpc_server_call_duration_seconds",
-            "Duration of gRPC calls that ended with a status",
+            "Duration of gRPC calls that ended with a gRPC status. They also count as HTTP requests",
             calls,
         );
     }
@@ -50,16 +51,21 @@ impl Tally {
     fn encode_backends(&self, out: &mut Exposition) {
         let all = sorted(&self.backends);
         let all = || all.iter().map(|(name, series)| (vec![("backend", name.to_string())], *series));
-        let help = "Time from the request to the response head of a backend";
+        let help = "Time until a backend sent its response headers, or an authorization service its decision";
         out.histograms(
             "http_client_request_duration_seconds",
             help,
             all().map(|(labels, it)| (labels, &it.first_byte)),
         );
         let retries = all().map(|(labels, it)| (labels, it.retries as f64));
-        out.numbers(Kind::Counter, "postern_retries", "Attempts after the first one of a request", retries);
+        out.numbers(
+            Kind::Counter,
+            "postern_retries",
+            "Attempts to send a request to a backend, other than the first attempt",
+            retries,
+        );
         let ejections = all().map(|(labels, it)| (labels, it.ejections as f64));
-        let help = "Times that an endpoint was taken out of service because it failed";
+        let help = "Ejections of endpoints that failed requests or refused connections";
         out.numbers(Kind::Counter, "postern_endpoint_ejections", help, ejections);
     }
 }
@@ -89,10 +95,11 @@ impl Metrics {
         let all = self.0.bodies.usage();
         let all = || all.iter().map(|usage| (vec![("purpose", usage.purpose.to_owned())], usage));
         let bytes = all().map(|(labels, it)| (labels, it.bytes as f64));
-        let help = "Memory that is reserved for request bodies";
+        let help = "Memory that is reserved for buffered request bodies";
         out.numbers(Kind::Gauge, "postern_buffered_body_bytes", help, bytes);
         let refused = all().map(|(labels, it)| (labels, it.refused as f64));
-        let help = "Request bodies that got no room in the budget, or lost it";
+        let help =
+            "Request bodies that were not buffered, or were dropped, because the memory for bodies was full";
         out.numbers(Kind::Counter, "postern_buffered_bodies_refused", help, refused);
     }
 
@@ -104,14 +111,14 @@ impl Metrics {
         let all =
             || all.iter().enumerate().map(|(index, runtime)| (vec![("worker", index.to_string())], runtime));
         let busy = all().map(|(labels, it)| (labels, it.worker_total_busy_duration(0).as_secs_f64()));
-        out.numbers(
-            Kind::Counter,
-            "postern_worker_busy_seconds",
-            "Time in which a worker has not waited",
-            busy,
-        );
+        out.numbers(Kind::Counter, "postern_worker_busy_seconds", "Time that a worker thread was busy", busy);
         let tasks = all().map(|(labels, it)| (labels, it.num_alive_tasks() as f64));
-        out.numbers(Kind::Gauge, "postern_worker_tasks", "Tasks of a worker", tasks);
+        out.numbers(
+            Kind::Gauge,
+            "postern_worker_tasks",
+            "Unfinished asynchronous tasks of a worker thread",
+            tasks,
+        );
     }
 
     fn encode_plain(&self, out: &mut Exposition) {
@@ -119,51 +126,75 @@ impl Metrics {
         let open = |connections: &Connections| i64::try_from(connections.open()).unwrap_or(i64::MAX);
         let active: i64 = lock(&counts.shards).iter().map(|shard| lock(shard).active_requests).sum();
         for (name, help, value) in [
-            ("http_server_active_requests", "Requests in progress", active),
+            ("http_server_active_requests", "HTTP requests in progress", active),
             (
                 "http_client_open_connections",
-                "Open connections to endpoints",
+                "Connections to endpoints that are open or being opened",
                 open(&counts.endpoint_connections),
             ),
             ("postern_connections", "Open client connections", open(&counts.connections)),
             ("postern_udp_sessions", "Open UDP sessions", open(&counts.udp_sessions)),
             (
                 "postern_overload_step",
-                "What is refused for lack of memory: 1 keep-alive, 2 also requests, 3 also connections",
+                "Load shedding because memory is low: 0 is off, 1 disables keep-alive, 2 also rejects requests, 3 also rejects connections",
                 counts.overload.step().into(),
             ),
         ] {
             out.number(Kind::Gauge, name, help, value as f64);
         }
         for (name, help, value) in [
-            ("postern_tls_handshakes_failed", "TLS handshakes that failed", &counts.handshakes_failed),
-            ("postern_endpoint_connects_failed", "Failed connections to endpoints", &counts.connects_failed),
+            (
+                "postern_tls_handshakes_failed",
+                "Failed TLS handshakes with clients",
+                &counts.handshakes_failed,
+            ),
+            (
+                "postern_endpoint_connects_failed",
+                "Failed attempts to connect to endpoints",
+                &counts.connects_failed,
+            ),
             (
                 "postern_endpoint_tls_handshakes_failed",
-                "TLS handshakes with endpoints that failed",
+                "Failed TLS handshakes with endpoints",
                 &counts.endpoint_handshakes_failed,
             ),
-            ("postern_mirrors_skipped", "Copies of requests that were not sent", &counts.mirrors_skipped),
+            (
+                "postern_mirrors_skipped",
+                "Mirrored requests that were skipped or aborted, because the mirror was slow or failed, or the request ended early",
+                &counts.mirrors_skipped,
+            ),
             (
                 "postern_access_log_lines_lost",
-                "Access log lines that were dropped",
+                "Access log lines that were dropped because their destination was too slow or unavailable",
                 &counts.log_lines_dropped,
             ),
-            ("postern_spans_lost", "Spans that the collector of traces did not get", &counts.spans_lost),
+            (
+                "postern_spans_lost",
+                "Spans that could not be delivered to the trace collector",
+                &counts.spans_lost,
+            ),
         ] {
             out.number(Kind::Counter, name, help, value.load(Relaxed) as f64);
         }
         for (name, help, reasons) in [
-            ("postern_connections_refused", "Client connections that were refused", &counts.refused),
+            (
+                "postern_connections_refused",
+                "Client connections that were refused, or closed for exceeding a limit",
+                &counts.refused,
+            ),
             (
                 "postern_tls_handshake_errors",
-                "TLS handshakes with clients that failed, by cause",
+                "Failed TLS handshakes with clients, by reason",
                 &counts.handshake_errors,
             ),
-            ("postern_requests_malformed", "Requests that could not be parsed", &counts.malformed),
+            (
+                "postern_requests_malformed",
+                "HTTP/1 requests that were rejected before routing because their headers were invalid, too large or too slow",
+                &counts.malformed,
+            ),
             (
                 "postern_datagrams_dropped",
-                "Datagrams for which no session was opened",
+                "UDP datagrams that were dropped because no session could be opened",
                 &counts.datagrams_dropped,
             ),
         ] {

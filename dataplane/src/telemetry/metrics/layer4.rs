@@ -67,7 +67,7 @@ impl Tally {
     pub(super) fn encode_connections(&self, out: &mut Exposition) {
         let all = sorted(&self.connections);
         let all = || all.iter().map(|(key, series)| (series.labels(key), *series));
-        let help = "Duration of connections that are forwarded as they are";
+        let help = "Duration of TCPRoute and TLSRoute connections and of UDP sessions, counted when they end";
         out.histograms(
             "postern_layer4_connection_duration_seconds",
             help,
@@ -77,10 +77,15 @@ impl Tally {
         out.numbers(
             Kind::Counter,
             "postern_layer4_received_bytes",
-            "Bytes received from clients on such connections",
+            "Bytes received from clients on TCPRoute and TLSRoute connections and in UDP sessions",
             received,
         );
         let sent = all().map(|(labels, it)| (labels, it.sent as f64));
-        out.numbers(Kind::Counter, "postern_layer4_sent_bytes", "Bytes sent to them", sent);
+        out.numbers(
+            Kind::Counter,
+            "postern_layer4_sent_bytes",
+            "Bytes sent to clients on TCPRoute and TLSRoute connections and in UDP sessions",
+            sent,
+        );
     }
 }

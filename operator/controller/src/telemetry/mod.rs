@@ -171,21 +171,29 @@ impl Telemetry {
     fn register(&self) {
         let mut registry = self.registry.lock().expect("nothing panics while it registers");
         let it = &mut *registry;
-        it.register("postern_api_available", "Whether the API server answers", self.api_available.clone());
+        it.register(
+            "postern_api_available",
+            "1 if the API server responded to the last check, otherwise 0",
+            self.api_available.clone(),
+        );
         it.register(
             "postern_watch_age_seconds",
-            "Time since the objects of a kind were last known to be current",
+            "Time since the cached objects of a kind were last known to be current",
             self.watch_ages.gauges.clone(),
         );
         it.register(
             "leader_election_master_status",
-            "Whether this replica holds the Lease",
+            "1 if this replica is the leader, otherwise 0",
             self.leads.clone(),
         );
-        it.register("postern_translation_seconds", "Duration of translations", self.translations.clone());
+        it.register(
+            "postern_translation_seconds",
+            "Time to translate the objects of the cluster into configurations and statuses",
+            self.translations.clone(),
+        );
         it.register(
             "postern_config_propagation_seconds",
-            "Time from a change until all connected data planes of a Gateway have acknowledged it",
+            "Time from seeing a change until all data planes of a Gateway that are connected to this replica acknowledged it",
             self.propagation.clone(),
         );
         it.register(
@@ -195,50 +203,70 @@ impl Telemetry {
         );
         it.register(
             "postern_pending_fetches",
-            "Secrets and ConfigMaps that are referred to and have not been fetched yet",
+            "Referenced Secrets and ConfigMaps that have not been fetched yet",
             self.pending_fetches.clone(),
         );
-        it.register("postern_config_pushes", "Updates sent to data planes", self.pushes.clone());
+        it.register(
+            "postern_config_pushes",
+            "Configuration updates sent to data planes",
+            self.pushes.clone(),
+        );
         it.register(
             "postern_config_rejects",
-            "Resources that data planes refused to serve",
+            "Parts of a configuration, such as routes or listeners, that data planes rejected",
             self.rejects.clone(),
         );
-        it.register("rest_client_requests", "Requests to the API server", self.requests.clone());
+        it.register(
+            "rest_client_requests",
+            "Requests to the API server. A watch is counted when it begins",
+            self.requests.clone(),
+        );
         it.register(
             "postern_certificate_expiry_timestamp_seconds",
-            "When served certificates expire, in seconds since 1970",
+            "Expiry time of a certificate that is presented to clients or backends, as a Unix timestamp",
             self.expiries.clone(),
         );
         it.register_collector(Box::new(Process));
         let version = Info::new(vec![("version", env!("CARGO_PKG_VERSION"))]);
         it.register("postern_build", "Version of the operator", version);
-        it.register("postern_translation_panics", "Objects that made translation panic", self.panics.clone());
+        it.register(
+            "postern_translation_panics",
+            "Internal errors (panics) during the translation of an object",
+            self.panics.clone(),
+        );
         it.register(
             "postern_objects",
-            "Objects with a status of the operator, by state",
+            "Objects whose status the operator manages. Policies and XBackends count only if they have an effect",
             self.objects.clone(),
         );
-        it.register("postern_status_writes", "Status writes", self.status_writes.clone());
+        it.register(
+            "postern_status_writes",
+            "Attempts to write the status of an object",
+            self.status_writes.clone(),
+        );
         it.register(
             "postern_contended_objects",
-            "Workload objects that another writer keeps changing back",
+            "Generated objects, such as Deployments and Services, that another controller keeps changing back",
             self.contended.clone(),
         );
         it.register(
             "postern_waiting_rollouts",
-            "Deployments that wait for others to be rolled out",
+            "Deployments whose rollout is waiting for other rollouts to finish",
             self.waiting_rollouts.clone(),
         );
         it.register(
             "postern_forbidden_kinds",
-            "Kinds that the operator may not read",
+            "1 for each kind that the operator lacks the RBAC permissions to read",
             self.forbidden.clone(),
         );
-        it.register("postern_workload_writes", "Writes of workload objects", self.workload_writes.clone());
+        it.register(
+            "postern_workload_writes",
+            "Attempts to write generated objects, such as Deployments and Services",
+            self.workload_writes.clone(),
+        );
         it.register(
             "postern_spans_lost",
-            "Spans that the collector of traces did not get",
+            "Spans of configuration changes that could not be delivered to the trace collector",
             self.spans_lost.clone(),
         );
     }
@@ -300,11 +328,11 @@ mod tests {
             "info" => format!("{name}_info"),
             _ => name.to_owned(),
         });
-        let page = std::fs::read_to_string("../../docs/reference/operator.md")
+        let page = std::fs::read_to_string("../../docs/reference/metrics.md")
             .expect("tests run in the folder of their package");
-        let (_, section) = page.split_once("\n## Metrics").expect("the page has the section");
-        let rows = section.lines().filter_map(|row| row.strip_prefix("| `")?.split(" |").next());
-        let listed = rows.flat_map(|cell| cell.split('`').step_by(2)).filter(|name| !name.is_empty());
+        let (_, section) = page.split_once("\n## Operator\n").expect("the page has the section");
+        let rows = section.lines().take_while(|line| !line.starts_with('#'));
+        let listed = rows.filter_map(|row| row.strip_prefix("| `")?.split('`').next());
         assert_eq!(exported.collect::<BTreeSet<_>>(), listed.map(ToOwned::to_owned).collect::<BTreeSet<_>>());
     }
 }

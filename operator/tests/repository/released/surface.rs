@@ -185,10 +185,10 @@ fn crd_fields() -> Names {
 
 /// Returns the metrics in the manual. Other tests check that the programs export exactly those.
 fn metrics() -> Names {
-    let pages = ["docs/guides/observability.md", "docs/reference/operator.md"].map(read);
-    pages
+    let page = read("docs/reference/metrics.md");
+    ["Data plane", "Operator"]
         .iter()
-        .flat_map(|page| postern_support::pages::metrics(page))
+        .flat_map(|section| postern_support::pages::metrics(&page, section))
         .map(|name| format!("metric {name}"))
         .collect()
 }

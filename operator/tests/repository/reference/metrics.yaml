@@ -1,0 +1,42 @@
+# A Gateway on which a few failing requests and connections give every metric a series with all of its labels.
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: {name: web}
+spec:
+  dataPlane:
+    trustedProxies: [192.0.2.0/24]
+    proxyProtocol: {ports: [81]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: web}
+spec:
+  gatewayClassName: postern
+  infrastructure:
+    parametersRef: {group: postern.dev, kind: PosternParameters, name: web}
+  listeners:
+  - {name: a-http, port: 80, protocol: HTTP}
+  - {name: b-proxied, port: 81, protocol: HTTP}
+  - {name: c-tcp, port: 82, protocol: TCP}
+  - {name: d-tls, port: 83, protocol: TLS, tls: {mode: Passthrough}}
+  - {name: e-udp, port: 84, protocol: UDP}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: web}
+spec:
+  parentRefs: [{name: web, sectionName: a-http}]
+  rules: [{backendRefs: [{name: empty, port: 80}]}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: TCPRoute
+metadata: {name: tcp}
+spec:
+  parentRefs: [{name: web, sectionName: c-tcp}]
+  rules: [{backendRefs: [{name: empty, port: 80}]}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: empty}
+spec:
+  ports: [{port: 80}]
