@@ -1,6 +1,6 @@
 apiVersion: v2
 name: postern-crds
-description: The kinds of Postern, for the chart postern; they stay when it is uninstalled
+description: CustomResourceDefinitions for the chart postern. They are kept when the release is uninstalled
 type: application
 version: 0.1.0
 appVersion: 0.1.0

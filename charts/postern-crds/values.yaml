@@ -1,3 +1,3 @@
 rbac:
-  # -- Extend the cluster's roles view, edit and admin to the kinds of Postern
+  # -- Add permissions for Postern's custom resources to the built-in ClusterRoles view, edit and admin
   aggregate: true

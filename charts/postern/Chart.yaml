@@ -1,6 +1,6 @@
 apiVersion: v2
 name: postern
-description: Kubernetes Gateway API, with a data plane of its own for every Gateway
+description: A Kubernetes Gateway API implementation that runs a dedicated data plane for each Gateway
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,21 +1,21 @@
-# -- Replaces the chart's name in the names of objects
+# -- Overrides the chart name in the names of created objects
 nameOverride: ""
-# -- Replaces the release's and the chart's name in the names of objects
+# -- Overrides the full name (release and chart) of created objects
 fullnameOverride: ""
 # -- Labels for every object of this chart
 commonLabels: {}
 
 # One image holds the operator and the data plane. Data planes run the same image as the operator. e2e/image/Dockerfile builds it.
 image:
-  # -- Prepended to the repository, unless empty
+  # -- Registry to prepend to the repository. Leave empty if the repository includes it
   registry: ""
   repository: localhost/postern
-  # -- The chart's appVersion when empty
+  # -- Image tag. Defaults to the chart's appVersion
   tag: ""
-  # -- sha256:...; wins over the tag
+  # -- Image digest (sha256:...). Takes precedence over the tag
   digest: ""
   pullPolicy: IfNotPresent
-# -- Secrets to pull the operator's image with, in the release's namespace
+# -- Image pull Secrets for the operator, in the release namespace
 imagePullSecrets: []
 
 # -- The controllerName of the GatewayClasses to serve. Two installations in one cluster need different names
@@ -27,67 +27,68 @@ gatewayClass:
   name: postern
   labels: {}
   annotations: {}
-  # -- The spec of a PosternParameters with defaults for all Gateways of the class, such as replicas: 3. Needs the chart postern-crds
+  # -- Defaults for all Gateways of the class, as a PosternParameters spec, such as replicas: 3. Needs the chart postern-crds
   parameters: {}
-  # -- Or a reference to an existing one: group, kind, name and namespace
+  # -- Instead of `parameters`, a reference to an existing PosternParameters: group, kind, name and namespace
   parametersRef: {}
 
-# Ingresses as a second input beside the Gateway API. docs/guides/ingress.md says what is served of them.
+# Support for Ingress objects in addition to the Gateway API. See docs/guides/ingress.md.
 ingress:
-  # -- Serve the Ingresses of our IngressClasses
+  # -- Serve the Ingresses whose IngressClass belongs to Postern
   enabled: false
-  # -- Name of the IngressClass that is created once `gateway.name` is set
+  # -- Name of the IngressClass. It is created only if `ingress.gateway.name` is set
   className: postern
-  # -- Make it the class of Ingresses that name none
+  # -- Make it the default IngressClass, which applies to Ingresses without an ingressClassName
   default: false
-  # -- The Gateway that serves the Ingresses of the class. It is yours to create; without a namespace, in that of the release
+  # -- The Gateway that serves these Ingresses. You create it yourself. The namespace defaults to the release namespace
   gateway: { name: "", namespace: "" }
 
-# Who gets the requests for a host of a Gateway.
+# Hostname ownership between namespaces that share a Gateway. See docs/guides/tenants.md.
 hosts:
-  # -- Give each host to the namespace that has the oldest route for it. Ingresses always do so
+  # -- Reserve each hostname for the namespace that has the oldest route for it. This always applies to Ingresses
   haveOwners: false
-  # -- Let namespaces share hosts all the same, Ingresses with Ingresses and routes with routes
+  # -- Allow several namespaces to serve paths of one hostname, if they all use Ingresses or all use routes
   crossNamespacePaths: false
 
-# For all generated data planes.
+# Settings for the data planes (proxy pods) of all Gateways.
 dataPlane:
-  # -- How Gateways are reached: LoadBalancer, ClusterIP, NodePort or Headless
+  # -- Default type of each Gateway's Service: LoadBalancer, ClusterIP, NodePort or Headless
   serviceType: LoadBalancer
-  # -- How many Gateways get new pods at a time after an upgrade, or after a change of their class. A failure stops its namespace
+  # -- Maximum number of Gateways that roll out new pods at the same time, after an upgrade or a change of the class parameters.
+  # A failed rollout pauses the other rollouts in its namespace
   concurrentRollouts: 5
-  # -- Names of Secrets to pull the image with. They must exist in each Gateway's namespace
+  # -- Names of image pull Secrets for the data planes. They must exist in each Gateway's namespace
   imagePullSecrets: []
 
-# How much of each namespace is served at most: of its oldest objects, then of the first by name. docs/reference/operator.md has the details.
+# Limits per namespace. Over a limit, the oldest objects are served first, with ties decided by name. See docs/guides/tenants.md.
 quotas:
-  # -- Routes of all kinds
+  # -- Maximum routes per namespace, of all kinds
   routes: 25000
-  # -- Rules in these routes
+  # -- Maximum route rules per namespace
   rules: 50000
-  # -- Regular expressions in their matches
+  # -- Maximum regular expressions in route matches per namespace
   expressions: 10000
-  # -- Listeners of Gateways and ListenerSets
+  # -- Maximum listeners per namespace, in Gateways and ListenerSets
   listeners: 5000
-  # -- Bytes of certificates and keys in the Secrets and ConfigMaps that are referred to: 64 MiB
+  # -- Maximum bytes of certificates and keys in referenced Secrets and ConfigMaps per namespace. The default is 64 MiB
   secretBytes: 67108864
 
 leaderElection:
-  # -- Lets one replica at a time write. Needed for more than one replica
+  # -- Elect one operator replica to write to the cluster. Required for more than one replica
   enabled: true
 
 operator:
-  # -- Every replica serves configuration, and the leader writes
+  # -- Number of operator pods. All of them serve configuration to data planes, and only the leader writes to the cluster
   replicas: 2
-  # -- error, warn, info, debug, or directives such as info,postern_controller::watch=debug
+  # -- Log level: error, warn, info, debug, or filter directives such as info,postern_controller::watch=debug
   logLevel: info
-  # -- text or json
+  # -- Log format: text or json
   logFormat: text
-  # Traces of changes. Those of requests are settings of data planes: gatewayClass.parameters has them for a class.
+  # Tracing of configuration changes. To trace requests, set `telemetry.tracing` in gatewayClass.parameters.
   tracing:
-    # -- A collector that takes OTLP over gRPC, such as http://collector.telemetry:4317. Changes are not traced when empty
+    # -- OTLP/gRPC endpoint of a collector, such as http://collector.telemetry:4317. Empty disables tracing
     endpoint: ""
-    # -- How many of 100 changes are traced
+    # -- Percentage of changes to trace
     samplingRate: 100
   # -- Revisions to keep for a rollback
   revisionHistoryLimit: 10
@@ -99,9 +100,9 @@ operator:
     limits: { memory: 512Mi }
   podAnnotations: {}
   podLabels: {}
-  # -- The port for probes and metrics. That of data planes is `dataPlane.adminPort` of their PosternParameters
+  # -- The operator's port for probes and metrics. For data planes, set `dataPlane.adminPort` in PosternParameters
   adminPort: 15021
-  # -- Names no user, so that a platform such as OpenShift can assign one. Otherwise the image's user 65532 applies
+  # -- Sets no runAsUser, so that a platform such as OpenShift can assign one. Otherwise the pods run as the image's user, 65532
   podSecurityContext:
     runAsNonRoot: true
     seccompProfile: { type: RuntimeDefault }
@@ -109,7 +110,9 @@ operator:
     allowPrivilegeEscalation: false
     readOnlyRootFilesystem: true
     capabilities: { drop: [ALL] }
-  nodeSelector: {}
+  # -- Node labels that the operator's pods require. Your entries are merged with the default; set a key to null to remove it
+  nodeSelector:
+    kubernetes.io/os: linux
   tolerations: []
   affinity: {}
   # -- Replaces the default, which spreads replicas over nodes where possible
@@ -124,66 +127,67 @@ operator:
 serviceAccount:
   # -- Create the operator's ServiceAccount
   create: true
-  # -- Its name, by default that of the release
+  # -- Name of the ServiceAccount. Defaults to the full name of the release
   name: ""
   annotations: {}
 
 rbac:
   # -- Create the roles and their bindings
   create: true
-  # -- The only namespaces in which the operator may create data planes, and Services for XBackends. All when empty
+  # -- Namespaces in which the operator may create data planes and Services for XBackends. Empty means all namespaces
   gatewayNamespaces: []
-  # -- Which Secrets the operator may read: all of the `cluster`, those of some `namespaces`, or only `named` ones
+  # -- Which Secrets the operator may read: `cluster` (all), `namespaces` (see secretNamespaces) or `named` (see secretNames)
   secrets: cluster
-  # -- For `namespaces`. They have to exist
+  # -- With `secrets: namespaces`, the namespaces whose Secrets the operator may read. They must already exist
   secretNamespaces: []
-  # -- For `named`, each as NAMESPACE/NAME. The namespaces have to exist, the Secrets do not
+  # -- With `secrets: named`, the Secrets as NAMESPACE/NAME. The namespaces must already exist; the Secrets can be created later
   secretNames: []
 
 admissionPolicy:
-  # -- Let the API server refuse everything that the operator has no business to write, whatever its roles permit: objects that belong
-  # to no Gateway or XBackend, and pods with more rights than a data plane has
+  # -- Install ValidatingAdmissionPolicies that restrict the operator further than RBAC can. They reject its writes to objects that
+  # no Gateway or XBackend owns, and pods with more privileges than a data plane needs
   enabled: true
-  # -- Data planes may run only the image of this chart. If a webhook rewrites images in Deployments, list how the results begin,
-  # such as mirror.example.com/postern@
+  # -- Additional image prefixes that data planes may run, such as mirror.example.com/postern@. By default only this chart's image
+  # is allowed. Set this if a webhook rewrites the images in Deployments
   imagePrefixes: []
-  # -- The ports of nodes that DaemonSets may take, besides those in `gatewayClass.parameters.daemonSet.ports`
+  # -- Host ports that data plane DaemonSets may use, in addition to those in `gatewayClass.parameters.daemonSet.ports`
   hostPorts: [80, 443]
-  # -- The addresses that the operator may put into `externalIPs` of Services, besides those in gatewayClass.parameters
+  # -- Addresses that the operator may set in `externalIPs` of Services, in addition to those in gatewayClass.parameters
   externalIPs: []
 
 podDisruptionBudget:
-  # -- Create one if there is more than one replica
+  # -- Create a PodDisruptionBudget for the operator if it has more than one replica
   enabled: true
   minAvailable: 1
 
 networkPolicy:
-  # -- Allow only data planes to reach the operator's channel, and only `metricsFrom` its metrics
+  # -- Create a NetworkPolicy for the operator: only data planes may fetch configuration, and only `metricsFrom` may read metrics
   enabled: false
-  # -- Give each Gateway a NetworkPolicy as well: everybody may reach its listeners, and only `metricsFrom` its metrics. Policies add
-  # up, so this one opens listeners that a policy of yours has closed
+  # -- Create a NetworkPolicy for each Gateway: any client may reach its listeners, and only `metricsFrom` may read its metrics.
+  # NetworkPolicies are additive, so this one opens listener ports even if one of your own policies blocks them
   dataPlanes: false
-  # -- Peers of a NetworkPolicy, such as - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
+  # -- NetworkPolicy peers that may read metrics, such as
+  # - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
   metricsFrom: []
 
 monitoring:
   podMonitor:
-    # -- Create PodMonitors for the operator and all data planes, for the Prometheus operator
+    # -- Create PodMonitors for the operator and all data planes. Needs the Prometheus Operator
     enabled: false
     # -- Labels by which your Prometheus selects PodMonitors
     labels: {}
   prometheusRule:
-    # -- Create a PrometheusRule with a few alerts, for the Prometheus operator. docs/guides/troubleshooting.md says what to do about them
+    # -- Create a PrometheusRule with alerts, explained in docs/guides/troubleshooting.md. Needs the Prometheus Operator
     enabled: false
     # -- Labels by which your Prometheus selects PrometheusRules
     labels: {}
   grafanaDashboards:
-    # -- Create ConfigMaps with a dashboard for the operator and one for Gateways, for the sidecar of Grafana's chart
+    # -- Create ConfigMaps with an operator dashboard and a Gateway dashboard, for the dashboard sidecar of the Grafana chart
     enabled: false
     # -- Labels by which the sidecar selects ConfigMaps
     labels: { grafana_dashboard: "1" }
-    # -- Such as grafana_folder: Postern
+    # -- Annotations for these ConfigMaps, such as grafana_folder: Postern
     annotations: {}
 
-# -- Additional objects for the release, as templates
+# -- Additional manifests to install with the release. They are rendered as Helm templates
 extraObjects: []

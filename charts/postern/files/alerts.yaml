@@ -1,5 +1,5 @@
-# What is worth waking somebody up for. Each alert has a section in docs/guides/troubleshooting.md that says what to do. Others export metrics
-# of the same names, too, so some expressions ask for one or a label that only Postern has.
+# The chart's alerts. docs/guides/troubleshooting.md says what to do about each. Other programs export metrics with the same names,
+# so some expressions also require a metric or a label that only Postern has.
 groups:
   - name: postern
     rules:
@@ -8,15 +8,15 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: No operator of Postern leads
-          description: Gateways serve what they had, and nobody makes changes to pods, addresses and statuses.
+          summary: The Postern operator has no leader
+          description: Gateways keep serving traffic, but their Deployments, Services and statuses are not updated.
       - alert: PosternIsStale
         expr: max by (namespace, pod) (postern_watch_age_seconds) > 120
         for: 3m
         labels: { severity: critical }
         annotations:
-          summary: 'The operator {{ $labels.pod }} has had no news of some kinds for {{ $value | humanizeDuration }}'
-          description: Its data planes get no changes of them, so requests may go to pods that are gone.
+          summary: 'The operator {{ $labels.pod }} has had no watch updates from the API server for {{ $value | humanizeDuration }}'
+          description: Its view of at least one resource kind is stale, so data planes may send requests to pods that no longer exist.
       - alert: PosternGatewayNotProgrammed
         expr: >-
           max by (namespace) (postern_objects{kind="Gateway",state="accepted"})
@@ -24,8 +24,8 @@ groups:
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value }} valid Gateways are not served'
-          description: They lack an address or a ready data plane, or their data planes refuse something.
+          summary: '{{ $value }} accepted Gateways are not programmed'
+          description: They have no address or no ready pod, or their data plane rejected part of the configuration.
       - alert: PosternAnswersErrors
         expr: >-
           sum by (gateway) (rate(http_server_request_duration_seconds_count{gateway!="",http_response_status_code=~"5..",error_type!=""}[5m]))
@@ -33,19 +33,19 @@ groups:
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: 'Gateway {{ $labels.gateway }} answers {{ $value | humanizePercentage }} of all requests with errors of its own'
-          description: Backends are missing, down or too slow. Errors that backends answer themselves do not count.
+          summary: 'Gateway {{ $labels.gateway }} generates 5xx errors for {{ $value | humanizePercentage }} of its requests'
+          description: Backends are missing, down or too slow. Errors returned by the backends themselves are not counted.
       - alert: PosternIsOverloaded
         expr: max by (gateway) (postern_overload_step) >= 2
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Gateway {{ $labels.gateway }} refuses requests for want of memory'
-          description: A data plane has used 90 % of its memory limit.
+          summary: 'Gateway {{ $labels.gateway }} refuses requests because it is low on memory'
+          description: A data plane pod uses at least 90% of its memory limit. Raise the limit or add replicas.
       - alert: PosternCertificateEnds
         expr: min by (namespace, secret) (postern_certificate_expiry_timestamp_seconds) - time() < 7 * 24 * 3600
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: 'The certificate in Secret {{ $labels.namespace }}/{{ $labels.secret }} ends in {{ $value | humanizeDuration }}'
-          description: Nobody has renewed it in time, and clients will refuse it.
+          summary: 'The certificate in Secret {{ $labels.namespace }}/{{ $labels.secret }} expires in {{ $value | humanizeDuration }}'
+          description: Renew the certificate. Clients will reject it once it has expired.

@@ -32,18 +32,18 @@ spec:
         ? owner.kind == 'Gateway'
         && (owner.name == oldObject.metadata.labels['gateway.networking.k8s.io/gateway-name'] || size(owner.name) > 63)
         : owner.kind == 'XBackend' && oldObject.metadata.name.startsWith('xbackend-'))
-      message: Postern changes and deletes only what belongs to a Gateway or an XBackend
+      message: the Postern operator may change or delete only an object that belongs to a Gateway or an XBackend
     - expression: >-
         object == null || has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(owner,
         owner.kind in ['Gateway', 'XBackend'] && owner.apiVersion.startsWith('gateway.networking.'))
-      message: Postern creates only what belongs to a Gateway or an XBackend
+      message: the Postern operator may create only an object that belongs to a Gateway or an XBackend
     {{- $ofClass := ($parameters.service | default dict).externalIPs | default list }}
     # Nodes send the traffic for an external IP to the Service that names it, whoever has the address (CVE-2020-8554).
     - expression: >-
         object == null || !has(object.spec) || !has(object.spec.externalIPs) || object.spec.externalIPs.all(address,
         address in {{ concat (.Values.admissionPolicy.externalIPs | default list) $ofClass | default list | toJson }}
         || oldObject != null && has(oldObject.spec.externalIPs) && address in oldObject.spec.externalIPs)
-      message: Postern gives Services only the external IPs that are listed in admissionPolicy.externalIPs of its chart
+      message: this external IP is not allowed for the Postern operator; add it to the chart value admissionPolicy.externalIPs
 ---
 # The operator's pods run the data plane and nothing else: with the image of this release, without a token for the API server, and
 # without Secrets. What an object has already may stay, such as its image until its rollout, or what somebody else has added.
@@ -73,15 +73,15 @@ spec:
       expression: variables.earlier.map(it, oldObject.spec.template.spec)
   validations:
     - expression: has(variables.pod.serviceAccountName) && variables.pod.serviceAccountName == object.metadata.name
-      message: data planes run as the ServiceAccount that has the name of their Deployment or DaemonSet
+      message: data planes must run as the ServiceAccount that has the name of their Deployment or DaemonSet
     - expression: has(variables.pod.automountServiceAccountToken) && !variables.pod.automountServiceAccountToken
-      message: data planes get no token for the API server
+      message: data planes must have no token for the API server (automountServiceAccountToken must be false)
     - expression: >-
         !(has(variables.pod.hostNetwork) && variables.pod.hostNetwork)
         && !(has(variables.pod.hostPID) && variables.pod.hostPID)
         && !(has(variables.pod.hostIPC) && variables.pod.hostIPC)
         && !(has(variables.pod.volumes) && variables.pod.volumes.exists(it, has(it.hostPath)))
-      message: data planes use nothing of their node
+      message: data planes must not use hostNetwork, hostPID, hostIPC or hostPath volumes
     {{- $hostPorts := list }}
     {{- range concat (dig "hostPorts" (list 80 443) .Values.admissionPolicy) (($parameters.daemonSet | default dict).ports | default list) }}
     {{- $hostPorts = append $hostPorts (int .) }}
@@ -90,11 +90,11 @@ spec:
         variables.own.all(it, !has(it.ports) || it.ports.all(port, !has(port.hostPort)
         || request.resource.resource == 'daemonsets' && port.hostPort in {{ uniq $hostPorts | toJson }}
         || variables.earlier.exists(old, has(old.ports) && port in old.ports)))
-      message: only DaemonSets have host ports, and only those in admissionPolicy.hostPorts of the chart
+      message: only DaemonSets may use host ports, and each port must be listed in the chart value admissionPolicy.hostPorts
     - expression: >-
         !has(variables.pod.initContainers) && size(variables.own) == 1
         && variables.pod.containers.all(it, it.name == 'postern' || variables.before.exists(old, it in old.containers))
-      message: data planes have one container, which is named postern
+      message: data planes must have exactly one container, named postern, and no init containers
     - expression: >-
         variables.own.all(it, it.image == {{ include "postern.image" . | toJson }}
         {{- range .Values.admissionPolicy.imagePrefixes }}
@@ -102,12 +102,12 @@ spec:
         {{- end }}
         || variables.earlier.exists(old, old.image == it.image))
       message: >-
-        data planes run the image {{ include "postern.image" . }}, or keep the one that they have.
-        If a webhook rewrites images, set admissionPolicy.imagePrefixes of the chart
+        data planes must run the image {{ include "postern.image" . }}, or keep their current image.
+        If a webhook rewrites images, set the chart value admissionPolicy.imagePrefixes
     - expression: >-
         variables.own.all(it, has(it.command) && it.command == ['/postern-dataplane']
         && (!has(it.args) || variables.earlier.exists(old, has(old.args) && old.args == it.args)))
-      message: data planes run the command /postern-dataplane without arguments
+      message: data planes must run the command /postern-dataplane without arguments
     - expression: >-
         variables.own.all(it, true
         {{- range list "livenessProbe" "readinessProbe" "startupProbe" "lifecycle.postStart" "lifecycle.preStop" }}
@@ -115,7 +115,7 @@ spec:
         || has(it.{{ . }}.httpGet) && has(it.{{ . }}.httpGet.host)
         || has(it.{{ . }}.tcpSocket) && has(it.{{ . }}.tcpSocket.host)))
         {{- end }})
-      message: probes and hooks of data planes run no command and name no host
+      message: probes and lifecycle hooks of data planes must not use exec or set a host
     - expression: >-
         !has(variables.pod.volumes) || variables.pod.volumes.all(it,
         it.name == 'ca' && has(it.configMap) && it.configMap.name == object.metadata.name
@@ -124,13 +124,13 @@ spec:
         && has(source.serviceAccountToken.audience) && source.serviceAccountToken.audience == 'postern')
         || it.name == 'state' && has(it.emptyDir)
         || variables.before.exists(old, has(old.volumes) && it in old.volumes))
-      message: the volumes of data planes are their CA bundle, a token for the audience postern, and an empty folder
+      message: the volumes of data planes are limited to their CA bundle, a token for the audience postern, and an emptyDir
     # A ConfigMap that is mounted over the program would replace it.
     - expression: >-
         variables.own.all(it, !has(it.volumeDevices) && (!has(it.volumeMounts) || it.volumeMounts.all(mount,
         mount.name + ':' + mount.mountPath in ['ca:/etc/postern', 'token:/var/run/secrets/postern', 'state:/var/lib/postern']
         || variables.earlier.exists(old, has(old.volumeMounts) && mount in old.volumeMounts))))
-      message: data planes mount their volumes at the usual paths
+      message: data planes must mount their volumes at the default paths
     # A data plane sends the file that POSTERN_TOKEN names to its operator.
     - expression: >-
         variables.own.all(it,
@@ -139,7 +139,7 @@ spec:
         (entry.name != 'POSTERN_TOKEN' || has(entry.value) && entry.value == '/var/run/secrets/postern/token')
         && (!has(entry.valueFrom) || has(entry.valueFrom.fieldRef) || has(entry.valueFrom.resourceFieldRef)
         || variables.earlier.exists(old, has(old.env) && entry in old.env)))))
-      message: the environment of data planes has nothing from Secrets or ConfigMaps, and names no other token
+      message: the environment of data planes must take nothing from Secrets or ConfigMaps, and must not change POSTERN_TOKEN
     - expression: >-
         variables.pod.containers.all(it, has(it.securityContext)
         && has(it.securityContext.allowPrivilegeEscalation) && !it.securityContext.allowPrivilegeEscalation)
@@ -147,7 +147,7 @@ spec:
         && has(it.securityContext.capabilities) && !has(it.securityContext.capabilities.add)
         && has(it.securityContext.capabilities.drop) && 'ALL' in it.securityContext.capabilities.drop
         && !has(it.securityContext.procMount))
-      message: data planes cannot gain privileges
+      message: data planes must drop all capabilities, and must not be privileged or able to gain privileges
     - expression: >-
         has(variables.pod.securityContext) && has(variables.pod.securityContext.runAsNonRoot)
         && has(variables.pod.securityContext.seccompProfile)
@@ -162,7 +162,7 @@ spec:
         && !(has(object.spec.template.metadata.annotations) && object.spec.template.metadata.annotations.exists(key,
         key.startsWith('container.apparmor.security.beta.kubernetes.io/')
         && object.spec.template.metadata.annotations[key] == 'unconfined'))
-      message: data planes run neither as root nor unconfined
+      message: data planes must run neither as root nor unconfined (seccomp, AppArmor, SELinux)
 ---
 # The operator writes the status and the finalizer of GatewayClasses, and never what they say.
 apiVersion: admissionregistration.k8s.io/v1
@@ -180,7 +180,7 @@ spec:
   matchConditions: {{- include "postern.byTheOperator" . | nindent 4 }}
   validations:
     - expression: object.spec == oldObject.spec
-      message: Postern does not change the spec of a GatewayClass
+      message: the Postern operator may not change the spec of a GatewayClass
 {{- range list "workloads" "pods" "classes" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

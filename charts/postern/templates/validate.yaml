@@ -5,30 +5,30 @@
 {{- end }}
 
 {{- if and .Values.gatewayClass.parameters .Values.gatewayClass.parametersRef }}
-{{- fail "gatewayClass.parameters and gatewayClass.parametersRef are both set: a class refers to one object; set one of them" }}
+{{- fail "gatewayClass.parameters and gatewayClass.parametersRef are both set: a GatewayClass can have only one parametersRef; set one of them" }}
 {{- end }}
 
 {{- if eq (int .Values.operator.adminPort) 15010 }}
-{{- fail "operator.adminPort is 15010, which is the port of the channel to data planes; choose another port" }}
+{{- fail "operator.adminPort is 15010, which is the port of the channel that sends configuration to data planes; choose another port" }}
 {{- end }}
 
 {{- range $list, $mode := dict "secretNamespaces" "namespaces" "secretNames" "named" }}
 {{- if and (get $.Values.rbac $list) (ne $.Values.rbac.secrets $mode) }}
-{{- fail (printf "rbac.%s limits nothing while rbac.secrets is %s; set rbac.secrets to %s" $list $.Values.rbac.secrets $mode) }}
+{{- fail (printf "rbac.%s has no effect while rbac.secrets is %s; set rbac.secrets to %s" $list $.Values.rbac.secrets $mode) }}
 {{- end }}
 {{- end }}
 
 {{- /* `helm template` has no cluster to look at. Every cluster has kube-system. */ -}}
 {{- if lookup "v1" "Namespace" "" "kube-system" }}
 {{- if not (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass") }}
-{{- fail `this cluster has no Gateway API (gateway.networking.k8s.io/v1), and this chart does not install it, since it belongs to the cluster; install it, and then this chart again:
+{{- fail `this cluster has no Gateway API CRDs (gateway.networking.k8s.io/v1), and this chart does not install them, because other controllers share them; install them, then install this chart again:
 
   kubectl apply --server-side -f https://github.com/kubernetes-sigs/gateway-api/releases/download/v1.7.1/standard-install.yaml
 ` }}
 {{- end }}
 {{- $wanted := or .Values.gatewayClass.parameters (eq (get .Values.gatewayClass.parametersRef "kind") "PosternParameters") }}
 {{- if and .Values.gatewayClass.create $wanted (not (.Capabilities.APIVersions.Has "postern.dev/v1alpha1/PosternParameters")) }}
-{{- fail `gatewayClass.parameters or gatewayClass.parametersRef is set, and this cluster does not have the kind PosternParameters; install it, and then this chart again:
+{{- fail `gatewayClass.parameters or gatewayClass.parametersRef is set, but the PosternParameters CRD is not installed; install it, then install this chart again:
 
   helm install postern-crds charts/postern-crds
 ` }}

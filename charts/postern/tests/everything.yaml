@@ -27,7 +27,7 @@ operator:
   resources: { requests: { cpu: 1 } }
   podAnnotations: { example.com/scrape: "yes" }
   podLabels: { tier: control, sidecar.istio.io/inject: "true" }
-  nodeSelector: { kubernetes.io/os: linux }
+  nodeSelector: { example.com/pool: system }
   tolerations: [{ key: control, operator: Exists }]
   affinity: { nodeAffinity: {} }
   topologySpreadConstraints: [{ topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: DoNotSchedule }]

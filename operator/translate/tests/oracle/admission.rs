@@ -140,7 +140,7 @@ fn admission_policies_keep_the_operator_from_everything_else() {
         assert!(denials.iter().any(|denial| denial.contains(why)), "{why}: {denials:?}");
     };
     let config_map = json!({ "metadata": { "name": "coredns", "namespace": "kube-system" }, "data": {} });
-    let [belongs, creates] = ["changes and deletes only", "creates only"];
+    let [belongs, creates] = ["may change or delete only", "may create only"];
     denies(("", "configmaps"), None, Some(&config_map), creates);
     denies(("", "configmaps"), Some(&config_map), Some(&config_map), belongs);
     denies(("", "configmaps"), Some(&config_map), None, belongs);
@@ -155,15 +155,15 @@ fn admission_policies_keep_the_operator_from_everything_else() {
     let root = json!([{ "name": "root", "hostPath": { "path": "/" } }]);
     for (change, why) in [
         (pod(&|it| it["serviceAccountName"] = "admin".into()), "run as the ServiceAccount"),
-        (pod(&|it| it["volumes"] = root.clone()), "nothing of their node"),
-        (pod(&|it| it["hostNetwork"] = true.into()), "nothing of their node"),
+        (pod(&|it| it["volumes"] = root.clone()), "hostPath"),
+        (pod(&|it| it["hostNetwork"] = true.into()), "hostNetwork"),
         (pod(&|it| it["containers"][0]["securityContext"] = json!({ "privileged": true })), "privileges"),
     ] {
         denies(("apps", "deployments"), None, Some(&change), why);
     }
     let class = |controller: &str| json!({ "spec": { "controllerName": controller } });
     let classes = ("gateway.networking.k8s.io", "gatewayclasses");
-    denies(classes, Some(&class("a")), Some(&class("b")), "does not change the spec");
+    denies(classes, Some(&class("a")), Some(&class("b")), "may not change the spec");
     assert_eq!(denials(OPERATOR, classes, Some(&class("a")), Some(&class("a"))), Some(Vec::new()));
 }
 
@@ -190,11 +190,11 @@ fn admission_policies_let_the_operator_run_nothing_but_data_planes() {
         (&|it| it["containers"][0]["image"] = "example.com/postern:0".into(), "run the image", true),
         (&|it| it["containers"][0]["command"] = json!(["/postern"]), "run the command", false),
         (&|it| it["containers"][0]["args"] = json!(["--help"]), "without arguments", true),
-        (&|it| it["containers"][0]["livenessProbe"] = json!({ "exec": {} }), "run no command", false),
+        (&|it| it["containers"][0]["livenessProbe"] = json!({ "exec": {} }), "must not use exec", false),
         (&|it| it["containers"][0]["envFrom"] = json!([{ "secretRef": {} }]), "nothing from Secrets", true),
         (&|it| push(&mut it["containers"][0]["env"], secret.clone()), "nothing from Secrets", true),
         (&|it| push(&mut it["containers"][0]["ports"], json!({ "hostPort": 22 })), "host ports", true),
-        (&|it| it["containers"][0]["volumeMounts"][0]["mountPath"] = "/a".into(), "usual paths", true),
+        (&|it| it["containers"][0]["volumeMounts"][0]["mountPath"] = "/a".into(), "default paths", true),
         (&|it| push(&mut it["containers"], sidecar.clone()), "one container", true),
         (&|it| push(&mut it["volumes"], volume.clone()), "volumes of data planes", true),
         (&|it| it["volumes"][0]["configMap"]["name"] = "other".into(), "volumes of data planes", true),
