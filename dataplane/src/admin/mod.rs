@@ -167,13 +167,16 @@ async fn respond(
             (StatusCode::OK, format.content_type(), scrapes.metrics(plane, format).await)
         }
         (true, path) if path.starts_with("/debug/") && !(is_local && debug::asks_for_localhost(request)) => {
-            text(StatusCode::FORBIDDEN, "only on the loopback interface: use kubectl port-forward\n")
+            text(
+                StatusCode::FORBIDDEN,
+                "this endpoint is only available on the loopback interface: use kubectl port-forward\n",
+            )
         }
         (true, path) if let Some(page) = debug::page(path, plane).await => {
             (StatusCode::OK, "application/json", page)
         }
         (true, _) => text(StatusCode::NOT_FOUND, "not found\n"),
-        (false, _) => text(StatusCode::METHOD_NOT_ALLOWED, "only GET\n"),
+        (false, _) => text(StatusCode::METHOD_NOT_ALLOWED, "only GET is allowed\n"),
     };
     let mut response = Response::new(Full::new(body));
     *response.status_mut() = status;

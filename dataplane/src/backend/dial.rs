@@ -74,10 +74,10 @@ pub(crate) enum DialError {
     #[error("timed out while connecting")]
     Timeout,
     /// Connected, but the TLS handshake failed.
-    #[error("no TLS: {0}")]
+    #[error("TLS handshake failed: {0}")]
     Tls(String),
     /// Connected, but the HTTP/2 handshake failed.
-    #[error("no HTTP/2: {0}")]
+    #[error("HTTP/2 handshake failed: {0}")]
     Http2(String),
     /// There are too many connections to this endpoint, or to all of them.
     #[error("too many connections to endpoints")]
@@ -280,7 +280,9 @@ async fn dial_http2(
     let conn = dial(key.address, key.protocol, tls, key.proxy_header, dialer).await?;
     let settled = move |is_usable: bool| {
         if !is_usable {
-            outcome.send_replace(Some(DialError::Http2("closed before its SETTINGS".into())));
+            outcome.send_replace(Some(DialError::Http2(
+                "the endpoint closed the connection before it sent its SETTINGS frame".into(),
+            )));
         }
     };
     let shaken =

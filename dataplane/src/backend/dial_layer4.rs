@@ -63,7 +63,7 @@ async fn request_tls(tcp: &mut TcpStream, backend: &Backend, address: SocketAddr
     if postgresql::request_tls(tcp).await? {
         return Ok(());
     }
-    let error = "the endpoint declines the SSLRequest of PostgreSQL: set `ssl = on` there";
+    let error = "the PostgreSQL endpoint refused TLS (SSLRequest): set `ssl = on` on the server";
     // Failures of backends with TLS settings are logged with those settings.
     if backend.tls.is_none() && LOG_LIMIT.permits() {
         tracing::warn!(backend = &*backend.name, %address, error, "TLS handshake with an endpoint failed");

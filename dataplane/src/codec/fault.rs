@@ -198,28 +198,28 @@ impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Malformed(what) => what,
-            Self::HeadTooLarge => "the request head is too large",
+            Self::HeadTooLarge => "the request line or headers are too large",
             Self::ClientTooSlow => "the request did not arrive in time",
             Self::Method => "the method is not supported",
             Self::TransferCoding => "the transfer coding is not supported",
             Self::Version => "the HTTP version is not supported",
             Self::Overload => "the gateway is overloaded",
             Self::Misdirected => "this host is not served on this connection",
-            Self::Loop => "the request comes back to this gateway again and again",
+            Self::Loop => "the request is looping through this gateway",
             Self::NoRoute => "no route for this request",
             Self::BodyTooLarge => "the request body is too large",
-            Self::BufferFull => "the gateway has no room for the request body",
+            Self::BufferFull => "the gateway has no buffer space for the request body",
             Self::Authorization(_) => "the request could not be authorized",
             Self::InvalidListener => "the listener for this request is not valid",
             Self::InvalidRule | Self::InvalidBackend => "the route for this request is not valid",
             Self::NoEndpoint => "no endpoint is ready",
-            Self::RetryBudget => "the backend fails too many requests",
-            Self::ConnectionLimit => "too many requests are under way",
+            Self::RetryBudget => "the backend's retry budget is exhausted",
+            Self::ConnectionLimit => "too many requests are in progress",
             Self::Connect(_) | Self::Tls(_) => "the backend cannot be reached",
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => {
                 "the backend sent an invalid response"
             }
-            Self::Reset(_) => "the backend has given up the request",
+            Self::Reset(_) => "the backend reset the request",
             Self::Timeout | Self::Idle => "the backend did not respond in time",
             Self::ClientGone => "the client has disconnected",
         })

@@ -35,7 +35,7 @@ pub struct Channel {
 #[derive(Debug, thiserror::Error)]
 pub enum ChannelError {
     /// A file cannot be used.
-    #[error("cannot use {}: {error}: the operator and the kubelet write it", path.display())]
+    #[error("cannot use {}: {error}: check the pod's volumes, which the operator and the kubelet fill", path.display())]
     File {
         /// The file.
         path: PathBuf,
@@ -43,7 +43,7 @@ pub enum ChannelError {
         error: io::Error,
     },
     /// The connection failed.
-    #[error("cannot connect: {0}: is the operator running, and may this pod reach it?")]
+    #[error("cannot connect: {0}: is the operator running, and can this pod reach it?")]
     Connection(#[from] io::Error),
     /// The operator responded with an error, or the stream was interrupted.
     #[error("{}: {}", .0.code(), .0.message())]
@@ -79,7 +79,8 @@ impl Channel {
         let wrong = |error| ChannelError::File { path: self.token.clone(), error };
         let token = std::fs::read_to_string(&self.token).map_err(wrong)?;
         let value = MetadataValue::try_from(format!("Bearer {}", token.trim()));
-        let mut value = value.map_err(|_| wrong(io::Error::other("it is not a token")))?;
+        let mut value =
+            value.map_err(|_| wrong(io::Error::other("the file does not contain a valid token")))?;
         value.set_sensitive(true);
         Ok(value)
     }
@@ -152,7 +153,7 @@ where
 {
     let (mut tried, mut attempts) = (Vec::new(), FuturesUnordered::new());
     let mut known = addresses().await?;
-    let mut failure = io::Error::other("the operator's name has no address").into();
+    let mut failure = io::Error::other("the operator's hostname does not resolve to any address").into();
     loop {
         fastrand::shuffle(&mut known);
         let untried = known.iter().copied().filter(|address| !tried.contains(address));

@@ -56,7 +56,7 @@ impl Collector for NamedCollector {
         // Records may have been queued before the export was turned off.
         let to = (self.destination)(&state)
             .cloned()
-            .ok_or_else(|| ExportError::Refused("there is none any more".into()))?;
+            .ok_or_else(|| ExportError::Refused("the collector is no longer configured".into()))?;
         let backend = Arc::clone(state.backend(to.backend));
         drop(state);
         let leads_there = self.endpoint.as_ref().is_some_and(|(address, tls, protocol, authority)| {
@@ -74,8 +74,9 @@ impl Collector for NamedCollector {
 impl NamedCollector {
     /// Connects to an endpoint of the collector, over TLS if its backend asks for it.
     async fn open(&mut self, to: &Destination, backend: &Backend) -> Result<Client, ExportError> {
-        let endpoint =
-            backend.choose(&[]).ok_or_else(|| ExportError::temporary("it has no ready endpoint"))?;
+        let endpoint = backend
+            .choose(&[])
+            .ok_or_else(|| ExportError::temporary("the collector has no ready endpoint"))?;
         let conn = backend::connect_unpooled(backend, &endpoint, to.protocol, &self.shared.dialer).await;
         let conn = conn.map_err(ExportError::temporary)?;
         backend.observe(&endpoint, Outcome::Success, &self.shared.dialer);

@@ -149,7 +149,7 @@ impl Subscriber {
         let mut updates = client.subscribe(request).await?.into_inner();
         followed.send_replace(Some(address));
         self.gone.send_replace(None);
-        tracing::info!(%address, "following the operator");
+        tracing::info!(%address, "receiving configuration from the operator");
         let mut incoming = IncomingUpdate::default();
         let mut retry = tokio::time::interval(PORT_RETRY_INTERVAL);
         loop {
@@ -204,7 +204,7 @@ impl Subscriber {
             self.held.version = version;
         }
         let failed = self.plane.apply(Arc::clone(&self.held.config)).await.failed;
-        tracing::debug!(version = %self.held.version, "serving a new version");
+        tracing::debug!(version = %self.held.version, "serving a new version of the configuration");
         self.to_save.send_replace(Some((self.held.clone(), refused.clone())));
         self.state.send_modify(|state| {
             *state = ClientState {
@@ -259,7 +259,11 @@ async fn save_all(path: PathBuf, mut to_save: watch::Receiver<Option<Saved>>) {
         let Ok((saved, returned)) = tokio::task::spawn_blocking(save).await else { return };
         journal = returned;
         if let Err(error) = saved {
-            tracing::warn!(%error, path = %path.display(), "cannot save the configuration: after a restart, nothing is served before the operator answers");
+            tracing::warn!(
+                %error,
+                path = %path.display(),
+                "cannot save the configuration: after a restart, nothing is served until the operator is reachable"
+            );
         }
         tokio::time::sleep(SAVE_INTERVAL).await;
     }

@@ -130,7 +130,7 @@ impl Callout {
         let head = RequestHead::new(&self.head, &self.host, &self.path_and_query, framing, trace);
         let (mut upstream, mut writer) = Upstream::start(connection, &head)?;
         let written = writer.write(self.body.clone()).and_then(|()| writer.finish(None));
-        written.map_err(|_| Fault::Upstream("closed while the request was sent".into()))?;
+        written.map_err(|_| Fault::Upstream("connection closed while the request was being sent".into()))?;
         // The timeout of the whole callout is enough.
         let deadlines = Deadlines::new();
         let mut is_sent = false;

@@ -40,7 +40,7 @@ impl HttpFilter for Redirect {
         let host = self.hostname.as_deref().unwrap_or_else(|| without_port(authority));
         if host.is_empty() {
             // HTTP/1.0 allows a request without a host, but there is no URL without one.
-            let fault = Fault::Malformed("no Host");
+            let fault = Fault::Malformed("no Host header");
             return Some(LocalReply::fault(&fault, StatusCode::BAD_REQUEST, &request.head.headers));
         }
         let path = match &self.path {

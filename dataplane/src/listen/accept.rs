@@ -212,7 +212,7 @@ async fn handshake(
             return layer4(conn, listener, tls, opening);
         }
         Err(error) => {
-            tracing::debug!(port, %client, %error, "client does not begin TLS");
+            tracing::debug!(port, %client, %error, "client did not start a TLS handshake");
             HandshakeError::Failed(error).report(&shared.metrics, port, client);
             return None;
         }

@@ -102,7 +102,7 @@ impl Ports {
         let wanted =
             inherited.as_ref().map(|it| it.address).or_else(|| binds.address(port)).ok_or_else(|| {
                 format!(
-                    "port {port} plus the offset {} is above 65535: bind it to an address of its own",
+                    "port {port} plus the offset {} is above 65535: use a smaller offset or an explicit address",
                     binds.offset
                 )
             })?;
@@ -207,8 +207,12 @@ fn local_address(socket: &Socket) -> io::Result<SocketAddr> {
 /// Returns a message with the cause and what to do about it.
 fn explain(port: Port, address: SocketAddr, error: &io::Error) -> String {
     let hint = match error.kind() {
-        io::ErrorKind::AddrInUse => "stop whatever listens there, or bind the port to another address",
-        io::ErrorKind::PermissionDenied => "bind the port to 1024 or above, or allow this user low ports",
+        io::ErrorKind::AddrInUse => {
+            "stop the process that listens there, or bind the port to another address"
+        }
+        io::ErrorKind::PermissionDenied => {
+            "bind the port to 1024 or above, or allow this user to bind privileged ports"
+        }
         io::ErrorKind::AddrNotAvailable => "bind the port to an address of this machine",
         _ => "bind the port to another address",
     };

@@ -35,9 +35,9 @@ pub(super) enum HeaderError {
     Invalid(#[from] ParseError),
     #[error("the header is longer than {MAX_SIZE} bytes")]
     TooLong,
-    #[error("the connection has ended within the header: {0}")]
+    #[error("the connection closed in the middle of the header: {0}")]
     Closed(#[from] io::Error),
-    #[error("the header has not come in time")]
+    #[error("the header did not arrive in time")]
     Timeout,
 }
 

@@ -35,7 +35,7 @@ pub(super) async fn start(mut tcp: TcpStream) -> io::Result<Start> {
         Greeting::Cancel(request) => Ok(Start::Cancel { tcp, request }),
         Greeting::Cleartext => {
             refuse(Socket::new(tcp), &postgresql::tls_required()).await;
-            Err(io::Error::new(io::ErrorKind::Unsupported, "a client of PostgreSQL does not ask for TLS"))
+            Err(io::Error::new(io::ErrorKind::Unsupported, "a PostgreSQL client did not request TLS"))
         }
     }
 }

@@ -72,7 +72,7 @@ fn update(overload: &Weak<Overload>, groups: &[PathBuf], connections: &Connectio
             tracing::warn!(
                 percent,
                 step,
-                "memory is running out: keep-alive, requests, connections are refused"
+                "memory is running out: step 1 disables keep-alive, step 2 also refuses requests, step 3 also refuses connections"
             );
         }
         if overload.stops(Step::Connections) {

@@ -13,14 +13,14 @@ static LOG_LIMITS: LogLimits = LogLimits::new();
 pub(crate) fn connection(metrics: &Metrics, reason: &'static str, port: u16, client: SocketAddr) {
     metrics.refused(reason);
     let cause = match reason {
-        "connections" => "the data plane has as many connections as its limit allows",
-        "connections_per_client" => "the client has as many connections as connectionsPerClient allows",
+        "connections" => "the data plane has reached its connection limit",
+        "connections_per_client" => "the client has reached the connectionsPerClient limit",
         "overload" => "the data plane is short of memory",
         "resets" => "the client resets too many HTTP/2 streams",
         "malformed" => "the client sends too many malformed HTTP/2 requests",
         "frames" => "the client sends too many HTTP/2 frames that are neither requests nor bodies",
         "postgresql_cancel" => {
-            "a cancel request names no server, and the port has not exactly one route for PostgreSQL"
+            "a PostgreSQL cancel request has no server name, and the port does not have exactly one PostgreSQL route"
         }
         other => other,
     };
@@ -33,8 +33,8 @@ pub(crate) fn connection(metrics: &Metrics, reason: &'static str, port: u16, cli
 pub(crate) fn datagram(metrics: &Metrics, reason: &'static str, port: u16, client: SocketAddr) {
     metrics.datagram_dropped(reason);
     let cause = match reason {
-        "connections" => "the data plane has as many UDP sessions as its limit allows",
-        "connections_per_client" => "the client has as many UDP sessions as connectionsPerClient allows",
+        "connections" => "the data plane has reached its limit of UDP sessions",
+        "connections_per_client" => "the client's UDP sessions have reached the connectionsPerClient limit",
         "overload" => "the data plane has too little memory for another UDP session",
         "no_route" => "the listener has no UDPRoute",
         "no_endpoint" => "the backend has no ready endpoint",

@@ -99,7 +99,11 @@ impl Validation {
         let Err(error) = self.verifier.verify(chain) else { return true };
         let Failure { reason, cause } = Failure::of(&error);
         if !chain.is_empty() && LOG_LIMITS.permits(cause) {
-            tracing::warn!(reason, cause, "client is let in as if it had sent no certificate");
+            tracing::warn!(
+                reason,
+                cause,
+                "invalid client certificate ignored: the client is treated as if it had sent none"
+            );
         }
         false
     }

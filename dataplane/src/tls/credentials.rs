@@ -147,12 +147,12 @@ fn load(certificate: &Certificate, provider: &CryptoProvider) -> Result<Certifie
     let key = PrivateKeyDer::from_pem_slice(certificate.key.expose().as_bytes())
         .map_err(|error| format!("the private key is not PEM: {error}"))?;
     let key = provider.key_provider.load_private_key(key).map_err(|_| {
-        "the private key is of a kind that is not supported: use RSA of 2048 bits or more, P-256, P-384 or Ed25519"
+        "the type of the private key is not supported: use RSA of 2048 bits or more, P-256, P-384 or Ed25519"
     })?;
     // rustls would compare the keys, but refuses certificates of X.509 version 1. It is for clients to judge those.
     let (_, leaf) = X509Certificate::from_der(&chain[0]).map_err(|_| "the certificate is malformed")?;
     if key.public_key().is_some_and(|public| public.as_ref() != leaf.public_key().raw) {
-        return Err("the private key is not that of the certificate".into());
+        return Err("the private key does not match the certificate".into());
     }
     Ok(CertifiedKey::new(chain, key))
 }
@@ -167,7 +167,7 @@ fn authority_roots(authority: &Authority) -> Trust {
 fn system_roots() -> Trust {
     let found = rustls_native_certs::load_native_certs();
     for error in &found.errors {
-        tracing::warn!(%error, "cannot read authorities of the system");
+        tracing::warn!(%error, "cannot read the system's CA certificates");
     }
     let roots = Trust::new(found.certs);
     let is_named = ["SSL_CERT_FILE", "SSL_CERT_DIR"].iter().any(|name| env::var_os(name).is_some());

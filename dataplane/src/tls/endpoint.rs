@@ -86,7 +86,7 @@ impl EndpointTls {
         let stream = self.connect_offering(socket, Some(alpn), limit).await?;
         // A server without ALPN ignores the offer, and would answer in HTTP/1.
         if alpn == HTTP2 && stream.get_ref().1.alpn_protocol() != Some(HTTP2) {
-            return Err("the endpoint does not choose HTTP/2 by ALPN".into());
+            return Err("the endpoint did not negotiate HTTP/2 with ALPN".into());
         }
         Ok(stream)
     }
@@ -165,7 +165,7 @@ impl References {
         let server_name = ServerName::try_from(hostname.to_string());
         let server_name = server_name.map_err(|_| format!("`{hostname}` is not a server name"))?;
         if self.authorities.is_empty() {
-            return Err("none of the authorities for its certificate can be used".into());
+            return Err("none of the CA certificates for verifying the backend can be used".into());
         }
         let verifier = EndpointVerifier {
             trust: join_authorities(&self.authorities),

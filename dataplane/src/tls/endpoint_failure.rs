@@ -57,7 +57,9 @@ fn of_alert(alert: AlertDescription) -> String {
         | AlertDescription::CertificateRevoked
         | AlertDescription::CertificateUnknown
         | AlertDescription::DecryptError
-        | AlertDescription::UnsupportedCertificate => format!("the endpoint refuses the client certificate, or its absence: {CHECK}"),
+        | AlertDescription::UnsupportedCertificate => format!(
+            "the endpoint rejected the client certificate, or requires one and got none: {CHECK}"
+        ),
         AlertDescription::HandshakeFailure => format!("{NOTHING_IN_COMMON}. Or it requires a client certificate: {CHECK}"),
         AlertDescription::InsufficientSecurity | AlertDescription::ProtocolVersion => NOTHING_IN_COMMON.into(),
         AlertDescription::UnrecognisedName => "the endpoint does not know the server name: check `hostname` of the policy".into(),
@@ -116,7 +118,8 @@ fn of_other(OtherError(error): &OtherError) -> String {
             "the certificate has a name that its CA may not issue certificates for"
         }
         webpki::Error::UnsupportedCriticalExtension => {
-            "a certificate has a critical extension that is not supported: issue it without, or not as critical"
+            "a certificate has a critical extension that is not supported: reissue it without the extension, or mark the \
+             extension as non-critical"
         }
         webpki::Error::MaximumNameConstraintComparisonsExceeded
         | webpki::Error::MaximumPathBuildCallsExceeded

@@ -33,7 +33,9 @@ impl Failure {
             None => match error.kind() {
                 io::ErrorKind::InvalidData => Self::PROTOCOL,
                 io::ErrorKind::TimedOut => Self::TIMEOUT,
-                io::ErrorKind::Unsupported => Self::new("not_tls", "the client wants to go on without TLS"),
+                io::ErrorKind::Unsupported => {
+                    Self::new("not_tls", "the client tried to continue without TLS")
+                }
                 _ => Self::CLOSED,
             },
         }

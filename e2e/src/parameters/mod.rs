@@ -248,7 +248,8 @@ async fn autoscaler_and_disruption_budget_follow_parameters(
 }
 
 async fn deprecated_log_level_is_accepted(fixture: &Fixture, report: &mut Report) -> Result<(), Error> {
-    let logs_details = async || fixture.has_logged(GATEWAY, "serving a new version").await;
+    let logs_details =
+        async || fixture.has_logged(GATEWAY, "serving a new version of the configuration").await;
     fixture.wait_for_rollout(GATEWAY, 3).await?;
     report.equal("the data plane logs no details by default", logs_details().await?, false);
     let spec = json!({ "replicas": 2, "dataPlane": { "logLevel": "Debug", "shutdownDelaySeconds": 3 },

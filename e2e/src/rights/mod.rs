@@ -67,7 +67,7 @@ async fn secrets(cluster: &Cluster) -> Result<Vec<&'static str>, Error> {
     let gateway = cluster.gateway_api("Gateway", NAMESPACE).get("web").await?;
     let listeners = gateway.data["status"]["listeners"].as_array().into_iter().flatten().take(SECRETS.len());
     let states = listeners.map(|listener| match listener["conditions"].to_string() {
-        text if text.contains("is not among those") => "not named",
+        text if text.contains("is not one of the Secrets") => "not named",
         text if text.contains("cannot be read") => "no role",
         text if text.contains("InvalidCertificateRef") => "invalid",
         _ => "read",

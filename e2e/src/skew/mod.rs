@@ -141,10 +141,10 @@ async fn refusals_are_in_the_status(
         (cluster.gateway_api("Gateway", NAMESPACE), cluster.gateway_api("HTTPRoute", NAMESPACE));
     let listener = async || Ok(programmed(&gateways.get(GATEWAY).await?.data["status"]["listeners"][0]));
     let parent = async || Ok(programmed(&routes.get("app").await?.data["status"]["parents"][0]));
-    let refusal = |key: &str| format!("Data planes refuse {key}: {why} (data plane 0.0.9)");
+    let refusal = |key: &str| format!("The data plane rejected {key}: {why} (data plane 0.0.9)");
     let (of_listener, of_route) = (refusal("listener/http"), refusal("route/HTTPRoute/skew/app"));
     report.eventually("the listener names the release that refuses it", SLOW, of_listener, listener).await?;
-    let of_route = format!("{of_route}; requests for it are answered with an error");
+    let of_route = format!("{of_route}; matching requests get an error response");
     report.eventually("and so does the route", SLOW, of_route, parent).await?;
     drop(streams);
     let is_over = wait_for(SLOW, &gateways, GATEWAY, is_programmed).await.map(drop);

@@ -93,7 +93,7 @@ async fn invalid_patch(cluster: &Cluster, report: &mut Report) -> Result<(), Err
         json!({ "patches": { "deployment": { "spec": { "template": { "spec": pod } } } } }),
     )
     .await?;
-    let refused = wait_for_message(cluster, "a patch adds no containers").await;
+    let refused = wait_for_message(cluster, "a patch cannot add containers").await;
     report.succeeded("a patch that adds a container is refused in the Gateway's status", refused);
     report.equal("the Deployment stays as it is", deployments.get(NAME).await?.metadata.generation, before);
     Ok(())
@@ -101,7 +101,7 @@ async fn invalid_patch(cluster: &Cluster, report: &mut Report) -> Result<(), Err
 
 async fn daemon_set(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     set_parameters(cluster, json!({ "daemonSet": {} })).await?;
-    let refused = wait_for_message(cluster, "permit host ports").await;
+    let refused = wait_for_message(cluster, "allow host ports").await;
     report.succeeded("in a restricted namespace, the status says why the DaemonSet has no pod", refused);
     let (deployments, daemon_sets) =
         (generated(cluster, "apps", "Deployment"), generated(cluster, "apps", "DaemonSet"));

@@ -205,9 +205,12 @@ fn publish(leads: &watch::Sender<bool>, is_held: bool, identity: &str) {
         return;
     }
     if is_held {
-        tracing::info!(identity, "acquired the Lease: this replica writes");
+        tracing::info!(identity, "acquired the Lease: this replica is now the leader");
     } else {
-        tracing::warn!(identity, "lost the Lease: this replica serves configuration and writes nothing");
+        tracing::warn!(
+            identity,
+            "lost the Lease: this replica is no longer the leader, but still serves configuration to data planes"
+        );
     }
 }
 

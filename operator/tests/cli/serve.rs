@@ -375,7 +375,7 @@ fn serve_leaves_gateways_of_another_controller_alone() {
     let arguments = ["-f", "two-controllers.yaml", "--dev", "--bind", "443=127.0.0.1:0"];
     let mut server = Server::start_in(&fixtures(), arguments.iter().chain(&ANY_PORT));
     let ours = server.listener("edge/ours http");
-    server.says("GatewayClass elsewhere: its controller is `example.com/other`");
+    server.says("GatewayClass elsewhere: it belongs to the controller `example.com/other`");
     assert_eq!(get(ours, "app.test", "/", &[]).backend(), "app");
     server.terminate();
     assert_eq!(server.wait().code(), Some(0));

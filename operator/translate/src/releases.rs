@@ -22,14 +22,19 @@ pub(crate) fn refusal(crds: &BTreeMap<&'static str, String>) -> Option<Refusal> 
     let known = format!("v1.{} to v1.{}", KNOWN.start(), KNOWN.end());
     let message = match crds.iter().find(|(_, release)| !is_known(release)) {
         None if crds.is_empty() => {
-            "the release of the Gateway API's CRDs cannot be read: permit the operator to get them".into()
+            "the version of the Gateway API CRDs cannot be read: grant the operator RBAC permission to get \
+             CustomResourceDefinitions"
+                .into()
         }
         None => return None,
         Some((kind, release)) if release.is_empty() => {
-            format!("the CRD of {kind} names no release of the Gateway API: install one of {known}")
+            format!(
+                "the {kind} CRD has no Gateway API version annotation: install the CRDs of a version from {known}"
+            )
         }
         Some((kind, release)) => format!(
-            "the CRD of {kind} is of release {release} of the Gateway API, and {known} are known: what is new in it is refused"
+            "the {kind} CRD is from Gateway API {release}, but Postern supports {known}: fields that Postern does not know \
+             are rejected"
         ),
     };
     Some(Reason::UnsupportedVersion.because(message))
@@ -57,7 +62,7 @@ mod tests {
             let message = refusal(&[("Gateway", "v1.7.0"), ("HTTPRoute", unknown)]);
             assert!(message.contains("HTTPRoute") && message.contains(unknown), "{message}");
         }
-        assert!(refusal(&[("Gateway", "")]).contains("names no release"));
+        assert!(refusal(&[("Gateway", "")]).contains("has no Gateway API version annotation"));
         assert!(refusal(&[]).contains("cannot be read"));
     }
 }

@@ -43,7 +43,9 @@ impl Absence {
     pub(crate) fn why(self) -> &'static str {
         match self {
             Self::NotInstalled => "does not exist: create it",
-            Self::Forbidden => "cannot be read: permit the operator to list and watch the kind",
+            Self::Forbidden => {
+                "cannot be read: grant the operator RBAC permission to list and watch this kind"
+            }
             Self::Failing => "cannot be read: the API server fails to list the kind, see the operator's log",
         }
     }
@@ -63,10 +65,11 @@ impl Settings {
         match &self.secrets {
             None => "does not exist: create it",
             Some(scopes) if scopes.iter().any(|scope| scope.covers(key)) => {
-                "does not exist or cannot be read: create it, or see `postern check --cluster`"
+                "does not exist or cannot be read: create it, or run `postern check --cluster`"
             }
             Some(_) => {
-                "is not among those that the operator may read: have it added, see `rbac.secrets` of the chart"
+                "is not one of the Secrets that the operator may read: ask the Postern administrator to allow it (chart \
+                 value `rbac.secrets`)"
             }
         }
     }

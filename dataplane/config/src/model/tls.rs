@@ -64,7 +64,7 @@ impl fmt::Display for BackendTls {
             write!(f, ", certificate for {}", names.join(" or "))?;
         }
         match self.authorities.as_slice() {
-            [] => f.write_str(", issued by an authority that the system trusts")?,
+            [] => f.write_str(", issued by a CA that the system trusts")?,
             authorities => write!(f, ", issued by {}", authorities.join(" or "))?,
         }
         match &self.client_certificate {

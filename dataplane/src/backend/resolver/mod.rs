@@ -284,7 +284,7 @@ impl Context {
     async fn resolve(&self, hostname: &Hostname, family: Rtype) -> Result<(Vec<IpAddr>, Duration), String> {
         let dotted = format!(".{hostname}");
         if self.cluster_domains.iter().any(|domain| dotted.ends_with(domain.as_str())) {
-            return Err("it is a name of the cluster: use a Service".into());
+            return Err("it is a cluster-internal name: use a Service".into());
         }
         // The name is absolute: no domain is searched, and /etc/hosts is not read.
         let name = Name::vec_from_str(&hostname.to_string()).map_err(|error| error.to_string())?;
@@ -293,7 +293,7 @@ impl Context {
         let answer = self.resolver.query((&name, family)).await.map_err(|error| error.to_string())?;
         match answer.header().rcode() {
             Rcode::NOERROR | Rcode::NXDOMAIN => {}
-            code => return Err(format!("the DNS server answers {code}")),
+            code => return Err(format!("the DNS server responded with {code}")),
         }
         let (mut addresses, ttl) = read(&answer).map_err(|error| error.to_string())?;
         addresses.retain(|address| {

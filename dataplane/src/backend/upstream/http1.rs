@@ -86,7 +86,7 @@ impl Http1Upstream {
             let length = response_head::length(&self.buffer, searched);
             searched = self.buffer.len();
             if length.unwrap_or(searched) > MAX_HEAD {
-                return Err(Fault::Upstream("the response head is too large".into()));
+                return Err(Fault::Upstream("the response headers are too large".into()));
             }
             if let Some(length) = length {
                 break length;
@@ -114,7 +114,7 @@ impl Http1Upstream {
             true if is_handshake_refused(error) => Fault::Tls,
             _ => Fault::Upstream,
         };
-        fault(format!("closed before the end of the response head: {error}"))
+        fault(format!("connection closed before the end of the response headers: {error}"))
     }
 
     /// Returns the head that was read last.

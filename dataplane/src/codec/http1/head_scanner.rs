@@ -168,7 +168,7 @@ impl HeadScanner {
             Self { codings: 1.., http10: true, .. } => Err(Fault::Malformed("Transfer-Encoding in HTTP/1.0")),
             Self { hosts: 2.., .. } => Err(Fault::Malformed("more than one Host")),
             // RFC 9112 section 3.2: "A server MUST respond with a 400 [...] to any HTTP/1.1 request message that lacks a Host"
-            Self { hosts: 0, http10: false, .. } => Err(Fault::Malformed("no Host")),
+            Self { hosts: 0, http10: false, .. } => Err(Fault::Malformed("no Host header")),
             _ => Ok(()),
         }
     }

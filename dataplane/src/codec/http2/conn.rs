@@ -252,7 +252,9 @@ impl AsyncRead for Http2Conn {
             buffer.set_filled(before);
         }
         match this.limit.is_endpoint() {
-            true => Poll::Ready(Err(io::Error::other("too many frames beside responses"))),
+            true => Poll::Ready(Err(io::Error::other(
+                "the endpoint sent too many HTTP/2 frames that are not part of a response",
+            ))),
             // Nobody has to be woken: whoever has called h2 looks at the frames next.
             false => Poll::Pending,
         }

@@ -67,7 +67,7 @@ impl Http2Upstream {
         self.response = head.map_err(|error| self.unanswered(&error))?;
         if self.response.status() == StatusCode::SWITCHING_PROTOCOLS {
             // RFC 9113 section 8.6.
-            return Err(Fault::Upstream("a 101 over HTTP/2".into()));
+            return Err(Fault::Upstream("status 101 is not allowed over HTTP/2".into()));
         }
         // h2 has refused other invalid lengths.
         if self.response.headers().get_all(header::CONTENT_LENGTH).iter().any(HeaderValue::is_empty) {

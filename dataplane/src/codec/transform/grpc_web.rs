@@ -175,7 +175,7 @@ impl BodyTransform for TrailerFrame {
         }
         // Without this frame, some clients take a stream for one that has ended well.
         let mut trailers =
-            trailers.take().unwrap_or_else(|| status_trailers(UNKNOWN, "the backend sent no status"));
+            trailers.take().unwrap_or_else(|| status_trailers(UNKNOWN, "the backend sent no grpc-status"));
         let frame = GrpcWebCtx::Trailers.response_trailer_filter(&mut trailers);
         Ok(frame.map_err(|error| Fault::Upstream(error.to_string()))?.unwrap_or_default())
     }

@@ -182,7 +182,9 @@ pub(super) fn decide(
     let CheckResponse { status, http_response } = message(&response)?;
     let code = status.map(|status| status.code);
     match (code, http_response) {
-        (_, Some(HttpResponse::ErrorResponse(_))) => Err("the service reports an error of its own".into()),
+        (_, Some(HttpResponse::ErrorResponse(_))) => {
+            Err("the authorization service reported an error".into())
+        }
         (Some(0), None) => Ok(None),
         (Some(0) | None, Some(HttpResponse::OkResponse(allowed))) => {
             allow(id, allowed, request).map(|()| None)
@@ -200,14 +202,14 @@ fn message(response: &CalloutResponse) -> Result<CheckResponse, String> {
     match status.or_else(|| response.headers.get("grpc-status")) {
         Some(status) if status == "0" => {}
         Some(status) => return Err(format!("the gRPC status is {status:?}")),
-        None => return Err(format!("the response has the status {} and none of gRPC", response.status)),
+        None => return Err(format!("the response has HTTP status {} and no grpc-status", response.status)),
     }
     let message = response.body.get(PREFIX..).filter(|message| {
         let length = u32::try_from(message.len()).unwrap_or(u32::MAX).to_be_bytes();
         // The request allows no compression.
         response.body[0] == 0 && response.body[1..PREFIX] == length
     });
-    let message = message.ok_or("the response is not one message of gRPC")?;
+    let message = message.ok_or("the response is not a single gRPC message")?;
     CheckResponse::decode(message).map_err(|error| error.to_string())
 }
 

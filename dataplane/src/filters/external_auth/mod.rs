@@ -110,7 +110,7 @@ impl ExternalAuth {
 
     fn log_failure(&self, backend: &str, error: &str) {
         if self.log_limit.permits() {
-            tracing::warn!(backend, error, "authorization service does not decide");
+            tracing::warn!(backend, error, "request to the authorization service failed");
         }
     }
 }

@@ -233,7 +233,9 @@ async fn copy_response_body(
         match chunk {
             Some(chunk) => {
                 progress.bytes += chunk.len() as u64;
-                writer.write(chunk).map_err(|_| Fault::Upstream("more than announced".into()))?;
+                writer
+                    .write(chunk)
+                    .map_err(|_| Fault::Upstream("the body is longer than its Content-Length".into()))?;
             }
             None => break upstream.read_trailers().await?,
         }
@@ -259,7 +261,7 @@ pub(super) fn finish_body(
         }
         trailers => writer.finish(trailers),
     };
-    finished.map_err(|_| Fault::Upstream("less than announced".into()))
+    finished.map_err(|_| Fault::Upstream("the body is shorter than its Content-Length".into()))
 }
 
 /// Polls for the next chunk of the endpoint. While there is none, sends what is buffered, and fails if the client leaves.

@@ -195,7 +195,9 @@ fn select(
     let selected = listener.select(&request).map_err(|routing::TooLong| Fault::HeadTooLarge)?;
     let selected = selected.ok_or(Fault::NoRoute)?;
     if listener.is_ambiguous(&request, selected.candidate) {
-        return Err(Fault::Malformed("servers could read the path as that of another rule"));
+        return Err(Fault::Malformed(
+            "the path is ambiguous: a backend could interpret it as a path of another rule",
+        ));
     }
     // The filters of a listener may have told a service about the trace already.
     if record.listener.is_none() {

@@ -78,7 +78,9 @@ impl TransformedBody<'_> {
 
     async fn write(&mut self, chunk: Bytes) -> Result<(), Fault> {
         self.progress.bytes += chunk.len() as u64;
-        self.writer.write(chunk).map_err(|_| Fault::Upstream("more than announced".into()))?;
+        self.writer
+            .write(chunk)
+            .map_err(|_| Fault::Upstream("the body is longer than its Content-Length".into()))?;
         if self.writer.is_full() {
             flush_to_client(self.writer, self.deadlines).await?;
             self.deadlines.record_activity();

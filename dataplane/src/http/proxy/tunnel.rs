@@ -29,18 +29,20 @@ pub(super) async fn run(
     // RFC 9110 section 15.2.2: a 101 is only valid as the response to an Upgrade.
     let (Some((endpoint, begun)), Some(client)) = (upstream.upgraded(), downstream.upgradable().cloned())
     else {
-        return Err(Fault::Upstream("a 101 without an upgrade".into()));
+        return Err(Fault::Upstream("the backend sent status 101, but no upgrade was requested".into()));
     };
     let head = upstream.head();
     if upgrade::is_forbidden(head.headers) {
-        return Err(Fault::Upstream("a 101 to a protocol that was not offered".into()));
+        return Err(Fault::Upstream(
+            "the backend sent status 101 for a protocol that the client did not request".into(),
+        ));
     }
     // RFC 9110 section 7.8: the new protocol begins behind the body of the request, which a backend need not wait for.
     if !upload.is_sent() {
         tokio::select! {
             biased;
             sent = upload.send(downstream, deadlines) => sent?,
-            () = endpoint.closed() => return Err(Fault::Upstream("closed while the request was sent".into())),
+            () = endpoint.closed() => return Err(Fault::Upstream("connection closed while the request was being sent".into())),
         }
     }
     let mut changed = options.changed(&head, &mut Transforms::default());

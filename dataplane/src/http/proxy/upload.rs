@@ -248,7 +248,7 @@ impl Upload {
         }
         match writer.write(chunk) {
             Ok(()) => Ok(Ok(())),
-            Err(BodyError::Length) => Err(Fault::Malformed("the body is longer than announced")),
+            Err(BodyError::Length) => Err(Fault::Malformed("the body is longer than its Content-Length")),
             Err(BodyError::Disconnected) => Ok(Err(BodyError::Disconnected)),
         }
     }

@@ -245,8 +245,8 @@ impl UpstreamCall<'_> {
             Upstream::start(connection, &self.request_head(downstream, body, trace))?;
         let is_reused = record.connect.is_none();
         record.upload.start(writer, self.deadlines).await.map_err(|_| match is_reused {
-            true => Fault::Stale("closed while the request was sent".into()),
-            false => Fault::Upstream("closed while the request was sent".into()),
+            true => Fault::Stale("connection closed while the request was being sent".into()),
+            false => Fault::Upstream("connection closed while the request was being sent".into()),
         })?;
         let mut received = receive_head(downstream, &mut upstream, &mut record.upload, self.deadlines).await;
         match &mut received {

@@ -200,7 +200,7 @@ impl Receiver {
                 Refused::ConnectionsPerClient => Refusal::Other(refused.reason()),
             })?;
         Session::open(&self.socket, client, Arc::clone(listener), record, endpoint, permit).map_err(|error| {
-            tracing::debug!(port = %self.port, %error, "cannot open a session");
+            tracing::debug!(port = %self.port, %error, "cannot open a UDP session");
             match Errno::from_io_error(&error) {
                 // No local port, or no file descriptor.
                 Some(Errno::ADDRINUSE | Errno::AGAIN | Errno::MFILE | Errno::NFILE) => {

@@ -64,7 +64,7 @@ impl Exporter {
                 let log_limit = LogLimit::default();
                 let warn = move |error: &str| {
                     if log_limit.permits() {
-                        tracing::warn!(error, "the collector does not take {}", R::NAME);
+                        tracing::warn!(error, "cannot export {} to the collector", R::NAME);
                     }
                 };
                 let throttle = Throttle { until: Cell::new(Instant::now()), warn: Box::new(warn) };

@@ -79,7 +79,9 @@ impl<'a, C: Collector> Sender<'a, C> {
             }
             let was_connected = self.client.is_some();
             let sent = timeout(TIMEOUT, self.try_send(&batch.records)).await;
-            let error = match sent.unwrap_or_else(|_| Err(ExportError::temporary("it does not answer"))) {
+            let error = match sent
+                .unwrap_or_else(|_| Err(ExportError::temporary("the collector does not respond")))
+            {
                 Ok(refused) => return batch.records.truncate(refused),
                 Err(error) => error,
             };

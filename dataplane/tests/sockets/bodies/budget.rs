@@ -101,7 +101,10 @@ fn stalled_upload_loses_its_room_to_a_request_that_waits() {
     assert_eq!(gateway.counter(REFUSED), 0, "a small body needs no room");
     assert_eq!(gateway.ask(&post(MIB)).status, 200);
     let answer = stalled.answer();
-    assert_eq!((answer.status, &*answer.body), (503, "the gateway has no room for the request body\n"));
+    assert_eq!(
+        (answer.status, &*answer.body),
+        (503, "the gateway has no buffer space for the request body\n")
+    );
 }
 
 #[test]

@@ -214,7 +214,7 @@ fn certificate_of_version_1_loads_with_its_own_key_only() {
     let (one, other) = (version_1("a.test", &ca), version_1("a.test", &ca));
     assert_eq!(postern_dataplane::check_certificate(&one), Ok(()));
     let mixed = postern_dataplane::check_certificate(&Certificate { key: other.key, ..one });
-    assert_eq!(mixed, Err("the private key is not that of the certificate".into()));
+    assert_eq!(mixed, Err("the private key does not match the certificate".into()));
 }
 
 #[tokio::test]

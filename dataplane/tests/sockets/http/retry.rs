@@ -357,7 +357,7 @@ fn retry_budget_limits_what_a_failing_backend_gets() {
     for _ in 0..100 {
         client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
         let answer = client.answer();
-        assert_eq!((answer.status, &*answer.body), (503, "the backend fails too many requests\n"));
+        assert_eq!((answer.status, &*answer.body), (503, "the backend's retry budget is exhausted\n"));
     }
     assert_eq!((backend.received().len(), backend.connections()), (120, 1));
 }

@@ -32,7 +32,7 @@ async fn port_bind_failure_is_reported_and_retried() {
     let applied = plane.apply(config.clone()).await;
     let message = &applied.failed[&81.into()];
     assert!(
-        message.contains(&address.to_string()) && message.contains("stop whatever listens there"),
+        message.contains(&address.to_string()) && message.contains("stop the process that listens there"),
         "{message}"
     );
     assert!(applied.failed[&60_000.into()].contains("above 65535"), "{applied:?}");

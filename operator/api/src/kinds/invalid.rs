@@ -23,15 +23,15 @@ impl fmt::Display for Invalid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::InFile(place) => write!(f, "correct the error at {place}"),
-            Self::InCluster => f.write_str("see the operator's log for why it cannot be parsed"),
+            Self::InCluster => f.write_str("it cannot be parsed: see the operator's log for the reason"),
             Self::OverBudget(bytes) => write!(
                 f,
-                "the Secrets and ConfigMaps that are referred to in its namespace have more than {bytes} bytes, and only the \
-                 oldest are read: refer to fewer, or ask whoever runs Postern to raise `quotas.secretBytes`"
+                "the referenced Secrets and ConfigMaps in its namespace total more than {bytes} bytes, so only the oldest \
+                 are read: reference fewer, or ask the Postern administrator to raise the chart value `quotas.secretBytes`"
             ),
-            Self::NotFetched => {
-                f.write_str("the operator keeps trying to fetch it, see its log if this lasts")
-            }
+            Self::NotFetched => f.write_str(
+                "the operator is still trying to fetch it; check the operator's log if this persists",
+            ),
         }
     }
 }
@@ -41,7 +41,7 @@ impl ObjectSet {
     pub fn why_missing(&self, kind: &'static str, key: &ObjectKey, otherwise: &str) -> String {
         match self.invalid.get(&(kind, key.clone())) {
             None => otherwise.into(),
-            Some(why @ Invalid::OverBudget(_)) => format!("is beyond a quota: {why}"),
+            Some(why @ Invalid::OverBudget(_)) => format!("exceeds a quota: {why}"),
             Some(why @ Invalid::NotFetched) => format!("has not been read yet: {why}"),
             Some(why) => format!("is invalid: {why}"),
         }

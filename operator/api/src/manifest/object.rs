@@ -201,7 +201,7 @@ fn canonical_base64(node: &mut Node, field: &str, text: &str) -> Vec<Finding> {
             None => {
                 let mut path = field.to_owned();
                 push_key(&mut path, key);
-                let hint = Some(format!("put plain text into `{text}`"));
+                let hint = Some(format!("use `{text}` for plain text"));
                 found.push(Finding { at: value.at, path, message: "is not base64".into(), hint });
             }
         }

@@ -33,10 +33,10 @@ pub(super) fn tagged(tag: &str, text: &str) -> Content {
         ("int", Content::Number(number)) if number.is_i64() || number.is_u64() => meaning,
         ("float", Content::Number(_)) => meaning,
         ("null" | "bool" | "int" | "float", _) => {
-            Content::Bad("the value does not have the type that its tag names")
+            Content::Bad("the value does not match the type of its YAML tag")
         }
         ("binary", _) => base64::decode(text)
-            .map_or(Content::Bad("the value is not base64, which its tag !!binary names"), |bytes| {
+            .map_or(Content::Bad("the value is tagged !!binary but is not valid base64"), |bytes| {
                 Content::Text(String::from_utf8_lossy(&bytes).into())
             }),
         // goyaml leaves the text of all other tags as it is.
@@ -44,7 +44,7 @@ pub(super) fn tagged(tag: &str, text: &str) -> Content {
     }
 }
 
-const NOT_IN_JSON: Content = Content::Bad("infinity and NaN are not numbers in JSON");
+const NOT_IN_JSON: Content = Content::Bad("infinity and NaN are not valid in Kubernetes objects");
 
 /// Parses a number as goyaml's `resolve` does, which has no base 60 either.
 fn number(text: &str) -> Option<Content> {

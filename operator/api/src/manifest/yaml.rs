@@ -180,7 +180,8 @@ impl TreeBuilder {
     }
 
     fn spend(&mut self, cost: usize) -> Result<(), &'static str> {
-        self.budget = self.budget.checked_sub(cost).ok_or("anchors and aliases expand to too much text")?;
+        self.budget =
+            self.budget.checked_sub(cost).ok_or("YAML anchors and aliases expand beyond the size limit")?;
         Ok(())
     }
 

@@ -69,7 +69,7 @@ impl Applier {
         let patched = api.patch(&key.name, &params, &Patch::Merge(&patch)).await;
         self.count(kind, if patched.is_ok() { "written" } else { "failed" });
         patched.map_err(failed)?;
-        tracing::info!(kind, object = %key, owner = owner.name, "adopted: it had our labels and no owner");
+        tracing::info!(kind, object = %key, owner = owner.name, "adopted an object that had Postern's labels and no owner");
         Ok(true)
     }
 }

@@ -270,7 +270,8 @@ impl Applier {
             tracing::warn!(
                 deployment = %failed,
                 waiting,
-                "a rollout has failed or is stuck, and others wait until it succeeds or something else is to be rolled out"
+                "a rollout has failed or is stuck: further rollouts are paused until it succeeds, or until the image or the \
+                 class parameters change"
             );
         }
         self.failed_rollout.clone_from(&rollouts.failed);
@@ -308,7 +309,12 @@ impl Applier {
         let was_contended = self.records.get(&name).is_some_and(ApplyRecord::is_contended);
         if record.is_contended() && !was_contended {
             let (kind, object) = &name;
-            tracing::warn!(kind, %object, fields = record.repaired(), "another writer keeps undoing our apply, backing off");
+            tracing::warn!(
+                kind,
+                %object,
+                fields = record.repaired(),
+                "another controller keeps reverting the operator's changes, backing off"
+            );
         }
         Arc::make_mut(&mut self.records).insert(name, record);
     }

@@ -116,7 +116,8 @@ impl Applier {
         let name = (desired.kind, desired.key.clone());
         let Some(resource) = cluster.resources.get(desired.kind) else { return Ok(Outcome::InSync) };
         if cluster.forbidden_kinds.contains(desired.kind) {
-            let why = "the operator may not list and watch the kind: permit it in a ClusterRole";
+            let why =
+                "the operator lacks RBAC permission to list and watch this kind: grant it in a ClusterRole";
             return Err(ApplyError::Rejected(why.into()));
         }
         let present = cluster.managed.get(&name);
@@ -204,7 +205,7 @@ impl Applier {
 }
 
 fn transient(desired: &DesiredObject, error: &kube::Error) -> ApplyError {
-    tracing::debug!(kind = desired.kind, object = %desired.key, %error, "API server did not answer the apply");
+    tracing::debug!(kind = desired.kind, object = %desired.key, %error, "the API server did not respond to the apply request");
     ApplyError::Transient
 }
 

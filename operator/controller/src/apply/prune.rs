@@ -237,7 +237,7 @@ impl Applier {
         }
         let params = delete_params(object.metadata.uid.clone());
         match self.api(resource, &key.namespace).delete(&key.name, &params).await {
-            Ok(_) => tracing::info!(kind, object = %key, "pruned: nothing needs it"),
+            Ok(_) => tracing::info!(kind, object = %key, "deleted an object that is no longer needed"),
             Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => {}
             Err(error) => {
                 tracing::warn!(kind, object = %key, %error, "cannot prune, will retry");

@@ -50,7 +50,7 @@ pub enum Full {
     Namespace(usize),
     /// The operator has as many connections as it may have, and this namespace has its share of them.
     #[error(
-        "the operator has {0} connections, which is its limit, and no namespace has more of them than this one"
+        "the operator has reached its limit of {0} connections, and this namespace already has the most connections"
     )]
     Operator(usize),
 }

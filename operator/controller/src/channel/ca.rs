@@ -62,10 +62,12 @@ pub enum AuthorityError {
     #[error("cannot create a certificate: {0}")]
     Create(#[from] rcgen::Error),
     /// The stored certificate cannot be loaded.
-    #[error("cannot load the certificate of the channel: {0}: delete its Secret to have a new one created")]
+    #[error(
+        "cannot load the certificate of the configuration channel: {0}: delete its Secret to have a new one created"
+    )]
     Load(String),
     /// The API server rejected a request.
-    #[error("cannot read or write the Secret of the channel: {0}")]
+    #[error("cannot read or write the Secret of the configuration channel: {0}")]
     Api(#[from] kube::Error),
 }
 

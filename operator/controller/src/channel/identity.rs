@@ -35,7 +35,7 @@ pub enum Denied {
     #[error("the token is not valid for the audience `{AUDIENCE}`")]
     Unauthenticated,
     /// The token is valid, and its ServiceAccount is not that of a data plane.
-    #[error("the ServiceAccount is not that of a data plane")]
+    #[error("the ServiceAccount does not belong to a data plane")]
     Forbidden,
     /// The token could not be reviewed.
     #[error("the token cannot be reviewed at the moment: {0}")]
@@ -93,10 +93,10 @@ impl Authenticate for TokenReviewer {
         }
         let reviewed = tokio::time::timeout(REVIEW_TIMEOUT, self.review(token)).await;
         let user =
-            reviewed.map_err(|_| Denied::Unknown("the API server did not answer in time".into()))??;
+            reviewed.map_err(|_| Denied::Unknown("the API server did not respond in time".into()))??;
         let account = service_account(&user).ok_or(Denied::Forbidden)?;
         let Some(current) = self.current.borrow().clone() else {
-            return Err(Denied::Unknown("the cluster has not been listed yet".into()));
+            return Err(Denied::Unknown("the operator has not finished reading the cluster yet".into()));
         };
         let gateway = gateway(&current, &account, user.uid.as_deref()).ok_or(Denied::Forbidden)?;
         Ok(Identity { gateway, pod: pod(&user), expires: expiry(token) })

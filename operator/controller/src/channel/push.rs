@@ -107,7 +107,7 @@ async fn accept<A: Authenticate>(
             let (streams_to, streams) = watch::channel(0);
             let served = tokio::select! {
                 served = connection(stream, tls, shared, streams_to) => served,
-                () = is_evicted(pending, streams) => Err(io::Error::other("too many connections without a token")),
+                () = is_evicted(pending, streams) => Err(io::Error::other("too many unauthenticated connections")),
             };
             if let Err(error) = served {
                 tracing::debug!(%error, "connection of a data plane failed");
@@ -150,8 +150,8 @@ async fn connection<A: Authenticate>(
     let served = server.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
     tokio::select! {
         served = served => served.map_err(io::Error::other),
-        () = unused => Err(io::Error::other("no stream was authenticated")),
-        () = close.notified() => Err(io::Error::other("another connection has taken its place")),
+        () = unused => Err(io::Error::other("the client did not authenticate in time")),
+        () = close.notified() => Err(io::Error::other("closed to make room for another connection")),
     }
 }
 
@@ -298,7 +298,11 @@ impl Session {
         let Some((mut held, first)) = hello? else { return Ok(()) };
         let state = wire::client_state(&first);
         if state.release != wire::RELEASE {
-            tracing::info!(gateway = %self.gateway, release = state.release, "data plane of another release");
+            tracing::info!(
+                gateway = %self.gateway,
+                release = state.release,
+                "a data plane runs a different Postern version than the operator"
+            );
         }
         let mut at = state.version.clone();
         self.peer.report(state);
@@ -349,7 +353,7 @@ impl Session {
         let late = |_| Status::deadline_exceeded("the data plane did not read in time");
         for part in desired.update_from(held) {
             let sent = timeout(ACK_TIMEOUT, self.updates.send(Ok(part))).await.map_err(late)?;
-            sent.map_err(|_| Status::cancelled("the data plane left"))?;
+            sent.map_err(|_| Status::cancelled("the data plane disconnected"))?;
         }
         self.peer.count_update();
         Ok(())

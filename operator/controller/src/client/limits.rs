@@ -59,7 +59,9 @@ impl Limits {
         loop {
             due = self.paused().get(&key).map_or(due, |until| due.max(*until));
             if is_write && due > began + MAX_WRITE_DELAY {
-                return refusal.ok_or_else(|| "the API server is overloaded, and has asked to wait".into());
+                return refusal.ok_or_else(|| {
+                    "the API server is overloaded and asked the operator to retry later".into()
+                });
             }
             if due > began {
                 sleep_until(due).await;

@@ -159,7 +159,7 @@ impl DataPlanes {
                 let rotator = CaRotator::new(client.clone(), &namespace, &secret, names, leads.clone());
                 tokio::spawn(rotator.run(tls_to, ca_to, sessions_to));
                 let (client, desired, telemetry) = (client.clone(), desired.clone(), telemetry.clone());
-                tracing::info!(?limits, "accepting connections of data planes");
+                tracing::info!(?limits, "accepting connections from data planes");
                 tokio::spawn(channel::serve(
                     channel::Listener { socket: listener, limits },
                     tls,

@@ -38,7 +38,7 @@ pub async fn run(
         for (gateway, resource, why) in refused.difference(&known) {
             let origin = desired.as_ref().and_then(|desired| origin(desired, gateway, resource));
             if let Some(origin) = origin.filter(|_| leads) {
-                let message = format!("data planes of Gateway `{gateway}` refused {resource}: {why}");
+                let message = format!("the data plane of Gateway `{gateway}` rejected {resource}: {why}");
                 events.publish(&origin, vec![Notice::warning(REASON, message)]);
             }
         }

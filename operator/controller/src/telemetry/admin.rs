@@ -31,7 +31,7 @@ pub async fn serve(
         match is_ready() {
             true => (StatusCode::OK, "ready\n"),
             false => {
-                (StatusCode::SERVICE_UNAVAILABLE, "the objects of the cluster have not been listed yet\n")
+                (StatusCode::SERVICE_UNAVAILABLE, "the operator has not finished reading the cluster yet\n")
             }
         }
     };

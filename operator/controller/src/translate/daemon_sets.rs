@@ -103,7 +103,8 @@ impl<'a> OnNodes<'a> {
         let name = key(&self.daemon_set.metadata);
         if self.cluster.forbidden_kinds.contains("Pod") {
             return Some(format!(
-                "the operator may not list and watch pods, so it cannot find the nodes of DaemonSet `{name}`: permit it in a ClusterRole"
+                "the operator lacks RBAC permission to list and watch pods, so it cannot find the nodes of DaemonSet \
+                 `{name}`: grant it in a ClusterRole"
             ));
         }
         let status = &self.daemon_set.data["status"];
@@ -119,14 +120,14 @@ impl<'a> OnNodes<'a> {
         }
         if self.pods.is_empty() {
             return Some(format!(
-                "DaemonSet `{name}` has no pod. If that lasts, `kubectl describe daemonset` says why: its namespace has to \
-                 permit host ports, which the Pod Security Standards baseline and restricted forbid"
+                "DaemonSet `{name}` has no pod. If this persists, run `kubectl describe daemonset` to see why. Its namespace \
+                 must allow host ports, which the Pod Security Standards baseline and restricted forbid"
             ));
         }
         let unscheduled =
             self.pods.iter().map(|pod| condition(pod, "PodScheduled")).find(|it| it["status"] == "False")?;
         Some(format!(
-            "a pod of DaemonSet `{name}` does not fit on its node: {}",
+            "a pod of DaemonSet `{name}` cannot be scheduled on its node: {}",
             unscheduled["message"].as_str()?
         ))
     }

@@ -173,7 +173,11 @@ impl Last {
         for (kind, object) in &guarded.suspects.names {
             telemetry.panics.inc();
             if !self.suspects.names.contains(&(*kind, object.clone())) {
-                tracing::error!(kind, %object, "object makes translation panic, keeping its last good state: please report this");
+                tracing::error!(
+                    kind,
+                    %object,
+                    "translation panicked on this object, keeping its last working version: please report this bug"
+                );
             }
         }
         self.suspects = guarded.suspects;

@@ -58,8 +58,9 @@ pub fn start(client: Client, has_ingresses: bool, telemetry: Telemetry) -> mpsc:
                 {
                     if telemetry.api_available.set(1) == 0 {
                         tracing::warn!(
-                            "may not check which kinds are installed, and waits {START_DELAY:?} before it trusts discovery: \
-                             permit `get` of their `customresourcedefinitions` in a ClusterRole"
+                            "the operator lacks RBAC permission to check which CRDs are installed, so it waits \
+                             {START_DELAY:?} before it trusts API discovery: grant `get` on `customresourcedefinitions` in a \
+                             ClusterRole"
                         );
                     }
                     RETRY_INTERVAL
@@ -69,8 +70,8 @@ pub fn start(client: Client, has_ingresses: bool, telemetry: Telemetry) -> mpsc:
                     for kind in now_kept.iter().copied().filter(|kind| !kept.contains(kind)) {
                         tracing::warn!(
                             kind,
-                            "discovery does not list the kind, and no CRD confirms that it is gone: its objects are served as \
-                             they were. If it was removed on purpose, restart the operator"
+                            "API discovery no longer lists the kind, but the removal of its CRD cannot be confirmed: its \
+                             last known objects are still served. If it was removed on purpose, restart the operator"
                         );
                     }
                     kept = now_kept;
@@ -119,9 +120,11 @@ fn log_missing_kinds(
         } else if missing.insert(info.kind) {
             // Objects that refer to one of these say so in their status.
             let source = match info.group {
-                OWN_GROUP => Some("the chart postern-crds brings it"),
-                X_GROUP => Some("the experimental channel of the Gateway API has it"),
-                MULTICLUSTER_GROUP => Some("an implementation of the Multi-Cluster Services API brings it"),
+                OWN_GROUP => Some("it comes with the chart postern-crds"),
+                X_GROUP => Some("it comes with the experimental channel of the Gateway API"),
+                MULTICLUSTER_GROUP => {
+                    Some("it comes with an implementation of the Multi-Cluster Services API")
+                }
                 CERTIFICATES_GROUP => Some("Kubernetes serves it by default from version 1.37 on"),
                 _ => None,
             };

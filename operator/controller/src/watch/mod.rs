@@ -276,21 +276,22 @@ impl Store {
         watch.unread = Some(absence);
         let is_left_out = !watch.is_synced && can_do_without;
         let consequence = match (watch.is_synced, is_left_out) {
-            (true, _) => "its objects are served as they were",
-            (false, true) => "everything is served as if it had no objects",
-            (false, false) => "nothing can be served safely without it: this replica does not become ready",
+            (true, _) => "the last known objects of this kind are still served",
+            (false, true) => "the operator continues as if no objects of this kind existed",
+            (false, false) => "this replica stays unready because it cannot work safely without them",
         };
         let (kind, group, plural) = (target.kind, &watch.resource.group, &watch.resource.plural);
         if absence == Absence::Forbidden {
             tracing::warn!(
                 kind,
-                "may not list and watch `{plural}` of API group `{group}`, and {consequence}: permit it in a ClusterRole"
+                "no RBAC permission to list and watch `{plural}` of API group `{group}`, so {consequence}: grant it in a \
+                 ClusterRole"
             );
             self.telemetry.forbidden.get_or_create(&KindLabel { kind }).set(1);
         } else {
             tracing::warn!(
                 kind,
-                "the API server fails to list `{plural}` of API group `{group}`, and {consequence}"
+                "the API server fails to list `{plural}` of API group `{group}`, so {consequence}"
             );
         }
         if is_left_out {

@@ -29,7 +29,7 @@ pub fn join(
             tracing::warn!(
                 namespace,
                 name,
-                "may not list and watch these Secrets: see `postern check --cluster`"
+                "no RBAC permission to list and watch these Secrets: run `postern check --cluster`"
             );
         }
         let events = whole.apply(index, event);

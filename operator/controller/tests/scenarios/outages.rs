@@ -182,7 +182,7 @@ async fn reference_to_a_malformed_object_says_that_it_is_invalid_until_it_is_del
     let says =
         |it: &Cluster, text: &str| it.get("httproutes", "shop", "odd")["status"].to_string().contains(text);
     running
-        .until("the Service is invalid", |it| says(it, "`shop/odd` is invalid: see the operator's log"))
+        .until("the Service is invalid", |it| says(it, "`shop/odd` is invalid: it cannot be parsed"))
         .await;
     cluster.remove("services", "shop", "odd");
     running.until("the Service is missing", |it| says(it, "`shop/odd` does not exist")).await;

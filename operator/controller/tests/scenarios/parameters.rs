@@ -173,7 +173,7 @@ async fn autoscalers_that_may_not_be_read_keep_nobody_from_serving() {
         .until("the Gateway says so", |it| {
             it.get("gateways", "shop", "web")["status"]["conditions"]
                 .to_string()
-                .contains("may not list and watch")
+                .contains("lacks RBAC permission to list and watch")
         })
         .await;
 }

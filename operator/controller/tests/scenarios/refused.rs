@@ -63,7 +63,7 @@ async fn refused_resource_gives_one_event_and_a_condition_on_its_route_or_gatewa
             && kinds.iter().any(|it| it == "HTTPRoute")
             && kinds.iter().any(|it| it == "Gateway")
     );
-    assert!(refusals(&cluster).iter().all(|(_, note)| note.contains("refused")));
+    assert!(refusals(&cluster).iter().all(|(_, note)| note.contains("rejected")));
 
     acknowledge(&[], None);
     running

@@ -21,7 +21,7 @@ pub fn is_announced(
     };
     let labels = |host: &str| host.split('.').count();
     if host.starts_with('*') && labels(&request.host) > labels(&host) {
-        return says("the wildcard stands for several labels");
+        return says("the wildcard now also matches nested subdomains");
     }
     if theirs.answer == ours.answer {
         // The right backend gets it, but not over HTTPS.
@@ -32,7 +32,7 @@ pub fn is_announced(
         (Answer::Redirect(before, url), Answer::Redirect(after, changed))
             if has_query_added(url, changed) =>
         {
-            let query = "the new URL has the query of the request";
+            let query = "the redirect now keeps the query string of the request";
             before == after && converted.findings.iter().any(|finding| is_change(finding, query))
         }
         (before, after) => {
@@ -42,13 +42,13 @@ pub fn is_announced(
                 _ => format!("`{}`", theirs.by),
             };
             let new = match after {
-                Answer::Backend(service, _) => format!("`{}` now", services(ingresses)[service.as_str()]),
-                Answer::Status(404) => "nothing now".into(),
+                Answer::Backend(service, _) => format!("`{}`", services(ingresses)[service.as_str()]),
+                Answer::Status(404) => "nothing".into(),
                 // It does not show which path is redirected.
                 _ => String::new(),
             };
-            (is_loose && says("its paths matched in any case, and with more characters behind"))
-                || says(&format!("was for {old}, and is for {new}"))
+            (is_loose && says("matched its paths as case-insensitive string prefixes"))
+                || says(&format!("matched {old} before, and now matches {new}"))
         }
     }
 }

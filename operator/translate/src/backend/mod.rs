@@ -32,12 +32,13 @@ pub(crate) fn resolve(
     let (port, kind, service) = (found.port, key.kind, &key.object);
     let protocol = protocol(found).map_err(|name| {
         Reason::UnsupportedProtocol.because(format!(
-            "port {port} of {kind} `{service}` has appProtocol `{name}`: use http, kubernetes.io/ws, kubernetes.io/h2c or {PROXY_V2}"
+            "port {port} of {kind} `{service}` has the unsupported appProtocol `{name}`: use http, kubernetes.io/ws, \
+             kubernetes.io/h2c or {PROXY_V2}"
         ))
     })?;
     if found.app_protocol.as_deref() == Some(WSS) && !has_tls_policy(inputs, &key, found) {
         return Err(Reason::UnsupportedProtocol.because(format!(
-            "port {port} of {kind} `{service}` has appProtocol `{WSS}`, and no BackendTLSPolicy says whom to trust: create one"
+            "port {port} of {kind} `{service}` has appProtocol `{WSS}`, which requires TLS: create a BackendTLSPolicy for it"
         )));
     }
     Ok((key, protocol))
@@ -53,8 +54,10 @@ pub(crate) fn resolve_layer4(
 ) -> Result<BackendKey, Refusal> {
     if is_x_backend(reference) {
         if transport == Transport::Udp {
-            let message =
-                format!("the backend `{}` is an XBackend, and none of those speaks UDP", reference.name);
+            let message = format!(
+                "the backend `{}` is an XBackend, and XBackends do not support UDP: use a Service",
+                reference.name
+            );
             return Err(Reason::InvalidKind.because(message));
         }
         return x_backend(inputs, from, reference).map(|(key, _)| key);
@@ -68,7 +71,9 @@ pub(crate) fn resolve_layer4(
     };
     match proxy_protocol(found) {
         Err(_) => refuse(&format!("use {PROXY_V1} or {PROXY_V2}")),
-        Ok(Some(_)) if transport == Transport::Udp => refuse("remove it, since datagrams get no header"),
+        Ok(Some(_)) if transport == Transport::Udp => {
+            refuse("remove it, because the PROXY protocol is not supported for UDP")
+        }
         Ok(_) => Ok(key),
     }
 }
@@ -87,7 +92,8 @@ fn x_backend(
     // "Backends MUST live in the same namespace as any route (or other parent resource) that references them."
     if object.namespace != from.namespace {
         let message = format!(
-            "XBackend `{object}` is in another namespace, which no ReferenceGrant allows: create one in namespace `{}`",
+            "XBackend `{object}` is in another namespace, and no ReferenceGrant allows the reference: create one in \
+             namespace `{}`",
             from.namespace
         );
         return Err(Reason::RefNotPermitted.because(message));
@@ -100,13 +106,14 @@ fn x_backend(
     // Its own status cannot say this, since the API server would drop what we write there.
     if let Some(release) = releases::older_x_backend(inputs.settings) {
         let message = format!(
-            "XBackend `{object}` is of Gateway API {release}, which has other fields: install the CRDs of v1.7"
+            "XBackend `{object}` uses the schema of Gateway API {release}, which is not supported: install the v1.7 CRDs"
         );
         return Err(Reason::InvalidKind.because(message));
     }
     if let Some(port) = reference.port {
         let message = format!(
-            "the reference to XBackend `{object}` has port {port}, but the XBackend has its own: remove it"
+            "the reference to XBackend `{object}` sets port {port}, but the XBackend defines its own port: remove `port` \
+             from the reference"
         );
         return Err(Reason::UnsupportedValue.because(message));
     }

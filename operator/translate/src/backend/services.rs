@@ -100,18 +100,20 @@ pub(super) fn resolve<'a>(
     let service = ServiceView::get(inputs, kind, &object).ok_or_else(|| missing(inputs, kind, &object))?;
     // An external name may lead anywhere, also to where the author of the route may not go.
     if service.is_external_name {
-        let message =
-            format!("Service `{object}` is of type ExternalName, which is not followed: use endpoints");
+        let message = format!(
+            "Service `{object}` is of type ExternalName, which is not supported: use an XBackend, or a Service with endpoints"
+        );
         return Err(Reason::InvalidKind.because(message));
     }
     let number = reference.port.ok_or_else(|| {
         let ports = service.list_ports(transport);
-        Reason::BackendNotFound.because(format!("the reference to {kind} `{object}` names no port: {ports}"))
+        Reason::BackendNotFound
+            .because(format!("the reference to {kind} `{object}` does not specify a port: {ports}"))
     })?;
     let port = Port { number, transport };
     let found = service.port(port).ok_or_else(|| {
         let (name, ports) = (protocol_of(transport), service.list_ports(transport));
-        Reason::BackendNotFound.because(format!("{kind} `{object}` has no port {number} for {name}: {ports}"))
+        Reason::BackendNotFound.because(format!("{kind} `{object}` has no {name} port {number}: {ports}"))
     })?;
     Ok((BackendKey { kind, object, port }, found))
 }
@@ -120,7 +122,8 @@ fn missing(inputs: &Inputs<'_>, kind: BackendKind, key: &ObjectKey) -> Refusal {
     let why = match (kind, inputs.absent_kinds.get(ServiceImportSpec::KIND)) {
         (BackendKind::ServiceImport, Some(Absence::NotInstalled)) => {
             return Reason::InvalidKind.because(format!(
-                "the backend `{key}` is a ServiceImport, and this cluster does not have the kind: install an implementation of the Multi-Cluster Services API"
+                "the backend `{key}` is a ServiceImport, but the ServiceImport CRD is not installed: install an \
+                 implementation of the Multi-Cluster Services API"
             ));
         }
         (BackendKind::ServiceImport, Some(absence)) => absence.why().into(),

@@ -17,7 +17,7 @@ pub(crate) fn translate(
     known("sessionPersistence", &wanted.unknown)?;
     let absolute_timeout = match &wanted.absolute_timeout {
         Some(text) => Some(durations::parse(text).filter(|timeout| !timeout.is_zero()).ok_or_else(|| {
-            let hint = "write 30m or 8h, or remove it";
+            let hint = "use a duration such as 30m or 8h, or remove it";
             unsupported(format!("`sessionPersistence.absoluteTimeout` cannot be `{text}`: {hint}"))
         })?),
         None => None,
@@ -45,7 +45,7 @@ fn cookie(wanted: &CookieConfig, owner: &str) -> Result<SessionToken, Refusal> {
     let name = match &wanted.name {
         // RFC 6265 section 4.1.1: "cookie-name = token", as the names of headers are.
         Some(name) if http::HeaderName::from_bytes(name.as_bytes()).is_err() => {
-            let message = format!("`{name}` cannot be the name of a cookie: use letters, digits and `-`");
+            let message = format!("`{name}` is not a valid cookie name: use letters, digits and `-`");
             return Err(unsupported(message));
         }
         Some(name) => name.clone(),
@@ -54,7 +54,8 @@ fn cookie(wanted: &CookieConfig, owner: &str) -> Result<SessionToken, Refusal> {
     let path = wanted.path.clone().unwrap_or_else(|| "/".into());
     // With anything else, browsers would read another path, or another attribute.
     if !path.starts_with('/') || path.bytes().any(|byte| !(b' '..=b'~').contains(&byte) || byte == b';') {
-        let message = format!("`{path}` cannot be the path of a cookie: begin with `/`, and use no `;`");
+        let message =
+            format!("`{path}` is not a valid cookie path: it must start with `/` and must not contain `;`");
         return Err(unsupported(message));
     }
     let permanent = match &wanted.lifetime_type {
@@ -76,7 +77,10 @@ fn header(wanted: Option<&HeaderConfig>) -> Result<SessionToken, Refusal> {
     let name = wanted.name.to_ascii_lowercase();
     let is_taken = is_framing(&name) || ["cookie", "set-cookie"].contains(&name.as_str());
     if is_taken || http::HeaderName::from_bytes(name.as_bytes()).is_err() {
-        let message = format!("the header `{}` cannot carry a session: use one of your own", wanted.name);
+        let message = format!(
+            "the header `{}` cannot be used for session persistence: use a custom header such as x-session",
+            wanted.name
+        );
         return Err(unsupported(message));
     }
     Ok(SessionToken::Header { name })

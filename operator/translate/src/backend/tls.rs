@@ -32,7 +32,7 @@ pub(crate) fn settings(
     let hostname = match wanted.hostname.parse() {
         Ok(hostname @ Hostname::Exact(_)) => hostname,
         Ok(Hostname::Wildcard(_)) => {
-            return invalid("the hostname of `validation` cannot be a wildcard: name one host".into());
+            return invalid("`validation.hostname` cannot be a wildcard: use an exact hostname".into());
         }
         Err(error) => return invalid(error.to_string()),
     };
@@ -56,9 +56,9 @@ fn subject_alt_name(wanted: &SubjectAltName) -> Result<config::SubjectAltName, R
         (SubjectAltNameType::Unknown(kind), ..) => {
             invalid(format!("the type `{kind}` of a subjectAltName is not supported: use Hostname or URI"))
         }
-        (kind, ..) => {
-            invalid(format!("a subjectAltName of type {kind} needs the field of that name and no other"))
-        }
+        (kind, ..) => invalid(format!(
+            "a subjectAltName of type {kind} must set only the matching field: `hostname` for Hostname, `uri` for URI"
+        )),
     }
 }
 

@@ -123,7 +123,7 @@ fn check(spec: &XBackendSpec) -> Result<(), Refusal> {
         }
     };
     if let Some((field, _)) = misplaced.iter().find(|(_, is_set)| *is_set) {
-        return unsupported(format!("`{field}` does not belong to the type {}: remove it", spec.kind));
+        return unsupported(format!("`{field}` cannot be set for type {}: remove it", spec.kind));
     }
     if let Some(protocol @ (XBackendProtocol::Tcp | XBackendProtocol::Mcp | XBackendProtocol::Unknown(_))) =
         &spec.protocol
@@ -153,7 +153,8 @@ fn external_hostname(spec: &XBackendSpec) -> Result<ExternalHostname, Refusal> {
         Ok(Hostname::Exact(name)) if is_external(&name) => Hostname::Exact(name),
         _ => {
             return unsupported(format!(
-                "`{text}` is not the name of an external host: use a name such as api.example.com, and Services in the cluster"
+                "`{text}` is not an external hostname: use a DNS name such as api.example.com, or use a Service for a \
+                 backend inside the cluster"
             ));
         }
     };
@@ -181,7 +182,8 @@ fn pod_selector(inputs: &Inputs<'_>, object: &XBackend) -> Result<Arc<Service>, 
     };
     match inputs.object::<Service>(&key) {
         Some(present) if !is_ours(present) => Err(Reason::Invalid.because(format!(
-            "Service `{key}`, which is to find the pods, exists and does not belong to this XBackend: delete it"
+            "this XBackend needs to create Service `{key}` to select its pods, but a Service of that name already exists and \
+             does not belong to this XBackend: delete it"
         ))),
         _ => Ok(Arc::new(service)),
     }
@@ -199,7 +201,9 @@ fn tls(
         mode => return unsupported(format!("the TLS mode {mode} is not supported: use ClientAndServer")),
     };
     let Some(validation) = &wanted.validation else {
-        return unsupported("`tls.validation` is missing: say whom to trust".into());
+        return unsupported(
+            "`tls.validation` is missing: add it, with the CA certificates and the hostname to verify".into(),
+        );
     };
     let references = &validation.ca_certificate_refs;
     destination.authorities = authorities::resolve(inputs, from, references, Reason::InvalidKind);
@@ -207,7 +211,10 @@ fn tls(
     let mut tls = backend::tls::settings(validation, &destination.authorities)?;
     if with_client {
         let Some(reference) = &wanted.client_certificate_ref else {
-            return unsupported("`tls.clientCertificateRef` is missing: name a Secret".into());
+            return unsupported(
+                "`tls.clientCertificateRef` is missing: set it to the Secret with the client certificate"
+                    .into(),
+            );
         };
         let (key, pair) = certificates::for_backends(inputs, from, reference)
             .inspect_err(|refusal| destination.unresolved = Some(refusal.clone()))?;

@@ -31,7 +31,7 @@ pub(super) fn translate(wanted: &ExternalAuthFilter, context: &Context<'_>) -> R
         }
         (protocol, ..) => {
             return unsupported(format!(
-                "an ExternalAuth of protocol {protocol} has settings of the other protocol: remove them"
+                "an ExternalAuth filter with protocol {protocol} has settings for the other protocol: remove them"
             ));
         }
     };
@@ -53,8 +53,8 @@ pub(crate) fn lacks_response_headers(filters: &[HttpFilter]) -> bool {
 /// Returns the warning about such filters. `place` says where they are, as in "rule 1".
 pub(crate) fn response_headers_warning(place: &str) -> String {
     format!(
-        "an ExternalAuth of {place} has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization \
-         service's response is copied into the request: list the headers that backends need"
+        "an ExternalAuth filter in {place} has no `allowedResponseHeaders`, so no headers are copied from the authorization \
+         response to the request (as of Gateway API v1.7.1): list the headers that the backends need"
     )
 }
 
@@ -67,7 +67,8 @@ fn http(settings: &HttpAuthConfig) -> Result<HttpAuthService, Refusal> {
     if let Some(name) = listed.iter().find(|name| HttpAuthService::is_control_header(name)) {
         let name = name.to_ascii_lowercase();
         return unsupported(format!(
-            "the backend cannot get the header `{name}` of an authorization service: remove it from `allowedResponseHeaders`"
+            "the header `{name}` cannot be copied from the authorization response to the request: remove it from \
+             `allowedResponseHeaders`"
         ));
     }
     Ok(HttpAuthService {
@@ -86,7 +87,7 @@ fn names(wanted: &[String]) -> Result<Vec<String>, Refusal> {
     let names: BTreeSet<String> = wanted.iter().map(|name| name.to_ascii_lowercase()).collect();
     match names.iter().find(|name| http::HeaderName::from_bytes(name.as_bytes()).is_err()) {
         Some(name) => {
-            unsupported(format!("`{name}` cannot be the name of a header: use letters, digits and `-`"))
+            unsupported(format!("`{name}` is not a valid header name: use letters, digits and `-`"))
         }
         None => Ok(names.into_iter().collect()),
     }
@@ -99,7 +100,8 @@ fn max_body(wanted: &ExternalAuthFilter) -> Result<Option<u32>, Refusal> {
         0 => Ok(None),
         size @ ..=MAX_BODY => Ok(Some(size)),
         size => unsupported(format!(
-            "an authorization service cannot get bodies of {size} bytes: set `forwardBody.maxSize` to {MAX_BODY} at most"
+            "a request body of {size} bytes is too large to forward to an authorization service: set `forwardBody.maxSize` \
+             to {MAX_BODY} or less"
         )),
     }
 }

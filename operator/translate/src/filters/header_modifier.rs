@@ -46,7 +46,7 @@ fn headers(wanted: &[HttpHeader]) -> Result<Vec<HeaderValue>, Refusal> {
         let name = header_name(&header.name)?;
         if http::HeaderValue::from_str(&header.value).is_err() {
             return unsupported(format!(
-                "the value for header `{name}` has characters that no header can have: remove them"
+                "the value for header `{name}` contains characters that are not allowed in a header: remove them"
             ));
         }
         if seen.insert(name.clone()) {
@@ -64,8 +64,6 @@ fn header_name(name: &str) -> Result<String, Refusal> {
     }
     match http::HeaderName::from_bytes(lower.as_bytes()) {
         Ok(_) => Ok(lower),
-        Err(_) => {
-            unsupported(format!("`{name}` cannot be the name of a header: use letters, digits and `-`"))
-        }
+        Err(_) => unsupported(format!("`{name}` is not a valid header name: use letters, digits and `-`")),
     }
 }

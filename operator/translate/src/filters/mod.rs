@@ -84,7 +84,7 @@ fn together(filters: &[HttpFilter]) -> Result<(), Refusal> {
     let mut seen = BTreeSet::new();
     let mut once = filters.iter().filter(|filter| !repeats(&filter.kind));
     if let Some(repeated) = once.find(|filter| !seen.insert(&filter.kind)) {
-        return incompatible(format!("the filter {} is there twice: merge the two", repeated.kind));
+        return incompatible(format!("the filter {} is listed twice: merge the two", repeated.kind));
     }
     let has = |kind| filters.iter().any(|filter| filter.kind == kind);
     if has(FilterType::RequestRedirect) && has(FilterType::UrlRewrite) {
@@ -136,13 +136,13 @@ fn one(filter: &HttpFilter, context: &Context<'_>) -> Result<Filter, Problem> {
         | FilterType::Cors
         | FilterType::ExternalAuth => {
             let place = if http { "a backendRef" } else { "a GRPCRoute" };
-            unsupported(format!("the filter {} has no place in {place}: remove it", filter.kind))?
+            unsupported(format!("the filter {} is not allowed in {place}: remove it", filter.kind))?
         }
         FilterType::ExtensionRef => {
             let field =
                 |name| filter.extension_ref.as_ref().and_then(|r| r.get(name)).and_then(|v| v.as_str());
             return Err(Problem::Rule(Reason::InvalidKind.because(format!(
-                "`extensionRef` names {} of group `{}`, which is no filter that is known: remove it",
+                "`extensionRef` names {} of group `{}`, which is not a supported filter: remove it",
                 field("kind").unwrap_or("a kind"),
                 field("group").unwrap_or_default()
             ))));
@@ -167,7 +167,7 @@ fn paired(filter: &HttpFilter) -> Result<(), Refusal> {
     ];
     match present.iter().find(|(kind, present)| *present && *kind != filter.kind) {
         Some((other, _)) => {
-            unsupported(format!("a filter of type {} has settings of {other}: remove them", filter.kind))
+            unsupported(format!("a filter of type {} has settings for {other}: remove them", filter.kind))
         }
         None => Ok(()),
     }
@@ -192,7 +192,7 @@ fn redirect(wanted: &RequestRedirectFilter, matches: &[RouteMatch]) -> Result<Re
         ));
     }
     if wanted.port == Some(0) {
-        return unsupported("the port 0 of a redirect does not exist: use 1 to 65535".into());
+        return unsupported("the redirect port 0 is not valid: use 1 to 65535".into());
     }
     let path = wanted.path.as_ref().map(|path| path_modifier(path, matches)).transpose()?;
     Ok(RequestRedirect {
@@ -223,7 +223,9 @@ fn mirror(wanted: &RequestMirrorFilter, context: &Context<'_>) -> Result<Request
         (None, Some(share)) => fraction(share),
     };
     if numerator > denominator || denominator == 0 {
-        unsupported(format!("a RequestMirror cannot copy {numerator} of {denominator} requests"))?;
+        unsupported(format!(
+            "a RequestMirror cannot mirror {numerator} out of {denominator} requests: use a fraction between 0 and 1"
+        ))?;
     }
     // HTTPRequestMirrorFilter.backendRef: "If the referent cannot be found, this BackendRef is invalid and must be
     // dropped from the Gateway."
@@ -252,7 +254,7 @@ fn cors(wanted: &CorsFilter) -> Result<Cors, Refusal> {
 fn hostname(text: Option<&str>) -> Result<Option<Hostname>, Refusal> {
     match text.map(str::parse).transpose() {
         Ok(Some(Hostname::Wildcard(_))) => {
-            unsupported("the hostname of a filter cannot be a wildcard: name one host".into())
+            unsupported("the hostname in a filter cannot be a wildcard: use an exact hostname".into())
         }
         Ok(hostname) => Ok(hostname),
         Err(e) => unsupported(format!("{e}")),
@@ -267,16 +269,20 @@ fn path_modifier(wanted: &HttpPathModifier, matches: &[RouteMatch]) -> Result<Pa
         }
         (PathModifierType::ReplacePrefixMatch, None, Some(path)) => {
             if !matches.iter().all(|m| matches!(m.path, PathMatch::PathPrefix(_))) {
-                return unsupported("ReplacePrefixMatch needs a PathPrefix in every match of its rule: it has no prefix to replace".into());
+                return unsupported(
+                    "ReplacePrefixMatch needs a PathPrefix in every match of its rule: change the matches, or use \
+                     ReplaceFullPath"
+                        .into(),
+                );
             }
             path_text(path).map(PathModifier::ReplacePrefixMatch)
         }
         (PathModifierType::Unknown(kind), ..) => unsupported(format!(
             "the path modifier `{kind}` is not supported: use ReplaceFullPath or ReplacePrefixMatch"
         )),
-        (kind, ..) => {
-            unsupported(format!("a path modifier of type {kind} needs the field of that name and no other"))
-        }
+        (kind, ..) => unsupported(format!(
+            "a path modifier of type {kind} must set only the matching field, `replaceFullPath` or `replacePrefixMatch`"
+        )),
     }
 }
 
@@ -285,7 +291,7 @@ fn path_text(text: &str) -> Result<String, Refusal> {
     let legal = text.bytes().all(|byte| byte.is_ascii_graphic() && !matches!(byte, b'?' | b'#'));
     if !legal {
         return unsupported(format!(
-            "the path {text:?} has characters that no path can have: percent-encode them"
+            "the path {text:?} contains characters that are not allowed in a path: percent-encode them"
         ));
     }
     Ok(if text.starts_with('/') { text.into() } else { format!("/{text}") })

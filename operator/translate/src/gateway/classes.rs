@@ -127,7 +127,8 @@ pub(crate) fn resolve<'a>(inputs: &Inputs<'a>) -> Classes<'a> {
                 kind: GatewayClassSpec::KIND,
                 object: key.clone(),
                 message: format!(
-                    "its controller is `{}`, and its Gateways are left to it: to serve them here, remove the class from the files",
+                    "it belongs to the controller `{}`, so Postern ignores its Gateways: to serve them, remove the \
+                     GatewayClass from the files",
                     class.spec.controller_name
                 ),
             });
@@ -151,7 +152,7 @@ pub(crate) fn parameters<'a>(
     if is_orphan(inputs, key, gateway) {
         let why = inputs.why_missing::<GatewayClass>(
             &ObjectKey::new("", name),
-            "does not exist: create it, or name another",
+            "does not exist: create it, or change `gatewayClassName`",
         );
         return Err(Reason::Pending.because(format!(
             "GatewayClass `{name}` {why}. Until then the data planes of this Gateway \

@@ -26,7 +26,8 @@ impl Clients {
     fn without_references(mut self, gateway: &ObjectKey) -> Self {
         let refuse = |refusal: Refusal| {
             refusal.reason.because(format!(
-                "clients cannot be validated as `tls.frontend` of Gateway `{gateway}` asks for: see the conditions of the Gateway"
+                "client certificate validation in `tls.frontend` of Gateway `{gateway}` cannot be applied: see the \
+                 conditions of the Gateway"
             ))
         };
         self.validation = self.validation.map_err(refuse);

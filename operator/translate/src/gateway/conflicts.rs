@@ -93,7 +93,9 @@ impl<'a> Claims<'a> {
     fn conflict(&self, listener: &OurListener) -> Option<Refusal> {
         let (port, layer) = place(listener)?;
         let Some(layers) = self.0.get(&port) else {
-            let message = format!("the Gateway has {MAX_PORTS} ports already: use one of them");
+            let message = format!(
+                "the Gateway already has the maximum of {MAX_PORTS} ports: use one of its existing ports"
+            );
             return (self.0.len() >= MAX_PORTS).then(|| Reason::TooManyListeners.because(message));
         };
         let reader = &listener.offer.key.parent;
@@ -112,7 +114,7 @@ fn whose(parent: &ParentKey, reader: &ParentKey) -> String {
     if parent.kind == GatewaySpec::KIND || parent.key.namespace == reader.key.namespace {
         format!("a listener of {parent}")
     } else {
-        "a listener of an earlier ListenerSet in another namespace".into()
+        "a listener of an older ListenerSet in another namespace".into()
     }
 }
 
@@ -145,7 +147,7 @@ fn conflict_within(listener: &OurListener, others: &[&OurListener]) -> Option<Re
 
 fn protocol_conflict(listener: &OurListener, others: &str) -> Refusal {
     Reason::ProtocolConflict.because(format!(
-        "port {} cannot speak {} here and another protocol on {others}: use another port",
+        "port {} is used for {} by this listener and for a different protocol by {others}: use another port",
         listener.offer.port, listener.protocol,
     ))
 }
@@ -153,9 +155,9 @@ fn protocol_conflict(listener: &OurListener, others: &str) -> Refusal {
 fn hostname_conflict(listener: &OurListener, others: &str) -> Refusal {
     let hostname = listener.offer.hostname.as_ref();
     Reason::HostnameConflict.because(format!(
-        "port {} has {} on {others} too: give each its own hostname or port",
+        "port {} with {} is also used by {others}: give each listener its own hostname or port",
         listener.offer.port,
-        hostname.map_or_else(|| "all hostnames".into(), |host| format!("hostname `{host}`")),
+        hostname.map_or_else(|| "no hostname".into(), |host| format!("hostname `{host}`")),
     ))
 }
 
@@ -224,9 +226,12 @@ impl<'a> Overlaps<'a> {
         let names: Vec<&String> = own.map(|other| &other.offer.key.name).collect();
         match (names.is_empty(), elsewhere) {
             (true, false) => None,
-            (true, true) => Some("a listener of another object of the Gateway".into()),
+            (true, true) => Some("another listener of this Gateway or its ListenerSets".into()),
             (false, false) => Some(format!("listener {}", quoted(names))),
-            (false, true) => Some(format!("listener {} and of other objects of the Gateway", quoted(names))),
+            (false, true) => Some(format!(
+                "listener {} and of other listeners of this Gateway or its ListenerSets",
+                quoted(names)
+            )),
         }
     }
 }

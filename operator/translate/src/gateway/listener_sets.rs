@@ -114,7 +114,7 @@ fn find<'a>(
     inputs.get::<Gateway>(&gateway).map(|spec| (gateway.clone(), spec)).ok_or_else(|| {
         let (why, hint) = inputs.missing::<Gateway>(&gateway);
         format!(
-            "Gateway `{gateway}` of its parentRef {why}, so no controller will write a status for it{hint}"
+            "Gateway `{gateway}` in its parentRef {why}, so no controller will write a status for it{hint}"
         )
     })
 }
@@ -135,20 +135,21 @@ fn admit(
     let mut unknown = allowed.map(|allowed| &allowed.unknown).into_iter().chain(namespaces).flatten();
     if let Some((field, _)) = unknown.next() {
         return Err(Reason::NotAllowed.because(format!(
-            "the field `{field}` in `allowedListeners` of Gateway `{gateway}` is not known, and may keep ListenerSets away: remove it"
+            "the field `{field}` in `allowedListeners` of Gateway `{gateway}` is not known and might restrict ListenerSets, \
+             so none are allowed: remove it"
         )));
     }
     let refuse = |why: &str| Reason::NotAllowed.because(format!("Gateway `{gateway}` {why}"));
     let namespaces = AllowedNamespaces::of_listener_sets(allowed, &gateway.namespace)
-        .map_err(|refusal| refuse(&format!("takes no ListenerSets: {}", refusal.message)))?;
+        .map_err(|refusal| refuse(&format!("does not allow ListenerSets: {}", refusal.message)))?;
     let namespace = key.namespace.as_str();
     let labels = || inputs.get::<Namespace>(&ObjectKey::new("", namespace))?.as_ref();
     if namespaces.contain(namespace, labels) {
         return Ok(());
     }
     Err(refuse(&match namespaces {
-        AllowedNamespaces::None => "takes no ListenerSets: set its `allowedListeners`".to_owned(),
-        _ => format!("takes no ListenerSets of namespace `{namespace}`: see its `allowedListeners`"),
+        AllowedNamespaces::None => "does not allow ListenerSets: set its `allowedListeners`".to_owned(),
+        _ => format!("does not allow ListenerSets from namespace `{namespace}`: see its `allowedListeners`"),
     }))
 }
 
@@ -187,6 +188,6 @@ fn refuse(gateway: Option<&Refusal>, listeners: &[Arc<OurListener>]) -> Option<R
             if refusal.reason == Reason::Pending { Reason::Pending } else { Reason::ParentNotAccepted };
         return Some(reason.because("the Gateway is not accepted: see its condition Accepted"));
     }
-    let message = "no listener can serve anything: see the conditions of the listeners";
+    let message = "none of the listeners is valid: see the conditions of the listeners";
     (!listeners.iter().any(|it| it.is_valid())).then(|| Reason::ListenersNotValid.because(message))
 }

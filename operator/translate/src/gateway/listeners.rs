@@ -169,12 +169,12 @@ impl OurListener {
     pub(crate) fn idle(&self) -> Option<&'static str> {
         if self.offer.kinds.is_empty() {
             return Some(
-                "the listener can carry no kind of route that it allows: see the condition ResolvedRefs",
+                "none of the route kinds in `allowedRoutes.kinds` is supported by this listener: see the condition ResolvedRefs",
             );
         }
         if self.filters.iter().any(|filter| matches!(filter, Filter::Fail(_))) {
             return Some(
-                "a filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs",
+                "a filter of the listener is invalid, so requests get status 500: see the condition ResolvedRefs",
             );
         }
         let needs_certificate = match self.protocol {
@@ -240,7 +240,7 @@ fn kinds(spec: &Listener) -> (BTreeSet<RouteKind>, Option<Refusal>) {
     let refusal = (!unknown.is_empty()).then(|| {
         let hint = if carried.is_empty() { String::new() } else { format!(": use {}", one_of(carried)) };
         Reason::InvalidRouteKinds.because(format!(
-            "a listener of protocol {} cannot carry routes of kind {}{hint}",
+            "a listener with protocol {} does not support routes of kind {}{hint}",
             spec.protocol,
             unknown.join(", "),
         ))

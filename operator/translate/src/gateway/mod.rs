@@ -190,7 +190,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let (workload, refusal) = match workload.transpose() {
         Ok(workload) => (workload, refusal),
         Err(why) => {
-            let message = format!("the parameters of the GatewayClass do not fit this Gateway: {why}");
+            let message =
+                format!("the parameters of the GatewayClass cannot be applied to this Gateway: {why}");
             (None, Some(Reason::InvalidParameters.because(message)))
         }
     };
@@ -251,8 +252,8 @@ fn parameters(
     let namespaces = merged.spec.daemon_set.as_ref().and_then(|it| it.namespaces.as_ref());
     if namespaces.is_some_and(|all| !all.contains(&key.namespace)) {
         return Err(Reason::InvalidParameters.because(format!(
-            "the GatewayClass gives ports of nodes only to the namespaces in its `daemonSet.namespaces`: add `{}` there, \
-             or use another class",
+            "the GatewayClass allows host ports only for the namespaces in `daemonSet.namespaces` of its parameters: add \
+             `{}` there, or use another class",
             key.namespace
         )));
     }

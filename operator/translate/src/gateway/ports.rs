@@ -28,14 +28,15 @@ fn refusal(port: u16, parameters: &PosternParametersSpec) -> Option<Refusal> {
     // No Service of a Gateway must lead to its metrics.
     if port == admin_port(parameters) {
         return Some(Reason::PortUnavailable.because(format!(
-            "data planes report their metrics on port {port}: use another port, or change `dataPlane.adminPort` in the parameters"
+            "port {port} is the data plane's admin port for probes and metrics: use another port, or change \
+             `dataPlane.adminPort` in the parameters"
         )));
     }
     let on_nodes = parameters.daemon_set.as_ref()?;
     (!on_nodes.ports().contains(&port.into())).then(|| {
         Reason::PortUnavailable.because(format!(
-            "the GatewayClass does not let listeners take port {port} of the nodes: use another port, or add it to \
-             `daemonSet.ports` in the parameters of the class"
+            "the GatewayClass does not allow host port {port}: use another port, or add it to `daemonSet.ports` in the \
+             parameters of the class"
         ))
     })
 }

@@ -43,12 +43,12 @@ fn alpn(spec: &Listener, value: &str) -> Result<Vec<String>, String> {
         |name: &&str| (1..=MAX_NAME).contains(&name.len()) && name.bytes().all(|it| it.is_ascii_graphic());
     if names.len() > MAX_PROTOCOLS || !names.iter().all(is_name) {
         return Err(format!(
-            "is `{value}`: list 1 to {MAX_PROTOCOLS} protocol names with commas between them, such as `h2,http/1.1`"
+            "is `{value}`: list 1 to {MAX_PROTOCOLS} comma-separated protocol names, such as `h2,http/1.1`"
         ));
     }
     match names.iter().find(|name| spec.protocol == ProtocolType::Https && !HTTP_ALPN.contains(name)) {
         Some(name) => {
-            Err(format!("has `{name}`, which an HTTPS listener does not speak: use {}", one_of(HTTP_ALPN)))
+            Err(format!("has `{name}`, which an HTTPS listener does not support: use {}", one_of(HTTP_ALPN)))
         }
         None => Ok(names.into_iter().map(String::from).collect()),
     }
@@ -76,7 +76,7 @@ pub(crate) fn ignored(parent: &ParentKey, listeners: &[Listener]) -> impl Iterat
         let options = spec.tls.as_ref()?.options.keys().map(String::as_str);
         let names: Vec<&str> = options.filter(|name| !has_effect(spec, name)).collect();
         let hint = match names.iter().any(|name| name.starts_with(PREFIX)) {
-            true => format!(". Postern knows `{STARTTLS}`, and `{ALPN}` where it terminates TLS"),
+            true => format!(". Postern supports `{STARTTLS}`, and `{ALPN}` on listeners that terminate TLS"),
             false => String::new(),
         };
         (!names.is_empty()).then(|| Note {

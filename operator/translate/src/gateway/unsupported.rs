@@ -25,7 +25,10 @@ pub(crate) fn gateway(spec: &GatewaySpec) -> Option<Refusal> {
         let message = match address.kind.as_deref() {
             None | Some(IP_ADDRESS) => return None,
             Some(HOSTNAME) if address.value.as_ref().is_none_or(String::is_empty) => return None,
-            Some(HOSTNAME) => "a hostname cannot be chosen: remove its value, or use IPAddress".into(),
+            Some(HOSTNAME) => {
+                "a specific hostname cannot be requested in `addresses`: remove its `value`, or use the type IPAddress"
+                    .into()
+            }
             Some(kind) => format!("addresses of type `{kind}` are not supported: use {IP_ADDRESS}"),
         };
         Some(Reason::UnsupportedAddress.because(message))
@@ -46,7 +49,7 @@ pub(crate) fn settings(gateway: &GatewaySpec, spec: &Listener) -> Option<Refusal
     let has_filters = spec.filters.as_ref().is_some_and(|filters| !filters.requests.is_empty());
     if has_filters && !matches!(spec.protocol, ProtocolType::Http | ProtocolType::Https) {
         let message = format!(
-            "`filters.requests` need requests, which protocol {} has not: remove them",
+            "`filters.requests` is only supported on HTTP and HTTPS listeners, not with protocol {}: remove it",
             spec.protocol
         );
         return Some(Reason::InvalidListenerFilter.because(message));
@@ -91,7 +94,7 @@ fn tls(spec: &Listener, tls: &ListenerTls) -> Option<Refusal> {
 
 fn refuse(name: &str) -> Refusal {
     Reason::UnsupportedValue
-        .because(format!("{name} is not supported: remove it, then this listener is served"))
+        .because(format!("{name} is not supported, so this listener is not served: remove it"))
 }
 
 /// Returns the first field of a Gateway's TLS settings that we do not know. It may say whom to trust.
@@ -117,7 +120,7 @@ pub(crate) fn ignored_fields(key: &ObjectKey, spec: &GatewaySpec) -> Vec<Note> {
     let scope = spec.default_scope.as_ref().map(|_| Note {
         kind: GatewaySpec::KIND,
         object: key.clone(),
-        message: "`defaultScope` has no effect: routes attach by their parentRefs alone".into(),
+        message: "`defaultScope` has no effect: routes attach only through their parentRefs".into(),
     });
     scope.into_iter().collect()
 }

@@ -58,7 +58,8 @@ impl Reference {
             None => (*from, if from.ends_with('s') { "" } else { "s" }),
         };
         Reason::RefNotPermitted.because(format!(
-            "{} `{target}` is in another namespace: let a ReferenceGrant in namespace `{}` allow {from}{plural} of namespace `{from_namespace}` to refer to it",
+            "{} `{target}` is in another namespace: create a ReferenceGrant in namespace `{}` that allows {from}{plural} in \
+             namespace `{from_namespace}` to reference it",
             kind.kind, target.namespace
         ))
     }
@@ -127,7 +128,8 @@ pub(crate) fn notes(objects: &Objects<ReferenceGrant>) -> impl Iterator<Item = N
             kind: ReferenceGrantSpec::KIND,
             object: key.clone(),
             message: format!(
-                "the field `{path}{field}` is not known, so what it stands in permits nothing: remove it"
+                "the field `{path}{field}` is not known, so the part of the ReferenceGrant that contains it grants nothing: \
+                 remove it"
             ),
         })
     })

@@ -51,7 +51,7 @@ impl AllowedNamespaces {
             FromNamespaces::None => Ok(Self::None),
             FromNamespaces::Selector => match choice.and_then(|choice| choice.selector.as_ref()) {
                 Some(selector) => self::selector(field, selector).map(Self::Labeled),
-                None => refuse(format!("`{field}.from` is Selector: give a selector")),
+                None => refuse(format!("`{field}.from` is Selector, but `selector` is missing: add it")),
             },
             FromNamespaces::Unknown(from) => refuse(format!(
                 "`{field}.from` is `{from}`, which is not supported: use All, Same, Selector or None"
@@ -101,7 +101,8 @@ fn selector(field: &str, selector: &LabelSelector) -> Result<Selector, Refusal> 
     });
     if let Some(wrong) = wrong {
         return Err(Reason::UnsupportedValue.because(format!(
-            "`{field}.selector` has the expression `{} {}` for label `{}`: use In or NotIn with values, Exists or DoesNotExist without",
+            "`{field}.selector` has the expression `{} {}` for label `{}`: use In or NotIn with values, or Exists or \
+             DoesNotExist without values",
             wrong.operator,
             wrong.values.iter().flatten().cloned().collect::<Vec<_>>().join(","),
             wrong.key

@@ -99,8 +99,8 @@ impl Usage {
         let Some((_, quota)) = beyond.filter(|(first, _)| place >= *first) else { return Ok(()) };
         let (limit, (name, what)) = (self.limits[*quota], QUOTAS[*quota]);
         Err(Reason::QuotaExceeded.because(format!(
-            "namespace `{}` has more than {limit} {what}, and only the oldest are served: remove some, or ask those who run Postern \
-             to raise `quotas.{name}`",
+            "namespace `{}` has more than {limit} {what}, and only the oldest are served: remove some, or ask the Postern \
+             administrator to raise the chart value `quotas.{name}`",
             key.namespace
         )))
     }

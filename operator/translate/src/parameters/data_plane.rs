@@ -24,7 +24,8 @@ pub(super) fn check(parameters: &DataPlaneParameters) -> Result<(), String> {
     let header = parameters.request_id.as_ref().and_then(|it| it.header.as_deref());
     if let Some(header) = header.filter(|header| !can_carry_request_id(header)) {
         return Err(format!(
-            "`spec.dataPlane.requestId.header` is `{header}`, which cannot carry an ID: choose a header such as x-request-id"
+            "`spec.dataPlane.requestId.header` is `{header}`, which cannot be used for request IDs: choose a header such as \
+             x-request-id"
         ));
     }
     let buffered = parameters.buffered_bodies.clone().unwrap_or_default();
@@ -61,7 +62,7 @@ fn timeouts(timeouts: &TimeoutParameters) -> Result<(), String> {
     ] {
         let Some(text) = text else { continue };
         let problem = match durations::parse(text) {
-            None => "which is no duration: write 500ms, 10s or 1m30s",
+            None => "which is not a valid duration: use a value such as 500ms, 10s or 1m30s",
             Some(time) if time.is_zero() && !can_be_disabled => {
                 "but it cannot be disabled: choose a longer time"
             }
@@ -81,9 +82,11 @@ pub(super) fn check_merged(parameters: &DataPlaneParameters) -> Result<(), Strin
     let proxy_protocol = proxy_protocol.filter(|it| it.ports.as_ref().is_none_or(|ports| !ports.is_empty()));
     let source = parameters.client_address.as_ref().map(|it| it.from);
     let (field, problem) = match (proxy_protocol, source) {
-        (Some(it), _) if it.optional == Some(true) => ("proxyProtocol", "lets nobody send a header"),
-        (Some(_), _) => ("proxyProtocol", "lets nobody connect"),
-        (None, Some(ClientAddressSource::TrustedProxies)) => ("clientAddress", "believes no proxy"),
+        (Some(it), _) if it.optional == Some(true) => {
+            ("proxyProtocol", "would accept no PROXY protocol header")
+        }
+        (Some(_), _) => ("proxyProtocol", "would refuse every connection"),
+        (None, Some(ClientAddressSource::TrustedProxies)) => ("clientAddress", "would trust no proxy"),
         (None, _) => return Ok(()),
     };
     Err(format!(

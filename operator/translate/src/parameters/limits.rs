@@ -37,14 +37,16 @@ pub(crate) fn merged_within_limits(
         || inputs.get::<GatewayClass>(&ObjectKey::new("", &*gateway.gateway_class_name)).is_none();
     if !is_trusted && own.as_ref().is_some_and(|own| has_external_ips(own.spec)) {
         return Err(refuse(format!(
-            "`spec.{EXTERNAL_IPS}` of {KIND} is only for Gateways in the namespace that has the parameters of their GatewayClass: remove it"
+            "`spec.{EXTERNAL_IPS}` of {KIND} is allowed only for Gateways in the same namespace as the parameters of their \
+             GatewayClass: remove it"
         )));
     }
     let mut merged = super::merged(class, own)?;
     let withheld = merged.spec.service.as_mut().filter(|_| !is_trusted).and_then(|it| it.external_ips.take());
     if withheld.is_some_and(|addresses| !addresses.is_empty()) {
         warnings.push(format!(
-            "the Gateway does not get `{EXTERNAL_IPS}` of its class, which are only for Gateways in the namespace of the class's parameters"
+            "`{EXTERNAL_IPS}` of the GatewayClass is ignored, because it applies only to Gateways in the same namespace as \
+             the parameters of the class"
         ));
     }
     Ok(GatewayParameters { warnings, ..merged })
@@ -79,8 +81,8 @@ fn overridden_annotations(class: &Value, infrastructure: &GatewayInfrastructure)
     let keys = Vec::from_iter(infrastructure.annotations.iter().filter(differs).map(|(key, _)| key));
     (!keys.is_empty()).then(|| {
         format!(
-            "`infrastructure.annotations` overrides {} of a Service that the GatewayClass has locked: \
-             remove it here, and add `infrastructure` to `locked` of the class to enforce that",
+            "`infrastructure.annotations` overrides {} in the Service annotations that the GatewayClass has locked: remove \
+             the override. To forbid such overrides, add `infrastructure` to `locked` in the parameters of the class",
             quoted(keys)
         )
     })

@@ -120,7 +120,7 @@ pub(crate) fn merged(
     let specs = class.as_ref().zip(gateway.as_ref());
     if let Some(field) = specs.and_then(|(class, gateway)| locked::violation(class.spec, gateway.spec)) {
         return Err(refuse(format!(
-            "`spec.{field}` of {KIND} is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+            "`spec.{field}` of {KIND} is locked by the parameters of the GatewayClass: remove it to use the value from the class"
         )));
     }
     let [tracing_namespace, log_namespace] = ["/telemetry/tracing/provider", "/telemetry/accessLog/provider"]
@@ -235,7 +235,7 @@ fn check(spec: &Value) -> Result<(), String> {
     }
     let is_lockable = |field: &str| has_parameter(field) || limits::OF_GATEWAYS.contains(&field);
     if let Some(field) = spec.locked.iter().find(|field| !is_lockable(field)) {
-        return Err(format!("`spec.locked` names `{field}`, which is no field of the spec"));
+        return Err(format!("`spec.locked` names `{field}`, which is not a field of the spec"));
     }
     if spec.replicas.is_some() && spec.autoscaling.is_some() {
         return Err(
@@ -256,7 +256,7 @@ fn affinity(given: &Map<String, Value>) -> Result<(), String> {
         .map_err(|error| format!("`spec.pod.affinity.{}`: {}", error.path(), error.inner()))?;
     let known = serde_json::to_value(known).unwrap_or_default();
     match lost(&given, &known, "spec.pod.affinity".into()) {
-        Some(path) => Err(format!("`{path}` is not a field that Kubernetes has")),
+        Some(path) => Err(format!("`{path}` is not a known Kubernetes field")),
         None => Ok(()),
     }
 }

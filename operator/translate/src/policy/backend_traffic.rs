@@ -83,6 +83,6 @@ fn budget(constraint: &RetryConstraint) -> Result<RetryBudget, Refusal> {
 fn interval(of: &str, text: &Option<String>, default: u64) -> Result<Duration, Refusal> {
     let Some(text) = text else { return Ok(Duration::from_secs(default)) };
     durations::parse(text).filter(|interval| !interval.is_zero()).ok_or_else(|| {
-        Reason::Invalid.because(format!("`{of}.interval` is `{text}`: write a duration such as 10s or 1m30s"))
+        Reason::Invalid.because(format!("`{of}.interval` is `{text}`: use a duration such as 10s or 1m30s"))
     })
 }

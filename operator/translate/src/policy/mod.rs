@@ -41,8 +41,8 @@ pub(crate) trait Policy: Sized {
             let noun = target.kind.section_noun();
             let section = section.map_or(String::new(), |name| format!("{noun} `{name}` of "));
             Reason::Conflicted.because(format!(
-                "`{key}` is for {section}{target}, too, and takes precedence since it is older or comes first by name: \
-                 remove one of the two"
+                "policy `{key}` also targets {section}{target}, and takes precedence because it is older or comes first by \
+                 name: remove one of the two policies"
             ))
         })
     }

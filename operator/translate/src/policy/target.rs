@@ -42,7 +42,7 @@ fn rule_names(route: RouteObject<'_>) -> Vec<&str> {
 /// Refuses a `sectionName` that is not among the `sections` of its target: "the Policy must fail to attach".
 pub(super) fn missing_section(target: &Target, sections: &[&str], wanted: &str) -> Option<Refusal> {
     (!sections.contains(&wanted)).then(|| {
-        let there = if sections.is_empty() { "none with a name".into() } else { quoted(sections) };
+        let there = if sections.is_empty() { "only unnamed ones".into() } else { quoted(sections) };
         let noun = target.kind.section_noun();
         Reason::TargetNotFound.because(format!("{target} has no {noun} named `{wanted}`: it has {there}"))
     })
@@ -96,7 +96,7 @@ fn unsupported(reference: &PolicyTargetReference, supported: &[ObjectKind]) -> U
         one => one.concat(),
     };
     Unattached::UnsupportedKind(format!(
-        "the target {kind} of group `{group}` has no effect: only {supported} do"
+        "the target {kind} of group `{group}` has no effect: only {supported} are supported as targets"
     ))
 }
 

@@ -109,7 +109,7 @@ fn attach(
     let allowing: Vec<&Arc<ParentListener>> = allowing.collect();
     if allowing.is_empty() {
         return Err(Reason::NotAllowedByListeners.because(format!(
-            "{parent} has no listener{} that takes {}s of namespace `{}`: see its allowedRoutes",
+            "{parent} has no listener{} that allows {}s from namespace `{}`: see its allowedRoutes",
             wanted(reference),
             route.kind,
             route.key.namespace
@@ -120,7 +120,7 @@ fn attach(
     if attached.is_empty() {
         let theirs = allowing.iter().filter_map(|listener| listener.hostname.as_ref());
         return Err(Reason::NoMatchingListenerHostname.because(format!(
-            "the hostnames {} of the route and {} of {parent} have no host in common: change one of them",
+            "the hostnames {} of the route and {} of {parent} do not overlap: change one of them",
             quoted(hostnames),
             quoted(theirs.collect::<BTreeSet<_>>()),
         )));
@@ -169,7 +169,7 @@ fn no_matching_parent(
     listeners: &[Arc<ParentListener>],
 ) -> Refusal {
     if listeners.is_empty() && parent.kind != GatewaySpec::KIND {
-        let message = format!("the Gateway of {parent} does not take it: see its condition Accepted");
+        let message = format!("{parent} is not accepted by its Gateway: see its condition Accepted");
         return Reason::NoMatchingParent.because(message);
     }
     // What is not open to the author of the route is not for them to know.
@@ -178,7 +178,7 @@ fn no_matching_parent(
     let there = match open.collect::<Vec<_>>().join(", ") {
         there if !there.is_empty() => there,
         _ if listeners.is_empty() => "none".into(),
-        _ => format!("none for {}s of namespace `{}`", route.kind, route.key.namespace),
+        _ => format!("none that allows {}s from namespace `{}`", route.kind, route.key.namespace),
     };
     let wanted = wanted(reference);
     Reason::NoMatchingParent.because(format!("{parent} has no listener{wanted}: it has {there}"))
@@ -194,6 +194,6 @@ fn missing(inputs: &Inputs<'_>, route: &AnyRoute<'_>, parent: &ParentKey) -> Opt
     missing.map(|(why, hint)| Note {
         kind: route.kind.as_str(),
         object: route.key.clone(),
-        message: format!("{parent} of a parentRef {why}, so no controller will write a status for it{hint}"),
+        message: format!("{parent} in a parentRef {why}, so no controller will write a status for it{hint}"),
     })
 }

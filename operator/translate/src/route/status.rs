@@ -52,7 +52,8 @@ fn entry(controller: &str, route: &AnyRoute<'_>, parent: &ParentResult, rules: &
         let (one, it) = if let [_] = rules.rejected.as_slice() { ("", "it") } else { ("s", "them") };
         let which = rules.rejected.iter().map(|(index, _)| index.to_string()).collect::<Vec<_>>().join(", ");
         let why = numbered(&rules.rejected);
-        let message = format!("Dropped Rule{one} {which}, and requests for {it} answer 500: {why}");
+        let message =
+            format!("Dropped Rule{one} {which}, and requests that match {it} get status 500: {why}");
         conditions.yes(ConditionType::PartiallyInvalid, Reason::UnsupportedValue, message)
     } else {
         conditions
@@ -78,7 +79,7 @@ pub(crate) fn refuse(
     why: &str,
     is_concerned: impl Fn(&ParentKey) -> bool,
 ) {
-    let message = format!("data planes refuse {why}; requests for it are answered with an error");
+    let message = format!("the data plane rejected {why}; matching requests get an error response");
     let refusal = Reason::RefusedByDataPlane.because(message);
     let is_concerned = |parent: &&mut ParentStatus| {
         let parent = ParentKey::named(&parent.parent_ref, &route.key.namespace);

@@ -46,7 +46,7 @@ fn status(class: &GatewayClass, refusal: Option<&Refusal>, classes: &Classes<'_>
         Conditions::new(&class.metadata).unless(refusal, ConditionType::Accepted, Reason::Accepted, message);
     if let Some(version) = &classes.version {
         let (kind, reason) = (ConditionType::SupportedVersion, Reason::SupportedVersion);
-        let message = "the CRDs of the Gateway API are of releases that are supported";
+        let message = "the installed version of the Gateway API CRDs is supported";
         conditions = conditions.unless(version.as_ref().err(), kind, reason, message);
     }
     let features = classes.features.iter().map(|name| SupportedFeature { name: (*name).into() });

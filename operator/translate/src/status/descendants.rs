@@ -95,7 +95,7 @@ fn x_backends(context: &Context<'_>) -> Statuses {
             unresolved: destination.unresolved.clone(),
         };
         let status =
-            status(inputs, &object.metadata, ancestors, |_| problems.clone(), "requests are sent to it");
+            status(inputs, &object.metadata, ancestors, |_| problems.clone(), "the backend is valid");
         Some(((XBackendSpec::KIND, key.clone()), status))
     });
     statuses.collect()

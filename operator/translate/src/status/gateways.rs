@@ -117,7 +117,7 @@ fn conditions(
         }),
     };
     let warning = observed.pod_failure.as_ref().map(|why| format!("more pods cannot be created: {why}"));
-    let message = with_warning("data planes serve this generation of the Gateway", warning.as_deref());
+    let message = with_warning("the data plane is serving the current Gateway spec", warning.as_deref());
     let conditions =
         conditions.unless(programmed.as_ref(), ConditionType::Programmed, Reason::Programmed, message);
 
@@ -140,8 +140,8 @@ fn insecure_mode(ours: &OurGateway, conditions: Conditions) -> Conditions {
     if !clients::allows_insecure_fallback(&ours.object.spec) {
         return conditions;
     }
-    let message = "clients without a valid certificate are accepted, so backends must decide about them: \
-                   use the mode AllowValidOnly unless this is a test";
+    let message = "clients without a valid certificate are accepted, so the backends must check clients themselves: use the mode \
+         AllowValidOnly unless this is a test";
     conditions.yes(ConditionType::InsecureFrontendValidationMode, Reason::ConfigurationChanged, message)
 }
 
@@ -203,7 +203,7 @@ fn not_yet(
         return Some(Reason::AddressNotAssigned.because("no address has been assigned to the Gateway yet"));
     }
     (observed.acknowledged_generation != ours.object.metadata.generation)
-        .then(|| Reason::Pending.because("not all data planes have this generation of the Gateway yet"))
+        .then(|| Reason::Pending.because("waiting for the data plane pods to load the current Gateway spec"))
 }
 
 /// Returns why a listener is not programmed.
@@ -233,7 +233,7 @@ pub(super) fn not_programmed(
         return Some(Reason::PortUnavailable.because(problem.as_str()));
     }
     if let Some(problem) = observed.refused_listeners.get(&name) {
-        return Some(Reason::RefusedByDataPlane.because(format!("data planes refuse {problem}")));
+        return Some(Reason::RefusedByDataPlane.because(format!("the data plane rejected {problem}")));
     }
     not_yet.map(|refusal| Reason::Pending.because(refusal.message.as_str()))
 }
@@ -252,7 +252,7 @@ pub(super) fn entry(
             not_programmed,
             ConditionType::Programmed,
             Reason::Programmed,
-            "data planes serve the listener",
+            "the data plane is serving the listener",
         )
         .unless(
             listener.unresolved.as_ref(),
@@ -275,7 +275,8 @@ pub(super) fn entry(
             ConditionType::OverlappingTLSConfig,
             Reason::OverlappingHostnames,
             format!(
-                "the hostname overlaps with that of {others}: requests that a client sends on a connection of the other are answered 421"
+                "the hostname overlaps with that of {others}: if a client reuses a connection to one listener for a host of \
+                 the other, it gets status 421"
             ),
         ),
     };

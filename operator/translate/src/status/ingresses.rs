@@ -126,8 +126,8 @@ fn judge(
         } else if host.route.spec.hostnames.is_empty()
             && parents.iter().any(|parent| problems(parent).next().is_none())
         {
-            let message =
-                "no listener of the Gateway is for all hosts: add one without a hostname, or name a host";
+            let message = "the Ingress has a rule without a host, but every listener of the Gateway has a hostname: \
+                           add a listener without a hostname, or set `host` in the rule";
             refusals.push(Reason::NotAllowedByListeners.because(message));
         }
     }
@@ -183,7 +183,7 @@ fn repeated_paths(routes: &RouteResults, owners: &Owners, of: &Touched) -> BTree
             {
                 let hosts = hostname.map_or_else(|| "all hosts".into(), |hostname| format!("`{hostname}`"));
                 let message = format!(
-                    "the path `{}` of {hosts} belongs to Ingress `{older}`, which is older: remove it there or here",
+                    "the path `{}` of {hosts} belongs to Ingress `{older}`, which is older: remove it from one of the two",
                     if path.1.is_empty() { "/" } else { path.1 }
                 );
                 let refusals: &mut Vec<Refusal> = repeated.entry(ingress).or_default();

@@ -48,8 +48,9 @@ pub(super) fn bases(
 /// Returns why a ListenerSet is not programmed while data planes lag behind it.
 fn behind(set: &OurListenerSet, observed: &ObservedGateway) -> Option<Refusal> {
     let acknowledged = observed.acknowledged_listener_sets.get(&set.key).copied();
-    (acknowledged != set.object.metadata.generation)
-        .then(|| Reason::Pending.because("not all data planes have this generation of the ListenerSet yet"))
+    (acknowledged != set.object.metadata.generation).then(|| {
+        Reason::Pending.because("waiting for the data plane pods to load the current ListenerSet spec")
+    })
 }
 
 impl Basis {
@@ -104,7 +105,7 @@ fn conditions(set: &OurListenerSet, basis: &Basis) -> Vec<Condition> {
         Some(refusal) => Some(refusal.clone()),
         None => not_served(basis),
     };
-    let served = "data planes serve the listeners";
+    let served = "the data plane is serving the listeners";
     conditions
         .unless(refusal, ConditionType::Accepted, reason, message)
         .unless(programmed.as_ref(), ConditionType::Programmed, Reason::Programmed, served)

@@ -36,7 +36,7 @@ pub(crate) fn statuses<P: Policy>(
     let statuses = ancestors::of_policies::<P>(context).into_iter().filter_map(|(key, ancestors)| {
         let metadata = context.inputs.object::<P::Object>(key)?.metadata();
         let problems = |gateway: &ObjectKey| problems(context, key, gateway);
-        let status = status(&context.inputs, metadata, ancestors, problems, "the policy is honored");
+        let status = status(&context.inputs, metadata, ancestors, problems, "the policy is in effect");
         Some(((P::Object::KIND, key.clone()), status))
     });
     statuses.collect()

@@ -53,7 +53,7 @@ pub(crate) fn add_to(
             .map(|it| provider::resolve(inputs, destinations, gateway, &parameters.log_namespace, it))
             .transpose();
         unresolved = unresolved
-            .or(found.as_ref().err().map(|refusal| without("no collector gets the access log", refusal)));
+            .or(found.as_ref().err().map(|refusal| without("the access log is not exported", refusal)));
         let export = found.ok().flatten().map(|(collector, otlp)| LogExport {
             gateway: gateway.clone(),
             collector,

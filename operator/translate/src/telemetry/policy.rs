@@ -30,7 +30,7 @@ impl Policy for TelemetryPolicy {
     fn conflict(earlier: &AttachedPolicy<'_, Self>, _: &AttachedPolicy<'_, Self>) -> Option<Refusal> {
         let first = earlier.key;
         Some(Reason::Conflicted.because(format!(
-            "XTelemetryPolicy `{first}` is for the same Gateway, and comes first: remove one of them"
+            "XTelemetryPolicy `{first}` targets the same Gateway and takes precedence: remove one of them"
         )))
     }
 }
@@ -70,7 +70,9 @@ fn invalid(spec: &TelemetryPolicySpec, parameters: &GatewayParameters) -> Option
         return Some(format!("there are more than {MAX_ATTRIBUTES} `attributes`: remove some"));
     }
     let place = otlp(tracing.provider.as_ref()?).err()?;
-    Some(format!("`provider.headers[{place}]` is a header that a collector cannot get: remove it"))
+    Some(format!(
+        "`provider.headers[{place}]` is an invalid or reserved header and cannot be sent to a collector: remove it"
+    ))
 }
 
 /// Returns a field or a value of a newer API.

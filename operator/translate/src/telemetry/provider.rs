@@ -54,7 +54,7 @@ fn of_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Result<BTreeMap<String, Se
     let lines = text.trim_end().lines().map(|line| line.split_once(':').unwrap_or_default());
     headers(lines).map_err(|place| {
         refuse(&format!(
-            "has no header that a collector can get in line {} of {HEADERS_ENTRY}: write `NAME: VALUE`",
+            "has an invalid or reserved header in line {} of {HEADERS_ENTRY}: use the format `NAME: VALUE`",
             place + 1
         ))
     })

@@ -45,7 +45,7 @@ impl Authorities {
             return Ok(());
         }
         let why = self.refusal.as_ref().map_or("`caCertificateRefs` is empty", |refusal| &refusal.message);
-        Err(Reason::NoValidCACertificate.because(format!("no authority can be trusted: {why}")))
+        Err(Reason::NoValidCACertificate.because(format!("there is no usable CA certificate: {why}")))
     }
 }
 
@@ -84,7 +84,7 @@ fn follow(
     if (group.as_str(), kind.as_str()) != (CONFIG_MAP.group, CONFIG_MAP.kind) {
         let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
         return Err(other_kind.because(format!(
-            "{kind} `{name}`{group} cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+            "{kind} `{name}`{group} cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
         )));
     }
     let key = ObjectKey::new(namespace.as_deref().unwrap_or(from.namespace), name.as_str());
@@ -112,13 +112,13 @@ fn trust_bundle(
     let absence = inputs.absent_kinds.get(KIND);
     if absence == Some(&Absence::NotInstalled) {
         return Err(other_kind.because(format!(
-            "{KIND} `{name}` cannot be read, since the cluster does not serve this kind: enable it, or use a core ConfigMap"
+            "{KIND} `{name}` cannot be read, because this kind is not enabled in the cluster: enable it, or use a core ConfigMap"
         )));
     }
     let refuse =
         |problem: &str| Err(Reason::InvalidCACertificateRef.because(format!("{KIND} `{name}` {problem}")));
     if namespace.is_some() {
-        return refuse("is in no namespace: remove `namespace` from the reference");
+        return refuse("is cluster-scoped: remove `namespace` from the reference");
     }
     let key = ObjectKey::new("", name.as_str());
     let parsed = inputs.parsed::<ClusterTrustBundle, _>(&key, |bundle| {
@@ -135,7 +135,10 @@ fn trust_bundle(
 /// Parses the certificates of authorities. Fails with what is wrong with the object that holds them in `field`.
 fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
     if pem.len() > max {
-        return Err(format!("holds more than {} KiB in {field}: leave out what is not needed", max / 1024));
+        return Err(format!(
+            "holds more than {} KiB in {field}: remove the entries that are not needed",
+            max / 1024
+        ));
     }
     let certificates: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(pem.as_bytes())
         .collect::<Result<_, _>>()
@@ -143,7 +146,7 @@ fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
     let authority = Authority { certificates: to_pem(&certificates) };
     let (usable, _) = RootCertStore::empty().add_parsable_certificates(certificates);
     if usable == 0 {
-        return Err(format!("has no certificate in {field}: add that of the authority in PEM"));
+        return Err(format!("has no certificate in {field}: add the CA certificate in PEM format"));
     }
     Ok(Arc::new(authority))
 }

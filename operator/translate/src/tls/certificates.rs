@@ -141,14 +141,16 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
     let chain = to_pem(&certificates);
     let parsed_key = PrivateKeyDer::from_pem_slice(key.as_bytes())
         .map_err(|_| "holds no PEM private key in tls.key".to_owned())?;
-    let signing = any_supported_type(&parsed_key)
-        .map_err(|_| "holds a private key of a kind that is not supported: use RSA of 2048 bits or more, ECDSA or Ed25519".to_owned())?;
+    let signing = any_supported_type(&parsed_key).map_err(|_| {
+        "holds an unsupported type of private key: use RSA of 2048 bits or more, ECDSA or Ed25519".to_owned()
+    })?;
     // rustls would compare the keys, but refuses certificates of X.509 version 1. It is for clients to judge those.
     let (_, x509) = X509Certificate::from_der(&leaf)
         .map_err(|_| "holds no usable certificate in tls.crt: it is malformed".to_owned())?;
     if signing.public_key().is_some_and(|public| public.as_ref() != x509.public_key().raw) {
         return Err(
-            "holds a key that is not the certificate's: tls.key and tls.crt must belong together".into()
+            "holds a private key that does not match the certificate: put the key for tls.crt into tls.key"
+                .into(),
         );
     }
     // A time that is later than can be written stands for never.
@@ -181,7 +183,7 @@ pub(crate) fn entry(secret: &Secret, name: &str) -> Result<String, String> {
     let bytes = text.or_else(data).ok_or_else(|| format!("has no entry {name}: add it"))?;
     if bytes.len() > MAX_CERTIFICATE_ENTRY {
         let max = MAX_CERTIFICATE_ENTRY / 1024;
-        return Err(format!("holds more than {max} KiB in {name}: leave out what is not needed"));
+        return Err(format!("holds more than {max} KiB in {name}: remove the entries that are not needed"));
     }
     String::from_utf8(bytes.to_vec()).map_err(|_| format!("holds no PEM in {name}"))
 }

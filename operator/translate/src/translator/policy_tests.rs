@@ -371,7 +371,7 @@ fn oldest_exclusive_policy_wins_and_the_others_are_conflicted() {
         assert_eq!(outcome.effective[place], "b", "{target}");
         let at_web = ["a", "b", "c"].map(|name| outcome.accepted[name].last().expect("an ancestor"));
         assert_eq!(at_web, ["web=Conflicted", "web=Accepted", "web=Conflicted"], "{target}");
-        assert!(outcome.has_message(&format!("`shop/b` is for {named}, too")), "{:?}", outcome.messages);
+        assert!(outcome.has_message(&format!("`shop/b` also targets {named},")), "{:?}", outcome.messages);
     }
 }
 
@@ -402,7 +402,7 @@ fn missing_section_widens_a_guard_and_drops_other_policies() {
         ("Gateway/web", "app alt -", "has no listener named `gone`: it has `http`, `alt`, `tcp`"),
         ("ListenerSet/extra", "app more -", "has no listener named `gone`: it has `more`"),
         ("HTTPRoute/app", "app far -", "has no rule named `gone`: it has `admin`"),
-        ("HTTPRoute/blog", "blog far -", "has no rule named `gone`: it has none with a name"),
+        ("HTTPRoute/blog", "blog far -", "has no rule named `gone`: it has only unnamed ones"),
         ("Service/cart", "blog cart:81", "has no port named `gone`: it has `front`, `back`"),
         ("XBackend/api", "blog api:443", "has no section named `gone`"),
     ] {

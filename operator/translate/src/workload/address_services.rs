@@ -90,7 +90,7 @@ pub(crate) fn private_address_warning(
     is_public.then(|| {
         format!(
             "`addresses[{index}]` is reachable only in the cluster, and tools such as external-dns publish it together with \
-             the public address: give them the public one as their target, or use a second Gateway"
+             the public address: set the public address as their target explicitly, or use a second Gateway"
         )
     })
 }

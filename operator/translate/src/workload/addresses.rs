@@ -221,23 +221,27 @@ fn why(wanted: Wanted<'_>, request: &GatewayAddress, own: &[GatewayStatusAddress
     let has = |kind: &str| own.iter().any(|address| address.kind.as_deref() == Some(kind));
     match wanted {
         Wanted::Unsupported if request.kind.as_deref() == Some(HOSTNAME) => {
-            "a hostname has no routability here: remove it, or use the type IPAddress".into()
+            "`routability` is not supported for the type Hostname: remove it, or use the type IPAddress"
+                .into()
         }
         Wanted::Unsupported => {
             let routability = request.routability.as_deref().unwrap_or_default();
             format!("the routability `{routability}` is not supported: use `{CLUSTER}`, or remove it")
         }
         Wanted::Default(Some(value)) | Wanted::Cluster(Some(value)) => {
-            format!("the address `{value}` was not assigned: use one that the network can give")
+            format!(
+                "the address `{value}` was not assigned: request an address that is available to the cluster's Services or \
+                 load balancer"
+            )
         }
         Wanted::Hostname if has(IP_ADDRESS) => {
-            "the network gives addresses and no hostname: use the type IPAddress".into()
+            "the Gateway's Service has IP addresses but no hostname: use the type IPAddress".into()
         }
         Wanted::Default(None) if has(IP_ADDRESS) => format!(
-            "the network gives no further address: remove the entry, or ask for the routability `{CLUSTER}`"
+            "the Gateway's Service has no additional IP address: remove the entry, or ask for the routability `{CLUSTER}`"
         ),
         Wanted::Default(None) if has(HOSTNAME) => {
-            "the network gives a hostname and no address: use the type Hostname".into()
+            "the Gateway's Service has a hostname but no IP address: use the type Hostname".into()
         }
         Wanted::Hostname | Wanted::Default(None) | Wanted::Cluster(None) => {
             "no address has been assigned yet".into()

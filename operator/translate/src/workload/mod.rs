@@ -210,7 +210,9 @@ fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     {
         of_pods.insert("patches", patch);
     }
-    let all = json!([image, image_pull_policy, image_pull_secrets, channel, of_pods, is_balanced]);
+    // Pods of 0.1.0 have no default node selector. They get it a few Gateways at a time, even if the image keeps its name.
+    let all =
+        json!([image, image_pull_policy, image_pull_secrets, channel, of_pods, is_balanced, pod::NODE_OS]);
     format!("{:016x}", hash(&all.to_string()))
 }
 

@@ -17,6 +17,8 @@ use crate::snapshot::Infrastructure;
 const ADMIN_PORT: u16 = 15_021;
 /// The label, or formerly the annotation, that turns Istio's sidecar on or off for a pod.
 const ISTIO_INJECTION: &str = "sidecar.istio.io/inject";
+/// The node label that keeps data planes off Windows nodes, where the image cannot run.
+pub(super) const NODE_OS: (&str, &str) = ("kubernetes.io/os", "linux");
 
 /// Returns the port for readiness and metrics of the data planes.
 pub(crate) fn admin_port(parameters: &PosternParametersSpec) -> u16 {
@@ -110,9 +112,9 @@ fn pod(
         pod["imagePullSecrets"] =
             infrastructure.image_pull_secrets.iter().map(|name| json!({ "name": name })).collect();
     }
-    if !of_pod.node_selector.is_empty() {
-        pod["nodeSelector"] = json!(of_pod.node_selector);
-    }
+    let mut node_selector = of_pod.node_selector.clone();
+    node_selector.entry(NODE_OS.0.into()).or_insert_with(|| NODE_OS.1.into());
+    pod["nodeSelector"] = json!(node_selector);
     if let Some(tolerations) = of_pod.tolerations.as_ref().filter(|all| !all.is_empty()) {
         pod["tolerations"] = json!(tolerations);
     }

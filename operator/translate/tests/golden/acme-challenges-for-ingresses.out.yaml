@@ -164,7 +164,7 @@ gateways:
     attachedListenerSets: 0
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -172,7 +172,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -183,7 +183,7 @@ httpRoutes:
     parent: Gateway infra/web
   b/cm-acme-http-solver-other-route:
   - conditions:
-      Accepted: "False/HostnameConflict: `shop.example` belongs to Ingress `a/shop`, and only its namespace and that of the listener may answer ACME challenges for it: request the certificate there"
+      Accepted: "False/HostnameConflict: `shop.example` belongs to Ingress `a/shop`, and only routes in that namespace or in the listener's namespace may answer ACME challenges for it: request the certificate in one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   infra/cm-acme-http-solver-listener:
@@ -212,8 +212,8 @@ ingresses:
   b/cm-acme-http-solver-other-below:
     addresses: ""
     warnings:
-    - "PathConflict: `two.team.example` belongs to Ingress `a/wildcard`, and only its namespace and that of the listener may answer ACME challenges for it: request the certificate there"
+    - "PathConflict: `two.team.example` belongs to Ingress `a/wildcard`, and only routes in that namespace or in the listener's namespace may answer ACME challenges for it: request the certificate in one of them"
   b/cm-acme-http-solver-other-ingress:
     addresses: ""
     warnings:
-    - "PathConflict: `shop.example` belongs to Ingress `a/shop`, and only its namespace and that of the listener may answer ACME challenges for it: request the certificate there"
+    - "PathConflict: `shop.example` belongs to Ingress `a/shop`, and only routes in that namespace or in the listener's namespace may answer ACME challenges for it: request the certificate in one of them"

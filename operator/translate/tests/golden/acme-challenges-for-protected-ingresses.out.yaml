@@ -227,7 +227,7 @@ gateways:
     attachedListenerSets: 0
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -235,7 +235,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 ingresses:
@@ -245,7 +245,7 @@ ingresses:
   a/clients:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths answer 500, since nobody should get past `nginx.ingress.kubernetes.io/auth-tls-secret`, which is not supported: validate the certificates of clients in spec.tls.frontend of the Gateway"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-tls-secret` is not supported and ignoring it could expose the backend: configure client certificate validation in spec.tls.frontend of the Gateway"
   a/cm-acme-http-solver-beside:
     addresses: "127.0.0.1"
     warnings: []
@@ -255,19 +255,19 @@ ingresses:
   a/denylist:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths answer 500, since nobody should get past `nginx.ingress.kubernetes.io/denylist-source-range`, which is not supported: limit the addresses of clients in the Service of the Gateway, or by a NetworkPolicy"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/denylist-source-range` is not supported and ignoring it could expose the backend: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy"
   a/ipv4:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths answer 500, since nobody should get past `nginx.ingress.kubernetes.io/whitelist-source-range`, which is not supported: limit the addresses of clients in the Service of the Gateway, or by a NetworkPolicy"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/whitelist-source-range` is not supported and ignoring it could expose the backend: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy"
   a/login:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths answer 500, since nobody should get past `nginx.ingress.kubernetes.io/auth-url`, which is not supported: put an ExternalAuth filter (experimental channel) into the rules"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-url` is not supported and ignoring it could expose the backend: add an ExternalAuth filter (experimental channel) to the rules"
   a/refused:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: `clients.example` is not served, since nobody should get past an annotation of Ingress `a/clients` for all of its paths, which is not supported: remove it there"
+    - "UnsupportedValue: `clients.example` is not served, because Ingress `a/clients` protects the whole host with an annotation that is not supported: remove the annotation from that Ingress"
   a/whitelist:
     addresses: "127.0.0.1"
     warnings: []

@@ -278,7 +278,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listener `shop` has unresolved references: see its conditions"
     listeners:
       http:
@@ -286,7 +286,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       https:
@@ -294,8 +294,8 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `shop` and of other objects of the Gateway: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `shop` and of other listeners of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/default` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       shop:
@@ -303,7 +303,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `https`: requests that a client sends on a connection of the other are answered 421"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `https`: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidCertificateRef: Secret `infra/not-issued-yet` does not exist: create it"
         supportedKinds: GRPCRoute, HTTPRoute
@@ -330,7 +330,7 @@ httpRoutes:
     parent: ListenerSet certs/wiki
   b/cm-acme-http-solver-all-hosts:
   - conditions:
-      Accepted: "False/HostnameConflict: Only the namespace of the listener may answer ACME challenges for many hosts at once: name a single host"
+      Accepted: "False/HostnameConflict: Only routes in the listener's namespace may answer ACME challenges for a wildcard or for all hosts: use an exact hostname"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   b/cm-acme-http-solver-no-owner:
@@ -340,18 +340,18 @@ httpRoutes:
     parent: Gateway infra/web
   b/cm-acme-http-solver-other:
   - conditions:
-      Accepted: "False/HostnameConflict: `shop.example` belongs to HTTPRoute `a/shop`, and only its namespace and that of the listener may answer ACME challenges for it: request the certificate there"
+      Accepted: "False/HostnameConflict: `shop.example` belongs to HTTPRoute `a/shop`, and only routes in that namespace or in the listener's namespace may answer ACME challenges for it: request the certificate in one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   b/cm-acme-http-solver-wildcard:
   - conditions:
-      Accepted: "False/HostnameConflict: Only the namespace of the listener may answer ACME challenges for many hosts at once: name a single host"
+      Accepted: "False/HostnameConflict: Only routes in the listener's namespace may answer ACME challenges for a wildcard or for all hosts: use an exact hostname"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   b/escaped:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/HostnameConflict: `shop.example` belongs to HTTPRoute `a/shop`, which is older: remove it there or here"
+      PartiallyInvalid: "True/HostnameConflict: `shop.example` belongs to HTTPRoute `a/shop`, which is older: remove it from one of the two"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   certs/cm-acme-http-solver-fallback:
@@ -373,12 +373,12 @@ ingresses:
   a/cm-acme-http-solver-ingress:
     addresses: "127.0.0.1"
     warnings:
-    - "NotAllowedByListeners: A listener of the Gateway has a more specific hostname for `shop.example`, and takes no HTTPRoutes of this namespace: see its allowedRoutes"
+    - "NotAllowedByListeners: A listener of the Gateway has a more specific hostname for `shop.example`, and does not allow HTTPRoutes from this namespace: see its allowedRoutes"
 listenerSets:
   b/side:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       shop:
         attachedRoutes: 0
@@ -390,28 +390,28 @@ listenerSets:
         supportedKinds: GRPCRoute, HTTPRoute
   certs/blog:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       blog:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of a listener of another object of the Gateway: requests that a client sends on a connection of the other are answered 421"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of another listener of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidCertificateRef: Secret `certs/not-issued-yet` does not exist: create it"
         supportedKinds: GRPCRoute, HTTPRoute
   certs/wiki:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 2
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute

@@ -145,7 +145,7 @@ gateways:
     attachedListenerSets: 0
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -153,7 +153,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -181,11 +181,11 @@ ingresses:
   a/moved:
     addresses: "127.0.0.1"
     warnings:
-    - "PathConflict: `shop.example` belongs to HTTPRoute `a/shop`, which is older: remove it there or here"
+    - "PathConflict: `shop.example` belongs to HTTPRoute `a/shop`, which is older: remove it from one of the two"
   b/cm-acme-http-solver-sharer:
     addresses: "127.0.0.1"
     warnings: []
   certs/cm-acme-http-solver-other:
     addresses: ""
     warnings:
-    - "PathConflict: `shop.example` belongs to HTTPRoute `a/shop`, and only its namespace and that of the listener may answer ACME challenges for it: request the certificate there"
+    - "PathConflict: `shop.example` belongs to HTTPRoute `a/shop`, and only routes in that namespace or in the listener's namespace may answer ACME challenges for it: request the certificate in one of them"

@@ -37,7 +37,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listeners `none`, `some` have unresolved references: see their conditions"
     listeners:
       none:
@@ -45,16 +45,16 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: The listener can carry no kind of route that it allows: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidRouteKinds: A listener of protocol HTTP cannot carry routes of kind InvalidRoute: use GRPCRoute or HTTPRoute"
+          Programmed: "False/Invalid: None of the route kinds in `allowedRoutes.kinds` is supported by this listener: see the condition ResolvedRefs"
+          ResolvedRefs: "False/InvalidRouteKinds: A listener with protocol HTTP does not support routes of kind InvalidRoute: use GRPCRoute or HTTPRoute"
         supportedKinds: ""
       some:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
-          ResolvedRefs: "False/InvalidRouteKinds: A listener of protocol HTTP cannot carry routes of kind InvalidRoute, HTTPRoute: use GRPCRoute or HTTPRoute"
+          Programmed: "True/Programmed: The data plane is serving the listener"
+          ResolvedRefs: "False/InvalidRouteKinds: A listener with protocol HTTP does not support routes of kind InvalidRoute, HTTPRoute: use GRPCRoute or HTTPRoute"
         supportedKinds: HTTPRoute
 httpRoutes:
   infra/app:

@@ -33,7 +33,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       grpc:
@@ -41,7 +41,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute
 grpcRoutes:
@@ -53,6 +53,6 @@ grpcRoutes:
 httpRoutes:
   infra/app:
   - conditions:
-      Accepted: "False/NotAllowedByListeners: Gateway `infra/web` has no listener that takes HTTPRoutes of namespace `infra`: see its allowedRoutes"
+      Accepted: "False/NotAllowedByListeners: Gateway `infra/web` has no listener that allows HTTPRoutes from namespace `infra`: see its allowedRoutes"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

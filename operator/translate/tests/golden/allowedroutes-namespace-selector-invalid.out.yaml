@@ -24,7 +24,7 @@ gateways:
       absent:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `allowedRoutes.namespaces.from` is Selector: give a selector"
+          Accepted: "False/UnsupportedValue: `allowedRoutes.namespaces.from` is Selector, but `selector` is missing: add it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -40,7 +40,7 @@ gateways:
       operator:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `allowedRoutes.namespaces.selector` has the expression `Like shop` for label `team`: use In or NotIn with values, Exists or DoesNotExist without"
+          Accepted: "False/UnsupportedValue: `allowedRoutes.namespaces.selector` has the expression `Like shop` for label `team`: use In or NotIn with values, or Exists or DoesNotExist without values"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -48,6 +48,6 @@ gateways:
 httpRoutes:
   infra/app:
   - conditions:
-      Accepted: "False/NotAllowedByListeners: Gateway `infra/web` has no listener that takes HTTPRoutes of namespace `infra`: see its allowedRoutes"
+      Accepted: "False/NotAllowedByListeners: Gateway `infra/web` has no listener that allows HTTPRoutes from namespace `infra`: see its allowedRoutes"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

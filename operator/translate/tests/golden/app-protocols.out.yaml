@@ -55,13 +55,13 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Port 7 of Service `infra/s` has appProtocol `kubernetes.io/wss`, and no BackendTLSPolicy says whom to trust: create one"
+                  message: "Port 7 of Service `infra/s` has appProtocol `kubernetes.io/wss`, which requires TLS: create a BackendTLSPolicy for it"
                   reason: UnsupportedProtocol
               weight: 1
             - protocol: http1
               target:
                 invalid:
-                  message: "Port 8 of Service `infra/s` has appProtocol `example.com/magic`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
+                  message: "Port 8 of Service `infra/s` has the unsupported appProtocol `example.com/magic`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
                   reason: UnsupportedProtocol
               weight: 1
             - protocol: h2c
@@ -80,7 +80,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -88,12 +88,12 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 7 of Service `infra/s` has appProtocol `kubernetes.io/wss`, and no BackendTLSPolicy says whom to trust: create one; rule 0: Port 8 of Service `infra/s` has appProtocol `example.com/magic`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
+      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 7 of Service `infra/s` has appProtocol `kubernetes.io/wss`, which requires TLS: create a BackendTLSPolicy for it; rule 0: Port 8 of Service `infra/s` has the unsupported appProtocol `example.com/magic`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
     parent: Gateway infra/web

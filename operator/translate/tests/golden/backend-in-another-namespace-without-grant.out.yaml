@@ -16,7 +16,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `apps/v1` is in another namespace: let a ReferenceGrant in namespace `apps` allow HTTPRoutes of namespace `infra` to refer to it"
+                  message: "Service `apps/v1` is in another namespace: create a ReferenceGrant in namespace `apps` that allows HTTPRoutes in namespace `infra` to reference it"
                   reason: RefNotPermitted
               weight: 1
             timeouts: {}
@@ -31,7 +31,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `apps/missing` is in another namespace: let a ReferenceGrant in namespace `apps` allow HTTPRoutes of namespace `infra` to refer to it"
+                  message: "Service `apps/missing` is in another namespace: create a ReferenceGrant in namespace `apps` that allows HTTPRoutes in namespace `infra` to reference it"
                   reason: RefNotPermitted
               weight: 1
             timeouts: {}
@@ -46,7 +46,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -54,12 +54,12 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/RefNotPermitted: Rule 0: Service `apps/v1` is in another namespace: let a ReferenceGrant in namespace `apps` allow HTTPRoutes of namespace `infra` to refer to it; rule 1: Service `apps/missing` is in another namespace: let a ReferenceGrant in namespace `apps` allow HTTPRoutes of namespace `infra` to refer to it"
+      ResolvedRefs: "False/RefNotPermitted: Rule 0: Service `apps/v1` is in another namespace: create a ReferenceGrant in namespace `apps` that allows HTTPRoutes in namespace `infra` to reference it; rule 1: Service `apps/missing` is in another namespace: create a ReferenceGrant in namespace `apps` that allows HTTPRoutes in namespace `infra` to reference it"
     parent: Gateway infra/web

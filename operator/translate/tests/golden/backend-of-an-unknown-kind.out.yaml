@@ -31,7 +31,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `infra/ext` is of type ExternalName, which is not followed: use endpoints"
+                  message: "Service `infra/ext` is of type ExternalName, which is not supported: use an XBackend, or a Service with endpoints"
                   reason: InvalidKind
               weight: 1
             timeouts: {}
@@ -46,7 +46,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -54,12 +54,12 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `b` is a Bucket of group `example.com`: only core Services, ServiceImports and XBackends are supported; rule 1: Service `infra/ext` is of type ExternalName, which is not followed: use endpoints"
+      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `b` is a Bucket of group `example.com`: only core Services, ServiceImports and XBackends are supported; rule 1: Service `infra/ext` is of type ExternalName, which is not supported: use an XBackend, or a Service with endpoints"
     parent: Gateway infra/web

@@ -16,7 +16,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `infra/v1` has no port 8081 for TCP: it has 8080, 9090"
+                  message: "Service `infra/v1` has no TCP port 8081: it has 8080, 9090"
                   reason: BackendNotFound
               weight: 1
             timeouts: {}
@@ -31,7 +31,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `infra/dns` has no port 53 for TCP: it has none"
+                  message: "Service `infra/dns` has no TCP port 53: it has none"
                   reason: BackendNotFound
               weight: 1
             timeouts: {}
@@ -46,7 +46,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "The reference to Service `infra/v1` names no port: it has 8080, 9090"
+                  message: "The reference to Service `infra/v1` does not specify a port: it has 8080, 9090"
                   reason: BackendNotFound
               weight: 1
             timeouts: {}
@@ -61,7 +61,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -69,12 +69,12 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/v1` has no port 8081 for TCP: it has 8080, 9090; rule 1: Service `infra/dns` has no port 53 for TCP: it has none; rule 2: The reference to Service `infra/v1` names no port: it has 8080, 9090"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/v1` has no TCP port 8081: it has 8080, 9090; rule 1: Service `infra/dns` has no TCP port 53: it has none; rule 2: The reference to Service `infra/v1` does not specify a port: it has 8080, 9090"
     parent: Gateway infra/web

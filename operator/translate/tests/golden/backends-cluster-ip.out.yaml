@@ -19,7 +19,7 @@ configs:
       "infra/untrusted:80":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+          message: "There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
           reason: NoValidCACertificate
     listeners:
       http:
@@ -55,7 +55,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `infra/external` is of type ExternalName, which is not followed: use endpoints"
+                  message: "Service `infra/external` is of type ExternalName, which is not supported: use an XBackend, or a Service with endpoints"
                   reason: InvalidKind
               weight: 1
             - protocol: http1
@@ -99,7 +99,7 @@ configs:
       "infra/untrusted:80":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+          message: "There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
           reason: NoValidCACertificate
     balancing:
       "infra/dns:53/udp":
@@ -206,7 +206,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `infra/external` is of type ExternalName, which is not followed: use endpoints"
+                  message: "Service `infra/external` is of type ExternalName, which is not supported: use an XBackend, or a Service with endpoints"
                   reason: InvalidKind
               weight: 1
             - protocol: http1
@@ -229,7 +229,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -237,14 +237,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/web:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -252,7 +252,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       tcp:
@@ -260,7 +260,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
       tls:
@@ -268,7 +268,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TLSRoute
       udp:
@@ -276,7 +276,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: UDPRoute
 grpcRoutes:
@@ -289,30 +289,30 @@ httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: Service `infra/external` is of type ExternalName, which is not followed: use endpoints"
+      ResolvedRefs: "False/InvalidKind: Rule 0: Service `infra/external` is of type ExternalName, which is not supported: use an XBackend, or a Service with endpoints"
     parent: Gateway infra/web
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: Service `infra/external` is of type ExternalName, which is not followed: use endpoints"
+      ResolvedRefs: "False/InvalidKind: Rule 0: Service `infra/external` is of type ExternalName, which is not supported: use an XBackend, or a Service with endpoints"
     parent: Gateway infra/direct
 policies:
   BackendTLSPolicy infra/secure:
   - ancestor: Gateway infra/direct
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/untrusted:
   - ancestor: Gateway infra/direct
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
       ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/missing` does not exist: create it"
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
       ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/missing` does not exist: create it"
 tcpRoutes:
   infra/app:

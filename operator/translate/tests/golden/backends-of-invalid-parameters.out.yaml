@@ -67,7 +67,7 @@ gateways:
   infra/locked:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "False/InvalidParameters: `spec.backends.zones` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Accepted: "False/InvalidParameters: `spec.backends.zones` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -82,7 +82,7 @@ gateways:
   infra/web:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "False/InvalidParameters: `spec.replicas` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Accepted: "False/InvalidParameters: `spec.replicas` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:

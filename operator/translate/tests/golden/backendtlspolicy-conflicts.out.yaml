@@ -90,7 +90,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -98,7 +98,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -111,40 +111,40 @@ policies:
   BackendTLSPolicy infra/aged-1:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Conflicted: `infra/aged-2` is for Service `infra/aged`, too, and takes precedence since it is older or comes first by name: remove one of the two"
+      Accepted: "False/Conflicted: Policy `infra/aged-2` also targets Service `infra/aged`, and takes precedence because it is older or comes first by name: remove one of the two policies"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/aged-2:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/both-all:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/both-port:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/port-1:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/port-2:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Conflicted: `infra/port-1` is for port `https-1` of Service `infra/port`, too, and takes precedence since it is older or comes first by name: remove one of the two"
+      Accepted: "False/Conflicted: Policy `infra/port-1` also targets port `https-1` of Service `infra/port`, and takes precedence because it is older or comes first by name: remove one of the two policies"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/whole-1:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/whole-2:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Conflicted: `infra/whole-1` is for Service `infra/whole`, too, and takes precedence since it is older or comes first by name: remove one of the two"
+      Accepted: "False/Conflicted: Policy `infra/whole-1` also targets Service `infra/whole`, and takes precedence because it is older or comes first by name: remove one of the two policies"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

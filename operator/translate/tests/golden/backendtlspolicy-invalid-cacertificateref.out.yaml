@@ -6,27 +6,27 @@ configs:
       "infra/empty:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/empty` has no certificate in ca.crt: add that of the authority in PEM"
+          message: "There is no usable CA certificate: ConfigMap `infra/empty` has no certificate in ca.crt: add the CA certificate in PEM format"
           reason: NoValidCACertificate
       "infra/group:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `ca` of group `example.com` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+          message: "There is no usable CA certificate: ConfigMap `ca` of group `example.com` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
           reason: NoValidCACertificate
       "infra/kind:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: Secret `ca` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+          message: "There is no usable CA certificate: Secret `ca` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
           reason: NoValidCACertificate
       "infra/malformed:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
+          message: "There is no usable CA certificate: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
           reason: NoValidCACertificate
       "infra/missing:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/nowhere` does not exist: create it"
+          message: "There is no usable CA certificate: ConfigMap `infra/nowhere` does not exist: create it"
           reason: NoValidCACertificate
       "infra/partly:443":
         endpoints:
@@ -84,7 +84,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -92,7 +92,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -105,30 +105,30 @@ policies:
   BackendTLSPolicy infra/empty:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/empty` has no certificate in ca.crt: add that of the authority in PEM"
-      ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/empty` has no certificate in ca.crt: add that of the authority in PEM"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/empty` has no certificate in ca.crt: add the CA certificate in PEM format"
+      ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/empty` has no certificate in ca.crt: add the CA certificate in PEM format"
   BackendTLSPolicy infra/group:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `ca` of group `example.com` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
-      ResolvedRefs: "False/InvalidKind: ConfigMap `ca` of group `example.com` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `ca` of group `example.com` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
+      ResolvedRefs: "False/InvalidKind: ConfigMap `ca` of group `example.com` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
   BackendTLSPolicy infra/kind:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: Secret `ca` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
-      ResolvedRefs: "False/InvalidKind: Secret `ca` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: Secret `ca` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
+      ResolvedRefs: "False/InvalidKind: Secret `ca` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
   BackendTLSPolicy infra/malformed:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
       ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
   BackendTLSPolicy infra/missing:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/nowhere` does not exist: create it"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/nowhere` does not exist: create it"
       ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/nowhere` does not exist: create it"
   BackendTLSPolicy infra/partly:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
-      ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/nowhere` does not exist: create it; Secret `ca` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+      Accepted: "True/Accepted: The policy is in effect"
+      ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/nowhere` does not exist: create it; Secret `ca` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"

@@ -22,7 +22,7 @@ configs:
       "infra/nobody:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: `caCertificateRefs` is empty"
+          message: "There is no usable CA certificate: `caCertificateRefs` is empty"
           reason: NoValidCACertificate
       "infra/well-known:443":
         endpoints: []
@@ -32,7 +32,7 @@ configs:
       "infra/wildcard:443":
         endpoints: []
         fault:
-          message: "The hostname of `validation` cannot be a wildcard: name one host"
+          message: "`validation.hostname` cannot be a wildcard: use an exact hostname"
           reason: Invalid
     listeners:
       http:
@@ -87,7 +87,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -95,7 +95,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -128,7 +128,7 @@ policies:
   BackendTLSPolicy infra/nobody:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: `caCertificateRefs` is empty"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: `caCertificateRefs` is empty"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/well-known:
   - ancestor: Gateway infra/web
@@ -138,5 +138,5 @@ policies:
   BackendTLSPolicy infra/wildcard:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Invalid: The hostname of `validation` cannot be a wildcard: name one host"
+      Accepted: "False/Invalid: `validation.hostname` cannot be a wildcard: use an exact hostname"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

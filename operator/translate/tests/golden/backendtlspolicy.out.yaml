@@ -148,7 +148,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -156,14 +156,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/web:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -171,7 +171,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
@@ -193,29 +193,29 @@ httpRoutes:
 notes:
 - "BackendTLSPolicy elsewhere/secure: the target Service `elsewhere/secure` does not exist, so it has no effect"
 - "BackendTLSPolicy infra/public: `options` have no effect: example.com/min-version"
-- "BackendTLSPolicy infra/unused: the target Bucket of group `example.com` has no effect: only core Services and ServiceImports do"
+- "BackendTLSPolicy infra/unused: the target Bucket of group `example.com` has no effect: only core Services and ServiceImports are supported as targets"
 - "BackendTLSPolicy infra/unused: the target Service `infra/publik` does not exist, so it has no effect; did you mean `public`?"
 policies:
   BackendTLSPolicy infra/names:
   - ancestor: Gateway infra/other
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/public:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendTLSPolicy infra/secure:
   - ancestor: Gateway infra/other
     conditions:
-      Accepted: "True/Accepted @3: The policy is honored"
+      Accepted: "True/Accepted @3: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs @3: All references are resolved"
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted @3: The policy is honored"
+      Accepted: "True/Accepted @3: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs @3: All references are resolved"

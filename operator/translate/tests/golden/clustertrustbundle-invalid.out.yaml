@@ -6,17 +6,17 @@ configs:
       "infra/empty:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ClusterTrustBundle `empty` has no certificate in spec.trustBundle: add that of the authority in PEM"
+          message: "There is no usable CA certificate: ClusterTrustBundle `empty` has no certificate in spec.trustBundle: add the CA certificate in PEM format"
           reason: NoValidCACertificate
       "infra/malformed:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
+          message: "There is no usable CA certificate: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
           reason: NoValidCACertificate
       "infra/missing:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ClusterTrustBundle `missing` does not exist: create it"
+          message: "There is no usable CA certificate: ClusterTrustBundle `missing` does not exist: create it"
           reason: NoValidCACertificate
     certificates:
       infra/cert:
@@ -71,13 +71,13 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listener `https` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listeners `https`, `partly` have unresolved references: see their conditions"
     listeners:
       https:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/NoValidCACertificate: No authority can be trusted: ClusterTrustBundle `missing` does not exist: create it"
+          Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `missing` does not exist: create it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `missing` does not exist: create it"
@@ -87,8 +87,8 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
-          ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `good` is in no namespace: remove `namespace` from the reference"
+          Programmed: "True/Programmed: The data plane is serving the listener"
+          ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `good` is cluster-scoped: remove `namespace` from the reference"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
@@ -100,15 +100,15 @@ policies:
   BackendTLSPolicy infra/empty:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ClusterTrustBundle `empty` has no certificate in spec.trustBundle: add that of the authority in PEM"
-      ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `empty` has no certificate in spec.trustBundle: add that of the authority in PEM"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `empty` has no certificate in spec.trustBundle: add the CA certificate in PEM format"
+      ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `empty` has no certificate in spec.trustBundle: add the CA certificate in PEM format"
   BackendTLSPolicy infra/malformed:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
       ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
   BackendTLSPolicy infra/missing:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ClusterTrustBundle `missing` does not exist: create it"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `missing` does not exist: create it"
       ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `missing` does not exist: create it"

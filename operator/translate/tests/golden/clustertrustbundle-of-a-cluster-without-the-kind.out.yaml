@@ -4,7 +4,7 @@ configs:
       "infra/missing:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ClusterTrustBundle `missing` cannot be read, since the cluster does not serve this kind: enable it, or use a core ConfigMap"
+          message: "There is no usable CA certificate: ClusterTrustBundle `missing` cannot be read, because this kind is not enabled in the cluster: enable it, or use a core ConfigMap"
           reason: NoValidCACertificate
       "infra/plain:80":
         endpoints: []
@@ -46,7 +46,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listener `https` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listener `https` has unresolved references: see its conditions"
     listeners:
       http:
@@ -54,16 +54,16 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       https:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/NoValidCACertificate: No authority can be trusted: ClusterTrustBundle `missing` cannot be read, since the cluster does not serve this kind: enable it, or use a core ConfigMap"
+          Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `missing` cannot be read, because this kind is not enabled in the cluster: enable it, or use a core ConfigMap"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
-          ResolvedRefs: "False/InvalidCACertificateKind: ClusterTrustBundle `missing` cannot be read, since the cluster does not serve this kind: enable it, or use a core ConfigMap"
+          ResolvedRefs: "False/InvalidCACertificateKind: ClusterTrustBundle `missing` cannot be read, because this kind is not enabled in the cluster: enable it, or use a core ConfigMap"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
@@ -75,5 +75,5 @@ policies:
   BackendTLSPolicy infra/missing:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ClusterTrustBundle `missing` cannot be read, since the cluster does not serve this kind: enable it, or use a core ConfigMap"
-      ResolvedRefs: "False/InvalidKind: ClusterTrustBundle `missing` cannot be read, since the cluster does not serve this kind: enable it, or use a core ConfigMap"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `missing` cannot be read, because this kind is not enabled in the cluster: enable it, or use a core ConfigMap"
+      ResolvedRefs: "False/InvalidKind: ClusterTrustBundle `missing` cannot be read, because this kind is not enabled in the cluster: enable it, or use a core ConfigMap"

@@ -36,7 +36,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted @5: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed @5: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed @5: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs @5: All references are resolved"
     listeners:
       http:
@@ -44,7 +44,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted @5: The listener is valid"
           Conflicted: "False/NoConflicts @5: No conflict with other listeners"
-          Programmed: "True/Programmed @5: Data planes serve the listener"
+          Programmed: "True/Programmed @5: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs @5: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:

@@ -74,7 +74,7 @@ configs:
               type: PathPrefix
               value: /missing
         - action:
-            message: "Service `other/private` is in another namespace: let a ReferenceGrant in namespace `other` allow HTTPRoutes of namespace `infra` to refer to it"
+            message: "Service `other/private` is in another namespace: create a ReferenceGrant in namespace `other` that allows HTTPRoutes in namespace `infra` to reference it"
             reason: RefNotPermitted
             type: fail
           index: 3
@@ -90,7 +90,7 @@ configs:
         created: 0
         rules:
         - action:
-            message: "An authorization service cannot get bodies of 4194305 bytes: set `forwardBody.maxSize` to 4194304 at most"
+            message: "A request body of 4194305 bytes is too large to forward to an authorization service: set `forwardBody.maxSize` to 4194304 or less"
             reason: UnsupportedValue
             type: fail
           index: 0
@@ -99,7 +99,7 @@ configs:
               type: PathPrefix
               value: /0
         - action:
-            message: "The backend cannot get the header `host` of an authorization service: remove it from `allowedResponseHeaders`"
+            message: "The header `host` cannot be copied from the authorization response to the request: remove it from `allowedResponseHeaders`"
             reason: UnsupportedValue
             type: fail
           index: 1
@@ -108,7 +108,7 @@ configs:
               type: PathPrefix
               value: /1
         - action:
-            message: "`x y` cannot be the name of a header: use letters, digits and `-`"
+            message: "`x y` is not a valid header name: use letters, digits and `-`"
             reason: UnsupportedValue
             type: fail
           index: 2
@@ -117,7 +117,7 @@ configs:
               type: PathPrefix
               value: /2
         - action:
-            message: "An ExternalAuth of protocol HTTP has settings of the other protocol: remove them"
+            message: "An ExternalAuth filter with protocol HTTP has settings for the other protocol: remove them"
             reason: UnsupportedValue
             type: fail
           index: 3
@@ -135,7 +135,7 @@ configs:
               type: PathPrefix
               value: /4
         - action:
-            message: "The backend cannot get the header `expect` of an authorization service: remove it from `allowedResponseHeaders`"
+            message: "The header `expect` cannot be copied from the authorization response to the request: remove it from `allowedResponseHeaders`"
             reason: UnsupportedValue
             type: fail
           index: 5
@@ -204,7 +204,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -212,22 +212,22 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 2: Service `infra/nobody` does not exist: create it; rule 3: Service `other/private` is in another namespace: let a ReferenceGrant in namespace `other` allow HTTPRoutes of namespace `infra` to refer to it"
+      ResolvedRefs: "False/BackendNotFound: Rule 2: Service `infra/nobody` does not exist: create it; rule 3: Service `other/private` is in another namespace: create a ReferenceGrant in namespace `other` that allows HTTPRoutes in namespace `infra` to reference it"
     parent: Gateway infra/web
   infra/refused:
   - conditions:
-      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: An authorization service cannot get bodies of 4194305 bytes: set `forwardBody.maxSize` to 4194304 at most; rule 1: The backend cannot get the header `host` of an authorization service: remove it from `allowedResponseHeaders`; rule 2: `x y` cannot be the name of a header: use letters, digits and `-`; rule 3: An ExternalAuth of protocol HTTP has settings of the other protocol: remove them; rule 4: The protocol `Telepathy` of an ExternalAuth is not supported: use HTTP or GRPC; rule 5: The backend cannot get the header `expect` of an authorization service: remove it from `allowedResponseHeaders`"
+      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: A request body of 4194305 bytes is too large to forward to an authorization service: set `forwardBody.maxSize` to 4194304 or less; rule 1: The header `host` cannot be copied from the authorization response to the request: remove it from `allowedResponseHeaders`; rule 2: `x y` is not a valid header name: use letters, digits and `-`; rule 3: An ExternalAuth filter with protocol HTTP has settings for the other protocol: remove them; rule 4: The protocol `Telepathy` of an ExternalAuth is not supported: use HTTP or GRPC; rule 5: The header `expect` cannot be copied from the authorization response to the request: remove it from `allowedResponseHeaders`"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   infra/warned:
   - conditions:
-      Accepted: "True/Accepted: The route is attached. Warning: an ExternalAuth of rules 0, 1 has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
+      Accepted: "True/Accepted: The route is attached. Warning: an ExternalAuth filter in rules 0, 1 has no `allowedResponseHeaders`, so no headers are copied from the authorization response to the request (as of Gateway API v1.7.1): list the headers that the backends need"
       ResolvedRefs: "False/BackendNotFound: Rule 2: Service `infra/nobody` does not exist: create it"
     parent: Gateway infra/web

@@ -36,7 +36,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `from/v1` is in another namespace: let a ReferenceGrant in namespace `from` allow GRPCRoutes of namespace `infra` to refer to it"
+                  message: "Service `from/v1` is in another namespace: create a ReferenceGrant in namespace `from` that allows GRPCRoutes in namespace `infra` to reference it"
                   reason: RefNotPermitted
               weight: 1
             timeouts: {}
@@ -51,7 +51,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `to/v1` is in another namespace: let a ReferenceGrant in namespace `to` allow GRPCRoutes of namespace `infra` to refer to it"
+                  message: "Service `to/v1` is in another namespace: create a ReferenceGrant in namespace `to` that allows GRPCRoutes in namespace `infra` to reference it"
                   reason: RefNotPermitted
               weight: 1
             timeouts: {}
@@ -66,7 +66,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `spec/v1` is in another namespace: let a ReferenceGrant in namespace `spec` allow GRPCRoutes of namespace `infra` to refer to it"
+                  message: "Service `spec/v1` is in another namespace: create a ReferenceGrant in namespace `spec` that allows GRPCRoutes in namespace `infra` to reference it"
                   reason: RefNotPermitted
               weight: 1
             timeouts: {}
@@ -103,7 +103,7 @@ gateways:
       http:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/UnsupportedValue: `surprise` of the Gateway is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `surprise` of the Gateway is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -112,7 +112,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listeners `routes`, `namespaces`, `kinds` are not valid: see their conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -120,13 +120,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       kinds:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `allowedRoutes.kinds.surprise` is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `allowedRoutes.kinds.surprise` is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -134,7 +134,7 @@ gateways:
       namespaces:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/UnsupportedValue: `allowedRoutes.namespaces.surprise` is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `allowedRoutes.namespaces.surprise` is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -142,7 +142,7 @@ gateways:
       routes:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `allowedRoutes.surprise` is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `allowedRoutes.surprise` is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -151,7 +151,7 @@ grpcRoutes:
   infra/grants:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/RefNotPermitted: Rule 0: Service `from/v1` is in another namespace: let a ReferenceGrant in namespace `from` allow GRPCRoutes of namespace `infra` to refer to it; rule 1: Service `to/v1` is in another namespace: let a ReferenceGrant in namespace `to` allow GRPCRoutes of namespace `infra` to refer to it; rule 2: Service `spec/v1` is in another namespace: let a ReferenceGrant in namespace `spec` allow GRPCRoutes of namespace `infra` to refer to it"
+      ResolvedRefs: "False/RefNotPermitted: Rule 0: Service `from/v1` is in another namespace: create a ReferenceGrant in namespace `from` that allows GRPCRoutes in namespace `infra` to reference it; rule 1: Service `to/v1` is in another namespace: create a ReferenceGrant in namespace `to` that allows GRPCRoutes in namespace `infra` to reference it; rule 2: Service `spec/v1` is in another namespace: create a ReferenceGrant in namespace `spec` that allows GRPCRoutes in namespace `infra` to reference it"
     parent: Gateway infra/web http
 httpRoutes:
   infra/parents:
@@ -173,6 +173,6 @@ httpRoutes:
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web http
 notes:
-- "ReferenceGrant from/grant: the field `from.surprise` is not known, so what it stands in permits nothing: remove it"
-- "ReferenceGrant spec/grant: the field `surprise` is not known, so what it stands in permits nothing: remove it"
-- "ReferenceGrant to/grant: the field `to.surprise` is not known, so what it stands in permits nothing: remove it"
+- "ReferenceGrant from/grant: the field `from.surprise` is not known, so the part of the ReferenceGrant that contains it grants nothing: remove it"
+- "ReferenceGrant spec/grant: the field `surprise` is not known, so the part of the ReferenceGrant that contains it grants nothing: remove it"
+- "ReferenceGrant to/grant: the field `to.surprise` is not known, so the part of the ReferenceGrant that contains it grants nothing: remove it"

@@ -25,7 +25,7 @@ configs:
               type: PathPrefix
               value: /3
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
             reason: InvalidKind
             type: fail
           index: 1
@@ -51,7 +51,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -59,13 +59,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rule 0, and requests for it answer 500: rule 0: The filter Sparkle is not supported: remove it"
-      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rule 0, and requests that match it get status 500: rule 0: The filter Sparkle is not supported: remove it"
+      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
     parent: Gateway infra/web

@@ -25,7 +25,7 @@ configs:
               type: PathPrefix
               value: /0
         - action:
-            message: "The filter RequestHeaderModifier is there twice: merge the two"
+            message: "The filter RequestHeaderModifier is listed twice: merge the two"
             reason: IncompatibleFilters
             type: fail
           index: 1
@@ -43,7 +43,7 @@ configs:
               type: PathPrefix
               value: /2
         - action:
-            message: "A filter of type URLRewrite has settings of RequestRedirect: remove them"
+            message: "A filter of type URLRewrite has settings for RequestRedirect: remove them"
             reason: UnsupportedValue
             type: fail
           index: 3
@@ -78,7 +78,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -86,13 +86,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, and requests for them answer 500: rule 0: RequestRedirect and URLRewrite cannot be used together: remove one of the two; rule 1: The filter RequestHeaderModifier is there twice: merge the two; rule 2: A RequestRedirect cannot have backendRefs: remove one of the two; rule 3: A filter of type URLRewrite has settings of RequestRedirect: remove them; rule 4: The filter RequestHeaderModifier has no settings: add them"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, and requests that match them get status 500: rule 0: RequestRedirect and URLRewrite cannot be used together: remove one of the two; rule 1: The filter RequestHeaderModifier is listed twice: merge the two; rule 2: A RequestRedirect cannot have backendRefs: remove one of the two; rule 3: A filter of type URLRewrite has settings for RequestRedirect: remove them; rule 4: The filter RequestHeaderModifier has no settings: add them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

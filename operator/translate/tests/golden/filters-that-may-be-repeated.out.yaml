@@ -18,7 +18,7 @@ configs:
         created: 0
         rules:
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
             reason: InvalidKind
             type: fail
           index: 0
@@ -56,7 +56,7 @@ configs:
               type: PathPrefix
               value: /mirrors
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
             reason: InvalidKind
             type: fail
           index: 1
@@ -74,7 +74,7 @@ configs:
               type: PathPrefix
               value: /extension-behind-a-filter-that-is-not-supported
         - action:
-            message: "The filter RequestHeaderModifier is there twice: merge the two"
+            message: "The filter RequestHeaderModifier is listed twice: merge the two"
             reason: IncompatibleFilters
             type: fail
           index: 3
@@ -92,7 +92,7 @@ configs:
               type: PathPrefix
               value: /extension-beside-filters-that-exclude-each-other
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
             reason: InvalidKind
             type: fail
           index: 5
@@ -101,7 +101,7 @@ configs:
               type: PathPrefix
               value: /extensions-of-a-backend
         - action:
-            message: "The filter Sparkle is there twice: merge the two"
+            message: "The filter Sparkle is listed twice: merge the two"
             reason: IncompatibleFilters
             type: fail
           index: 6
@@ -114,7 +114,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -122,19 +122,19 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
   infra/rpc:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: `extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it; rule 0: `extensionRef` names Wonder of group `example.com`, which is no filter that is known: remove it"
+      ResolvedRefs: "False/InvalidKind: Rule 0: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 0: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: remove it"
     parent: Gateway infra/web
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 2, 3, 4, 6, and requests for them answer 500: rule 2: The filter Sparkle is not supported: remove it; rule 3: The filter RequestHeaderModifier is there twice: merge the two; rule 4: RequestRedirect and URLRewrite cannot be used together: remove one of the two; rule 6: The filter Sparkle is there twice: merge the two"
-      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it; rule 1: `extensionRef` names Wonder of group `example.com`, which is no filter that is known: remove it; rule 2: `extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it; rule 3: `extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it; rule 4: `extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it; rule 5: `extensionRef` names Magic of group `example.com`, which is no filter that is known: remove it; rule 5: `extensionRef` names Wonder of group `example.com`, which is no filter that is known: remove it"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 2, 3, 4, 6, and requests that match them get status 500: rule 2: The filter Sparkle is not supported: remove it; rule 3: The filter RequestHeaderModifier is listed twice: merge the two; rule 4: RequestRedirect and URLRewrite cannot be used together: remove one of the two; rule 6: The filter Sparkle is listed twice: merge the two"
+      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 1: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: remove it; rule 2: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 3: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 4: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 5: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 5: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: remove it"
     parent: Gateway infra/web

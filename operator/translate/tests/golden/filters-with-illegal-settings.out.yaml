@@ -43,7 +43,7 @@ configs:
               type: PathPrefix
               value: /2
         - action:
-            message: "`a b` cannot be the name of a header: use letters, digits and `-`"
+            message: "`a b` is not a valid header name: use letters, digits and `-`"
             reason: UnsupportedValue
             type: fail
           index: 3
@@ -52,7 +52,7 @@ configs:
               type: PathPrefix
               value: /3
         - action:
-            message: "The value for header `a` has characters that no header can have: remove them"
+            message: "The value for header `a` contains characters that are not allowed in a header: remove them"
             reason: UnsupportedValue
             type: fail
           index: 4
@@ -61,7 +61,7 @@ configs:
               type: PathPrefix
               value: /4
         - action:
-            message: "The hostname of a filter cannot be a wildcard: name one host"
+            message: "The hostname in a filter cannot be a wildcard: use an exact hostname"
             reason: UnsupportedValue
             type: fail
           index: 5
@@ -70,7 +70,7 @@ configs:
               type: PathPrefix
               value: /5
         - action:
-            message: "The path \"/a b\" has characters that no path can have: percent-encode them"
+            message: "The path \"/a b\" contains characters that are not allowed in a path: percent-encode them"
             reason: UnsupportedValue
             type: fail
           index: 6
@@ -80,8 +80,8 @@ configs:
               value: /6
         - action:
             message: >-
-              A path modifier of type ReplaceFullPath needs the field of that name and no
-              other
+              A path modifier of type ReplaceFullPath must set only the matching field,
+              `replaceFullPath` or `replacePrefixMatch`
             reason: UnsupportedValue
             type: fail
           index: 7
@@ -121,7 +121,7 @@ configs:
               type: PathPrefix
               value: /fine
         - action:
-            message: "ReplacePrefixMatch needs a PathPrefix in every match of its rule: it has no prefix to replace"
+            message: "ReplacePrefixMatch needs a PathPrefix in every match of its rule: change the matches, or use ReplaceFullPath"
             reason: UnsupportedValue
             type: fail
           index: 11
@@ -148,7 +148,7 @@ configs:
               type: PathPrefix
               value: /ftp
         - action:
-            message: "The filter RequestRedirect has no place in a backendRef: remove it"
+            message: "The filter RequestRedirect is not allowed in a backendRef: remove it"
             reason: UnsupportedValue
             type: fail
           index: 14
@@ -161,7 +161,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -169,13 +169,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, and requests for them answer 500: rule 0: The header `host` cannot be changed by a header modifier: use URLRewrite; rule 1: The header `transfer-encoding` cannot be changed by a header modifier: remove it; rule 2: The header `connection` cannot be changed by a header modifier: remove it; rule 3: `a b` cannot be the name of a header: use letters, digits and `-`; rule 4: The value for header `a` has characters that no header can have: remove them; rule 5: The hostname of a filter cannot be a wildcard: name one host; rule 6: The path \"/a b\" has characters that no path can have: percent-encode them; rule 7: A path modifier of type ReplaceFullPath needs the field of that name and no other; and 6 more"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, and requests that match them get status 500: rule 0: The header `host` cannot be changed by a header modifier: use URLRewrite; rule 1: The header `transfer-encoding` cannot be changed by a header modifier: remove it; rule 2: The header `connection` cannot be changed by a header modifier: remove it; rule 3: `a b` is not a valid header name: use letters, digits and `-`; rule 4: The value for header `a` contains characters that are not allowed in a header: remove them; rule 5: The hostname in a filter cannot be a wildcard: use an exact hostname; rule 6: The path \"/a b\" contains characters that are not allowed in a path: percent-encode them; rule 7: A path modifier of type ReplaceFullPath must set only the matching field, `replaceFullPath` or `replacePrefixMatch`; and 6 more"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

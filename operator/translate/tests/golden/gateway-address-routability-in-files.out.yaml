@@ -15,8 +15,8 @@ gateways:
   infra/cluster:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -24,7 +24,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/unsupported:

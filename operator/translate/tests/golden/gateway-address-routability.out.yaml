@@ -93,9 +93,9 @@ gateways:
   infra/both:
     addresses: 10.96.0.6 Cluster, 192.0.2.6
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -103,7 +103,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/cluster:
@@ -111,7 +111,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -119,7 +119,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/empty:
@@ -127,7 +127,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -135,15 +135,15 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/hostname:
     addresses: lb.example.com, 10.96.0.14 Cluster
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -151,15 +151,15 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/hostname-for-an-address:
     addresses: lb.example.com
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      AddressesAssigned: "False/NotAssigned: `addresses[0]`: the network gives a hostname and no address: use the type Hostname"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      AddressesAssigned: "False/NotAssigned: `addresses[0]`: the Gateway's Service has a hostname but no IP address: use the type Hostname"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -167,7 +167,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/outside-of-the-cluster:
@@ -189,9 +189,9 @@ gateways:
   infra/outside-of-the-cluster-and-empty:
     addresses: "192.0.2.11"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[0]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
       AddressesAssigned: "False/PartiallyAssigned: `addresses[0]`: the API server rejects Service `infra/x`: the provided IP is not in the valid range"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -199,15 +199,15 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/pending-and-cluster:
     addresses: 10.96.0.12 Cluster
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
       AddressesAssigned: "False/PartiallyAssigned: `addresses[0]`: no address has been assigned yet"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -215,7 +215,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/sentinel:
@@ -223,7 +223,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -231,15 +231,15 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/static:
     addresses: 192.0.2.7, 10.96.0.7 Cluster, 10.96.0.77 Cluster
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -247,15 +247,15 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/two-of-one-load-balancer:
     addresses: "192.0.2.13"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      AddressesAssigned: "False/PartiallyAssigned: `addresses[1]`: the network gives no further address: remove the entry, or ask for the routability `Cluster`"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      AddressesAssigned: "False/PartiallyAssigned: `addresses[1]`: the Gateway's Service has no additional IP address: remove the entry, or ask for the routability `Cluster`"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -263,7 +263,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/unset:
@@ -271,7 +271,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -279,7 +279,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/unset-in-the-cluster:
@@ -287,7 +287,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -295,7 +295,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/unsupported:
@@ -317,9 +317,9 @@ gateways:
   infra/unsupported-and-empty:
     addresses: "192.0.2.9"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
-      AddressesAssigned: "False/PartiallyAssigned: `addresses[0]`: the routability `testing.x-k8s.io/other` is not supported: use `Cluster`, or remove it; `addresses[1]`: a hostname has no routability here: remove it, or use the type IPAddress"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
+      AddressesAssigned: "False/PartiallyAssigned: `addresses[0]`: the routability `testing.x-k8s.io/other` is not supported: use `Cluster`, or remove it; `addresses[1]`: `routability` is not supported for the type Hostname: remove it, or use the type IPAddress"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -327,6 +327,6 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute

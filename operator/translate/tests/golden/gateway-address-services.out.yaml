@@ -9,8 +9,8 @@ gateways:
   shop/web:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: give them the public one as their target, or use a second Gateway"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `addresses[1]` is reachable only in the cluster, and tools such as external-dns publish it together with the public address: set the public address as their target explicitly, or use a second Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -18,7 +18,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 workloads:
@@ -60,7 +60,7 @@ workloads:
         annotations:
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 0ab03cb563f3390a
+          postern.dev/revision: 98b365686211d85d
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -151,6 +151,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:

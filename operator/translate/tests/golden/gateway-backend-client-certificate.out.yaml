@@ -65,7 +65,7 @@ gateways:
       http:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `tls.surprise` of the Gateway is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `tls.surprise` of the Gateway is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -74,7 +74,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -82,7 +82,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -95,5 +95,5 @@ policies:
   BackendTLSPolicy infra/secure:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

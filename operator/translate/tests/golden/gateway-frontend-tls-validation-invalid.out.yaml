@@ -77,7 +77,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listener `https` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listener `https` has unresolved references: see its conditions"
     listeners:
       http:
@@ -85,13 +85,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       https:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/nowhere` does not exist: create it"
+          Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/nowhere` does not exist: create it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/nowhere` does not exist: create it"
@@ -100,32 +100,32 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listeners `unresolved`, `invalid-kind`, `grant-missing`, `mode` are not valid: see their conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listeners `unresolved`, `invalid-kind`, `grant-missing` have unresolved references: see their conditions"
     listeners:
       grant-missing:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `trust/shared` is in another namespace: let a ReferenceGrant in namespace `trust` allow Gateways of namespace `infra` to refer to it"
+          Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `trust/shared` is in another namespace: create a ReferenceGrant in namespace `trust` that allows Gateways in namespace `infra` to reference it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
-          ResolvedRefs: "False/RefNotPermitted: ConfigMap `trust/shared` is in another namespace: let a ReferenceGrant in namespace `trust` allow Gateways of namespace `infra` to refer to it"
+          ResolvedRefs: "False/RefNotPermitted: ConfigMap `trust/shared` is in another namespace: create a ReferenceGrant in namespace `trust` that allows Gateways in namespace `infra` to reference it"
         supportedKinds: GRPCRoute, HTTPRoute
       https:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       invalid-kind:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/NoValidCACertificate: No authority can be trusted: Service `v1` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+          Accepted: "False/NoValidCACertificate: There is no usable CA certificate: Service `v1` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
-          ResolvedRefs: "False/InvalidCACertificateKind: Service `v1` cannot hold certificates of authorities: use a core ConfigMap or a ClusterTrustBundle"
+          ResolvedRefs: "False/InvalidCACertificateKind: Service `v1` cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
         supportedKinds: GRPCRoute, HTTPRoute
       mode:
         attachedRoutes: 1
@@ -138,7 +138,7 @@ gateways:
       unresolved:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/nowhere` does not exist: create it"
+          Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/nowhere` does not exist: create it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/nowhere` does not exist: create it"

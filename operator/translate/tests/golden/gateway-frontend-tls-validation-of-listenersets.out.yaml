@@ -41,7 +41,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: ConfigMap `infra/nowhere` does not exist: create it"
     listeners:
       http:
@@ -49,41 +49,41 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   guests/guest:
     conditions:
       Accepted: "True/ListenersNotValid: Listener `refused` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       https:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `guests/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       refused:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/NoValidCACertificate: Clients cannot be validated as `tls.frontend` of Gateway `infra/web` asks for: see the conditions of the Gateway"
+          Accepted: "False/NoValidCACertificate: Client certificate validation in `tls.frontend` of Gateway `infra/web` cannot be applied: see the conditions of the Gateway"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
-          ResolvedRefs: "False/InvalidCACertificateRef: Clients cannot be validated as `tls.frontend` of Gateway `infra/web` asks for: see the conditions of the Gateway"
+          ResolvedRefs: "False/InvalidCACertificateRef: Client certificate validation in `tls.frontend` of Gateway `infra/web` cannot be applied: see the conditions of the Gateway"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/own:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       refused:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/nowhere` does not exist: create it"
+          Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/nowhere` does not exist: create it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
-          ResolvedRefs: "False/RefNotPermitted: Secret `guests/cert` is in another namespace: let a ReferenceGrant in namespace `guests` allow ListenerSets of namespace `infra` to refer to it"
+          ResolvedRefs: "False/RefNotPermitted: Secret `guests/cert` is in another namespace: create a ReferenceGrant in namespace `guests` that allows ListenerSets in namespace `infra` to reference it"
         supportedKinds: GRPCRoute, HTTPRoute

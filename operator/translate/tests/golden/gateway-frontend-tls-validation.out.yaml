@@ -84,7 +84,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listener `per-port` has unresolved references: see its conditions"
     listeners:
       http:
@@ -92,7 +92,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       https:
@@ -100,8 +100,8 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of a listener of another object of the Gateway: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of another listener of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       per-port:
@@ -109,7 +109,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/nowhere` does not exist: create it"
         supportedKinds: GRPCRoute, HTTPRoute
       without:
@@ -117,7 +117,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -130,14 +130,14 @@ listenerSets:
   team/team:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       https:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of a listener of another object of the Gateway: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of another listener of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `team/team` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute

@@ -43,7 +43,7 @@ configs:
           type: http
       not-granted:
         filters:
-        - message: "`filters.requests[0]`: Service `other/auth` is in another namespace: let a ReferenceGrant in namespace `other` allow Gateways of namespace `infra` to refer to it"
+        - message: "`filters.requests[0]`: Service `other/auth` is in another namespace: create a ReferenceGrant in namespace `other` that allows Gateways in namespace `infra` to reference it"
           reason: RefNotPermitted
           type: fail
         port: 81
@@ -81,9 +81,9 @@ gateways:
       another-kind:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth filter in the listener has no `allowedResponseHeaders`, so no headers are copied from the authorization response to the request (as of Gateway API v1.7.1): list the headers that the backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: A filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs"
+          Programmed: "False/Invalid: A filter of the listener is invalid, so requests get status 500: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: The backend `auth` is a Oracle of group `example.com`: only core Services, ServiceImports and XBackends are supported"
         supportedKinds: GRPCRoute, HTTPRoute
       another-type:
@@ -100,12 +100,12 @@ gateways:
           Accepted: "False/UnsupportedValue: `filters.requests[0]`: the filter ExtensionRef is not supported in a listener: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
-          ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: `extensionRef` names JWTClaimToHeader of group `example.com`, which is no filter that is known: remove it"
+          ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: `extensionRef` names JWTClaimToHeader of group `example.com`, which is not a supported filter: remove it"
         supportedKinds: GRPCRoute, HTTPRoute
       host:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/InvalidListenerFilter: `filters.requests[1]`: The backend cannot get the header `host` of an authorization service: remove it from `allowedResponseHeaders`"
+          Accepted: "False/InvalidListenerFilter: `filters.requests[1]`: The header `host` cannot be copied from the authorization response to the request: remove it from `allowedResponseHeaders`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -113,15 +113,15 @@ gateways:
       missing:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth filter in the listener has no `allowedResponseHeaders`, so no headers are copied from the authorization response to the request (as of Gateway API v1.7.1): list the headers that the backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: A filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs"
+          Programmed: "False/Invalid: A filter of the listener is invalid, so requests get status 500: see the condition ResolvedRefs"
           ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[1]`: Service `infra/nobody` does not exist: create it"
         supportedKinds: GRPCRoute, HTTPRoute
       newer:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/UnsupportedValue: `filters.connection` is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `filters.connection` is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -129,15 +129,15 @@ gateways:
       not-granted:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth filter in the listener has no `allowedResponseHeaders`, so no headers are copied from the authorization response to the request (as of Gateway API v1.7.1): list the headers that the backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: A filter of the listener cannot be used, so requests are answered 500: see the condition ResolvedRefs"
-          ResolvedRefs: "False/RefNotPermitted: `filters.requests[0]`: Service `other/auth` is in another namespace: let a ReferenceGrant in namespace `other` allow Gateways of namespace `infra` to refer to it"
+          Programmed: "False/Invalid: A filter of the listener is invalid, so requests get status 500: see the condition ResolvedRefs"
+          ResolvedRefs: "False/RefNotPermitted: `filters.requests[0]`: Service `other/auth` is in another namespace: create a ReferenceGrant in namespace `other` that allows Gateways in namespace `infra` to reference it"
         supportedKinds: GRPCRoute, HTTPRoute
       tcp:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/InvalidListenerFilter: `filters.requests` need requests, which protocol TCP has not: remove them"
+          Accepted: "False/InvalidListenerFilter: `filters.requests` is only supported on HTTP and HTTPS listeners, not with protocol TCP: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"

@@ -56,7 +56,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -64,7 +64,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       plain:
@@ -72,26 +72,26 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   team/extra:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       https:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth of the listener has no `allowedResponseHeaders`, so since Gateway API v1.7.1 no header of the authorization service's response is copied into the request: list the headers that backends need"
+          Accepted: "True/Accepted: The listener is valid. Warning: an ExternalAuth filter in the listener has no `allowedResponseHeaders`, so no headers are copied from the authorization response to the request (as of Gateway API v1.7.1): list the headers that the backends need"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `team/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
 policies:
   BackendTLSPolicy infra/login:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

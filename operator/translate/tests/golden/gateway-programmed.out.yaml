@@ -47,7 +47,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted @2: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned @2: The Gateway has all of its addresses"
-      Programmed: "False/Pending @2: Not all data planes have this generation of the Gateway yet"
+      Programmed: "False/Pending @2: Waiting for the data plane pods to load the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs @2: All references are resolved"
     listeners:
       http:
@@ -55,7 +55,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted @2: The listener is valid"
           Conflicted: "False/NoConflicts @2: No conflict with other listeners"
-          Programmed: "False/Pending @2: Not all data planes have this generation of the Gateway yet"
+          Programmed: "False/Pending @2: Waiting for the data plane pods to load the current Gateway spec"
           ResolvedRefs: "True/ResolvedRefs @2: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/done:
@@ -63,7 +63,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted @2: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned @2: The Gateway has all of its addresses"
-      Programmed: "True/Programmed @2: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed @2: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs @2: All references are resolved"
     listeners:
       http:
@@ -71,7 +71,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted @2: The listener is valid"
           Conflicted: "False/NoConflicts @2: No conflict with other listeners"
-          Programmed: "True/Programmed @2: Data planes serve the listener"
+          Programmed: "True/Programmed @2: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs @2: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/failed:
@@ -140,8 +140,8 @@ gateways:
     addresses: "192.0.2.3"
     conditions:
       Accepted: "True/Accepted @2: The Gateway and all of its listeners are valid"
-      AddressesAssigned: "False/PartiallyAssigned @2: `addresses[0]`: the address `192.0.2.9` was not assigned: use one that the network can give"
-      Programmed: "False/AddressNotUsable @2: The address `192.0.2.9` was not assigned: use one that the network can give"
+      AddressesAssigned: "False/PartiallyAssigned @2: `addresses[0]`: the address `192.0.2.9` was not assigned: request an address that is available to the cluster's Services or load balancer"
+      Programmed: "False/AddressNotUsable @2: The address `192.0.2.9` was not assigned: request an address that is available to the cluster's Services or load balancer"
       ResolvedRefs: "True/ResolvedRefs @2: All references are resolved"
     listeners:
       http:
@@ -149,6 +149,6 @@ gateways:
         conditions:
           Accepted: "True/Accepted @2: The listener is valid"
           Conflicted: "False/NoConflicts @2: No conflict with other listeners"
-          Programmed: "False/Pending @2: The address `192.0.2.9` was not assigned: use one that the network can give"
+          Programmed: "False/Pending @2: The address `192.0.2.9` was not assigned: request an address that is available to the cluster's Services or load balancer"
           ResolvedRefs: "True/ResolvedRefs @2: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute

@@ -16,4 +16,4 @@ httpRoutes:
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
 notes:
-- "Gateway infra/web: `defaultScope` has no effect: routes attach by their parentRefs alone"
+- "Gateway infra/web: `defaultScope` has no effect: routes attach only through their parentRefs"

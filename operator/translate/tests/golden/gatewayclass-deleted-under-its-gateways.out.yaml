@@ -30,15 +30,15 @@ gateways:
   infra/running:
     addresses: "192.0.2.1"
     conditions:
-      Accepted: "Unknown/Pending: GatewayClass `postern` does not exist: create it, or name another. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
-      Programmed: "Unknown/Pending: GatewayClass `postern` does not exist: create it, or name another. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
+      Accepted: "Unknown/Pending: GatewayClass `postern` does not exist: create it, or change `gatewayClassName`. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
+      Programmed: "Unknown/Pending: GatewayClass `postern` does not exist: create it, or change `gatewayClassName`. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
     listeners:
       http:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Pending: GatewayClass `postern` does not exist: create it, or name another. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
+          Programmed: "False/Pending: GatewayClass `postern` does not exist: create it, or change `gatewayClassName`. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:

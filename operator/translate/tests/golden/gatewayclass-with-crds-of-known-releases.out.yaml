@@ -1,4 +1,4 @@
 gatewayClasses:
   postern:
     Accepted: "True/Accepted: The class is served by this controller"
-    SupportedVersion: "True/SupportedVersion: The CRDs of the Gateway API are of releases that are supported"
+    SupportedVersion: "True/SupportedVersion: The installed version of the Gateway API CRDs is supported"

@@ -1,4 +1,4 @@
 gatewayClasses:
   postern:
     Accepted: "True/Accepted: The class is served by this controller"
-    SupportedVersion: "False/UnsupportedVersion: The CRD of HTTPRoute is of release v1.8.0 of the Gateway API, and v1.3 to v1.7 are known: what is new in it is refused"
+    SupportedVersion: "False/UnsupportedVersion: The HTTPRoute CRD is from Gateway API v1.8.0, but Postern supports v1.3 to v1.7: fields that Postern does not know are rejected"

@@ -16,7 +16,7 @@ configs:
         created: 0
         rules:
         - action:
-            message: "`a/b` cannot be the name of a gRPC service or method"
+            message: "`a/b` is not a valid gRPC service or method name"
             reason: UnsupportedValue
             type: fail
           index: 0
@@ -25,7 +25,7 @@ configs:
               type: PathPrefix
               value: /
         - action:
-            message: "The expression `a)|(b` for the gRPC method cannot be used: unopened group"
+            message: "The regular expression `a)|(b` for the gRPC method cannot be used: unopened group"
             reason: UnsupportedValue
             type: fail
           index: 1
@@ -43,7 +43,7 @@ configs:
               type: PathPrefix
               value: /
         - action:
-            message: "The filter URLRewrite has no place in a GRPCRoute: remove it"
+            message: "The filter URLRewrite is not allowed in a GRPCRoute: remove it"
             reason: UnsupportedValue
             type: fail
           index: 3
@@ -92,7 +92,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -100,13 +100,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
   infra/rpc:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, 5, and requests for them answer 500: rule 0: `a/b` cannot be the name of a gRPC service or method; rule 1: The expression `a)|(b` for the gRPC method cannot be used: unopened group; rule 2: The method match type `Fuzzy` is not supported: use Exact or RegularExpression; rule 3: The filter URLRewrite has no place in a GRPCRoute: remove it; rule 4: The field `surprise` is not known: remove it; rule 5: The type `Stamp` of `sessionPersistence` is not supported: use Cookie or Header"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, 5, and requests that match them get status 500: rule 0: `a/b` is not a valid gRPC service or method name; rule 1: The regular expression `a)|(b` for the gRPC method cannot be used: unopened group; rule 2: The method match type `Fuzzy` is not supported: use Exact or RegularExpression; rule 3: The filter URLRewrite is not allowed in a GRPCRoute: remove it; rule 4: The field `surprise` is not known: remove it; rule 5: The type `Stamp` of `sessionPersistence` is not supported: use Cookie or Header"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

@@ -11,7 +11,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       wildcard:
@@ -19,17 +19,17 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/bare:
   - conditions:
-      Accepted: "False/NoMatchingListenerHostname: The hostnames `example.com` of the route and `*.example.com` of Gateway `infra/web` have no host in common: change one of them"
+      Accepted: "False/NoMatchingListenerHostname: The hostnames `example.com` of the route and `*.example.com` of Gateway `infra/web` do not overlap: change one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   infra/other:
   - conditions:
-      Accepted: "False/NoMatchingListenerHostname: The hostnames `specific.but.wrong.com`, `*.org` of the route and `*.example.com` of Gateway `infra/web` have no host in common: change one of them"
+      Accepted: "False/NoMatchingListenerHostname: The hostnames `specific.but.wrong.com`, `*.org` of the route and `*.example.com` of Gateway `infra/web` do not overlap: change one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

@@ -71,7 +71,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -79,7 +79,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -100,12 +100,12 @@ httpRoutes:
     parent: Gateway infra/web
   b/below:
   - conditions:
-      Accepted: "False/NotAllowedByListeners: `b.team.example` is below `*.team.example`, which belongs to HTTPRoute `a/wildcard` of another namespace and is older: use another host"
+      Accepted: "False/NotAllowedByListeners: `b.team.example` is covered by `*.team.example`, which belongs to the older HTTPRoute `a/wildcard` in another namespace: use another host"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   b/first:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/HostnameConflict: `shop.example` belongs to HTTPRoute `a/first`, which is older: remove it there or here"
+      PartiallyInvalid: "True/HostnameConflict: `shop.example` belongs to HTTPRoute `a/first`, which is older: remove it from one of the two"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

@@ -27,7 +27,7 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
-          ResolvedRefs: "False/RefNotPermitted: Secret `certs/a` is in another namespace: let a ReferenceGrant in namespace `certs` allow Gateways of namespace `infra` to refer to it"
+          ResolvedRefs: "False/RefNotPermitted: Secret `certs/a` is in another namespace: create a ReferenceGrant in namespace `certs` that allows Gateways in namespace `infra` to reference it"
         supportedKinds: GRPCRoute, HTTPRoute
       missing:
         attachedRoutes: 0
@@ -35,5 +35,5 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
-          ResolvedRefs: "False/RefNotPermitted: Secret `certs/missing` is in another namespace: let a ReferenceGrant in namespace `certs` allow Gateways of namespace `infra` to refer to it"
+          ResolvedRefs: "False/RefNotPermitted: Secret `certs/missing` is in another namespace: create a ReferenceGrant in namespace `certs` that allows Gateways in namespace `infra` to reference it"
         supportedKinds: GRPCRoute, HTTPRoute

@@ -58,7 +58,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listeners `group`, `kind`, `malformed`, `key`, `mismatch`, `type`, `entry`, `none`, `one-good` have unresolved references: see their conditions"
     listeners:
       entry:
@@ -107,7 +107,7 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidCertificateRef: Secret `infra/mismatch` holds a key that is not the certificate's: tls.key and tls.crt must belong together"
+          ResolvedRefs: "False/InvalidCertificateRef: Secret `infra/mismatch` holds a private key that does not match the certificate: put the key for tls.crt into tls.key"
         supportedKinds: GRPCRoute, HTTPRoute
       none:
         attachedRoutes: 0
@@ -122,7 +122,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "False/InvalidCertificateRef: Secret `infra/missing` does not exist: create it"
         supportedKinds: GRPCRoute, HTTPRoute
       type:

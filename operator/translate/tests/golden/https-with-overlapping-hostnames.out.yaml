@@ -39,7 +39,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       all:
@@ -47,8 +47,8 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `wildcard`, `exact`: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `wildcard`, `exact`: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       apart:
@@ -56,7 +56,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       exact:
@@ -64,8 +64,8 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `all`, `wildcard`: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `all`, `wildcard`: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       wildcard:
@@ -73,7 +73,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `all`, `exact`: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `all`, `exact`: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute

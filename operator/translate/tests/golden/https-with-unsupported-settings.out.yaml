@@ -64,13 +64,13 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listeners `mtls`, `passthrough`, `filtered`, `tls-on-http` are not valid: see their conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listener `passthrough` has unresolved references: see its conditions"
     listeners:
       filtered:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/UnsupportedValue: `filters.connections` is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `filters.connections` is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -80,16 +80,16 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `mtls`, `passthrough`: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `mtls`, `passthrough`: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       mtls:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/UnsupportedValue: `tls.frontendValidation` is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `tls.frontendValidation` is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `fine`: requests that a client sends on a connection of the other are answered 421"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `fine`: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
@@ -98,14 +98,14 @@ gateways:
         conditions:
           Accepted: "False/UnsupportedValue: The tls.mode `Passthrough` is not supported for protocol HTTPS: use Terminate"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `fine`: requests that a client sends on a connection of the other are answered 421"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `fine`: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "False/InvalidCertificateRef: Protocol HTTPS needs a certificate: name a Secret in `tls.certificateRefs`"
         supportedKinds: GRPCRoute, HTTPRoute
       tls-on-http:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/UnsupportedValue: `tls` on a listener of protocol HTTP is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `tls` on a listener of protocol HTTP is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"

@@ -90,7 +90,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -98,13 +98,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   a/all-lost:
   - conditions:
-      Accepted: "False/HostnameConflict: `one.example` belongs to Ingress `a/older`, which is older: remove it there or here"
+      Accepted: "False/HostnameConflict: `one.example` belongs to Ingress `a/older`, which is older: remove it from one of the two"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   a/below-its-own:
@@ -115,12 +115,12 @@ httpRoutes:
   a/some-lost:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/HostnameConflict: `one.example` belongs to Ingress `a/older`, which is older: remove it there or here"
+      PartiallyInvalid: "True/HostnameConflict: `one.example` belongs to Ingress `a/older`, which is older: remove it from one of the two"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   b/below-that-of-another:
   - conditions:
-      Accepted: "False/NotAllowedByListeners: `b.team.example` is below `*.team.example`, which belongs to Ingress `a/wildcard` of another namespace and is older: use another host"
+      Accepted: "False/NotAllowedByListeners: `b.team.example` is covered by `*.team.example`, which belongs to the older Ingress `a/wildcard` in another namespace: use another host"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
 ingresses:
@@ -133,4 +133,4 @@ ingresses:
   a/younger:
     addresses: ""
     warnings:
-    - "PathConflict: `two.example` belongs to HTTPRoute `a/some-lost`, which is older: remove it there or here"
+    - "PathConflict: `two.example` belongs to HTTPRoute `a/some-lost`, which is older: remove it from one of the two"

@@ -126,7 +126,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -134,13 +134,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   b/route:
   - conditions:
-      Accepted: "False/HostnameConflict: `c.team.example` is below `*.team.example`, which belongs to Ingress `a/wildcard` of another namespace and is older: use another host; `shop.example` belongs to Ingress `a/first`, which is older: remove it there or here"
+      Accepted: "False/HostnameConflict: `c.team.example` is covered by `*.team.example`, which belongs to the older Ingress `a/wildcard` in another namespace: use another host; `shop.example` belongs to Ingress `a/first`, which is older: remove it from one of the two"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
 ingresses:
@@ -159,4 +159,4 @@ ingresses:
   b/repeated:
     addresses: "127.0.0.1"
     warnings:
-    - "PathConflict: The path `/` of `shop.example` belongs to Ingress `a/first`, which is older: remove it there or here"
+    - "PathConflict: The path `/` of `shop.example` belongs to Ingress `a/first`, which is older: remove it from one of the two"

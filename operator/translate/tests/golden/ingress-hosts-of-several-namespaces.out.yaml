@@ -131,7 +131,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -139,7 +139,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 ingresses:
@@ -158,11 +158,11 @@ ingresses:
   b/below:
     addresses: ""
     warnings:
-    - "PathConflict: `b.team.example` is below `*.team.example`, which belongs to Ingress `a/wildcard` of another namespace and is older: use another host"
+    - "PathConflict: `b.team.example` is covered by `*.team.example`, which belongs to the older Ingress `a/wildcard` in another namespace: use another host"
   b/first:
     addresses: ""
     warnings:
-    - "PathConflict: `shop.example` belongs to Ingress `a/first`, which is older: remove it there or here"
+    - "PathConflict: `shop.example` belongs to Ingress `a/first`, which is older: remove it from one of the two"
   b/older:
     addresses: "127.0.0.1"
     warnings: []

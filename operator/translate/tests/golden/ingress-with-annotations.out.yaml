@@ -59,7 +59,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -67,25 +67,25 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   a/younger:
   - conditions:
-      Accepted: "False/HostnameConflict: `shop.example` belongs to Ingress `a/protected`, which is older: remove it there or here"
+      Accepted: "False/HostnameConflict: `shop.example` belongs to Ingress `a/protected`, which is older: remove it from one of the two"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
 ingresses:
   a/canary:
     addresses: ""
     warnings:
-    - "UnsupportedValue: A canary of ingress-nginx gets no requests here: `postern from-ingress` makes weights of it"
+    - "UnsupportedValue: An ingress-nginx canary Ingress gets no requests: convert it to a weighted HTTPRoute with `postern from-ingress`"
   a/protected:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths answer 500, since nobody should get past `nginx.ingress.kubernetes.io/auth-url`, which is not supported: put an ExternalAuth filter (experimental channel) into the rules"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-url` is not supported and ignoring it could expose the backend: add an ExternalAuth filter (experimental channel) to the rules"
   a/tuned:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: These annotations have no effect here, see what `postern from-ingress` makes of them: `nginx.ingress.kubernetes.io/rewrite-target`"
+    - "UnsupportedValue: These annotations are ignored (`postern from-ingress` shows how to convert them): `nginx.ingress.kubernetes.io/rewrite-target`"

@@ -5,7 +5,7 @@ configs:
       "infra/tls:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ClusterTrustBundle `corporate` cannot be read: permit the operator to list and watch the kind"
+          message: "There is no usable CA certificate: ClusterTrustBundle `corporate` cannot be read: grant the operator RBAC permission to list and watch this kind"
           reason: NoValidCACertificate
     listeners:
       http:
@@ -23,7 +23,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "XBackend `infra/api` cannot be read: permit the operator to list and watch the kind"
+                  message: "XBackend `infra/api` cannot be read: grant the operator RBAC permission to list and watch this kind"
                   reason: BackendNotFound
               weight: 1
             timeouts: {}
@@ -50,7 +50,7 @@ gateways:
   infra/tuned:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: PosternParameters `infra/two-pods` cannot be read: permit the operator to list and watch the kind"
+      Accepted: "False/InvalidParameters: PosternParameters `infra/two-pods` cannot be read: grant the operator RBAC permission to list and watch this kind"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -66,7 +66,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -74,18 +74,18 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: XBackend `infra/api` cannot be read: permit the operator to list and watch the kind"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: XBackend `infra/api` cannot be read: grant the operator RBAC permission to list and watch this kind"
     parent: Gateway infra/web
 policies:
   BackendTLSPolicy infra/tls:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ClusterTrustBundle `corporate` cannot be read: permit the operator to list and watch the kind"
-      ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `corporate` cannot be read: permit the operator to list and watch the kind"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `corporate` cannot be read: grant the operator RBAC permission to list and watch this kind"
+      ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `corporate` cannot be read: grant the operator RBAC permission to list and watch this kind"

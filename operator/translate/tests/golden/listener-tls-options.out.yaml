@@ -66,7 +66,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/ListenersNotValid: Listeners `empty-name`, `not-http`, `starttls-of-https` are not valid: see their conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       alpn:
@@ -74,13 +74,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: TLSRoute
       empty-name:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `postern.dev/alpn` in `tls.options` is `h2,`: list 1 to 16 protocol names with commas between them, such as `h2,http/1.1`"
+          Accepted: "False/UnsupportedValue: `postern.dev/alpn` in `tls.options` is `h2,`: list 1 to 16 comma-separated protocol names, such as `h2,http/1.1`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
@@ -90,13 +90,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       not-http:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `postern.dev/alpn` in `tls.options` has `mqtt`, which an HTTPS listener does not speak: use h2, http/1.1 or http/1.0"
+          Accepted: "False/UnsupportedValue: `postern.dev/alpn` in `tls.options` has `mqtt`, which an HTTPS listener does not support: use h2, http/1.1 or http/1.0"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
@@ -106,7 +106,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TLSRoute
       starttls-of-https:
@@ -121,14 +121,14 @@ listenerSets:
   shop/more:
     conditions:
       Accepted: "True/ListenersNotValid: Listener `smtp` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       postgres-ended:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: TLSRoute
       smtp:
@@ -140,5 +140,5 @@ listenerSets:
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TLSRoute
 notes:
-- "Gateway shop/data: `tls.options` of listener `postgres-passed` have no effect: postern.dev/alpn. Postern knows `postern.dev/starttls`, and `postern.dev/alpn` where it terminates TLS"
-- "ListenerSet shop/more: `tls.options` of listener `postgres-ended` have no effect: postern.dev/start-tls. Postern knows `postern.dev/starttls`, and `postern.dev/alpn` where it terminates TLS"
+- "Gateway shop/data: `tls.options` of listener `postgres-passed` have no effect: postern.dev/alpn. Postern supports `postern.dev/starttls`, and `postern.dev/alpn` on listeners that terminate TLS"
+- "ListenerSet shop/more: `tls.options` of listener `postgres-ended` have no effect: postern.dev/start-tls. Postern supports `postern.dev/starttls`, and `postern.dev/alpn` on listeners that terminate TLS"

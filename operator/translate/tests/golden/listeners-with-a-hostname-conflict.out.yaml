@@ -34,23 +34,23 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listeners `a`, `b`, `d`, `e` are not valid: see their conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       a:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/HostnameConflict: Port 80 has hostname `a.example` on listener `b` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 80 has hostname `a.example` on listener `b` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 80 has hostname `a.example` on listener `b` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 80 with hostname `a.example` is also used by listener `b`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 80 with hostname `a.example` is also used by listener `b`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 80 with hostname `a.example` is also used by listener `b`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       b:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/HostnameConflict: Port 80 has hostname `a.example` on listener `a` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 80 has hostname `a.example` on listener `a` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 80 has hostname `a.example` on listener `a` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 80 with hostname `a.example` is also used by listener `a`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 80 with hostname `a.example` is also used by listener `a`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 80 with hostname `a.example` is also used by listener `a`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       c:
@@ -58,23 +58,23 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       d:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/HostnameConflict: Port 81 has all hostnames on listener `e` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 81 has all hostnames on listener `e` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 81 has all hostnames on listener `e` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 81 with no hostname is also used by listener `e`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 81 with no hostname is also used by listener `e`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 81 with no hostname is also used by listener `e`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       e:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/HostnameConflict: Port 81 has all hostnames on listener `d` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 81 has all hostnames on listener `d` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 81 has all hostnames on listener `d` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 81 with no hostname is also used by listener `d`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 81 with no hostname is also used by listener `d`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 81 with no hostname is also used by listener `d`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:

@@ -36,7 +36,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listeners `http`, `https`, `tcp`, `shared` are not valid: see their conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       fine:
@@ -44,39 +44,39 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       http:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/ProtocolConflict: Port 80 cannot speak HTTP here and another protocol on listener `https`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 80 cannot speak HTTP here and another protocol on listener `https`: use another port"
-          Programmed: "False/ProtocolConflict: Port 80 cannot speak HTTP here and another protocol on listener `https`: use another port"
+          Accepted: "False/ProtocolConflict: Port 80 is used for HTTP by this listener and for a different protocol by listener `https`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 80 is used for HTTP by this listener and for a different protocol by listener `https`: use another port"
+          Programmed: "False/ProtocolConflict: Port 80 is used for HTTP by this listener and for a different protocol by listener `https`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       https:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/ProtocolConflict: Port 80 cannot speak HTTPS here and another protocol on listener `http`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 80 cannot speak HTTPS here and another protocol on listener `http`: use another port"
-          Programmed: "False/ProtocolConflict: Port 80 cannot speak HTTPS here and another protocol on listener `http`: use another port"
+          Accepted: "False/ProtocolConflict: Port 80 is used for HTTPS by this listener and for a different protocol by listener `http`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 80 is used for HTTPS by this listener and for a different protocol by listener `http`: use another port"
+          Programmed: "False/ProtocolConflict: Port 80 is used for HTTPS by this listener and for a different protocol by listener `http`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       shared:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/ProtocolConflict: Port 81 cannot speak HTTP here and another protocol on listener `tcp`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 81 cannot speak HTTP here and another protocol on listener `tcp`: use another port"
-          Programmed: "False/ProtocolConflict: Port 81 cannot speak HTTP here and another protocol on listener `tcp`: use another port"
+          Accepted: "False/ProtocolConflict: Port 81 is used for HTTP by this listener and for a different protocol by listener `tcp`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 81 is used for HTTP by this listener and for a different protocol by listener `tcp`: use another port"
+          Programmed: "False/ProtocolConflict: Port 81 is used for HTTP by this listener and for a different protocol by listener `tcp`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       tcp:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/ProtocolConflict: Port 81 cannot speak TCP here and another protocol on listener `shared`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 81 cannot speak TCP here and another protocol on listener `shared`: use another port"
-          Programmed: "False/ProtocolConflict: Port 81 cannot speak TCP here and another protocol on listener `shared`: use another port"
+          Accepted: "False/ProtocolConflict: Port 81 is used for TCP by this listener and for a different protocol by listener `shared`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 81 is used for TCP by this listener and for a different protocol by listener `shared`: use another port"
+          Programmed: "False/ProtocolConflict: Port 81 is used for TCP by this listener and for a different protocol by listener `shared`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
 httpRoutes:

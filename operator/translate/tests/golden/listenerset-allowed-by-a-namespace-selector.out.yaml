@@ -17,7 +17,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -25,25 +25,25 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   chosen/extra:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   other/extra:
     conditions:
-      Accepted: "False/NotAllowed: Gateway `infra/web` takes no ListenerSets of namespace `other`: see its `allowedListeners`"
-      Programmed: "False/NotAllowed: Gateway `infra/web` takes no ListenerSets of namespace `other`: see its `allowedListeners`"
+      Accepted: "False/NotAllowed: Gateway `infra/web` does not allow ListenerSets from namespace `other`: see its `allowedListeners`"
+      Programmed: "False/NotAllowed: Gateway `infra/web` does not allow ListenerSets from namespace `other`: see its `allowedListeners`"
     listeners: {}

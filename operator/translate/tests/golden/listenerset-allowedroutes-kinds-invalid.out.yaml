@@ -18,7 +18,7 @@ gateways:
     attachedListenerSets: 0
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -26,20 +26,20 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   infra/extra:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       tls:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: The listener can carry no kind of route that it allows: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidRouteKinds: A listener of protocol TLS cannot carry routes of kind HTTPRoute: use TLSRoute"
+          Programmed: "False/Invalid: None of the route kinds in `allowedRoutes.kinds` is supported by this listener: see the condition ResolvedRefs"
+          ResolvedRefs: "False/InvalidRouteKinds: A listener with protocol TLS does not support routes of kind HTTPRoute: use TLSRoute"
         supportedKinds: ""

@@ -94,7 +94,7 @@ gateways:
     attachedListenerSets: 2
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -102,7 +102,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -117,7 +117,7 @@ httpRoutes:
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: ListenerSet infra/near
   - conditions:
-      Accepted: "False/NotAllowedByListeners: ListenerSet `teams/far` has no listener that takes HTTPRoutes of namespace `infra`: see its allowedRoutes"
+      Accepted: "False/NotAllowedByListeners: ListenerSet `teams/far` has no listener that allows HTTPRoutes from namespace `infra`: see its allowedRoutes"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: ListenerSet teams/far
   teams/there:
@@ -133,14 +133,14 @@ listenerSets:
   infra/near:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       all:
         attachedRoutes: 3
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       chosen:
@@ -148,7 +148,7 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       same:
@@ -156,19 +156,19 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   teams/far:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       same:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute

@@ -57,7 +57,7 @@ gateways:
     attachedListenerSets: 2
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -65,7 +65,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       shared:
@@ -73,7 +73,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -90,14 +90,14 @@ listenerSets:
   infra/a-one:
     conditions:
       Accepted: "True/ListenersNotValid: Listener `shared` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       later:
@@ -105,61 +105,61 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       shared:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/HostnameConflict: Port 80 has hostname `shared.example` on a listener of Gateway `infra/web` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 80 has hostname `shared.example` on a listener of Gateway `infra/web` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 80 has hostname `shared.example` on a listener of Gateway `infra/web` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 80 with hostname `shared.example` is also used by a listener of Gateway `infra/web`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 80 with hostname `shared.example` is also used by a listener of Gateway `infra/web`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 80 with hostname `shared.example` is also used by a listener of Gateway `infra/web`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/a-two:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       shared:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/HostnameConflict: Port 80 has hostname `shared.example` on a listener of Gateway `infra/web` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 80 has hostname `shared.example` on a listener of Gateway `infra/web` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 80 has hostname `shared.example` on a listener of Gateway `infra/web` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 80 with hostname `shared.example` is also used by a listener of Gateway `infra/web`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 80 with hostname `shared.example` is also used by a listener of Gateway `infra/web`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 80 with hostname `shared.example` is also used by a listener of Gateway `infra/web`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/b-one:
     conditions:
       Accepted: "True/ListenersNotValid: Listener `later` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       later:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/HostnameConflict: Port 80 has hostname `later.example` on a listener of ListenerSet `infra/a-one` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 80 has hostname `later.example` on a listener of ListenerSet `infra/a-one` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 80 has hostname `later.example` on a listener of ListenerSet `infra/a-one` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 80 with hostname `later.example` is also used by a listener of ListenerSet `infra/a-one`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 80 with hostname `later.example` is also used by a listener of ListenerSet `infra/a-one`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 80 with hostname `later.example` is also used by a listener of ListenerSet `infra/a-one`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/b-two:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       later:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/HostnameConflict: Port 80 has hostname `later.example` on a listener of ListenerSet `infra/a-one` too: give each its own hostname or port"
-          Conflicted: "True/HostnameConflict: Port 80 has hostname `later.example` on a listener of ListenerSet `infra/a-one` too: give each its own hostname or port"
-          Programmed: "False/HostnameConflict: Port 80 has hostname `later.example` on a listener of ListenerSet `infra/a-one` too: give each its own hostname or port"
+          Accepted: "False/HostnameConflict: Port 80 with hostname `later.example` is also used by a listener of ListenerSet `infra/a-one`: give each listener its own hostname or port"
+          Conflicted: "True/HostnameConflict: Port 80 with hostname `later.example` is also used by a listener of ListenerSet `infra/a-one`: give each listener its own hostname or port"
+          Programmed: "False/HostnameConflict: Port 80 with hostname `later.example` is also used by a listener of ListenerSet `infra/a-one`: give each listener its own hostname or port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute

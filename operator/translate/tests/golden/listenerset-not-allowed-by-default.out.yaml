@@ -11,7 +11,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -19,18 +19,18 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
-      Accepted: "False/NoMatchingParent: The Gateway of ListenerSet `infra/extra` does not take it: see its condition Accepted"
+      Accepted: "False/NoMatchingParent: ListenerSet `infra/extra` is not accepted by its Gateway: see its condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: ListenerSet infra/extra
 listenerSets:
   infra/extra:
     conditions:
-      Accepted: "False/NotAllowed: Gateway `infra/web` takes no ListenerSets: set its `allowedListeners`"
-      Programmed: "False/NotAllowed: Gateway `infra/web` takes no ListenerSets: set its `allowedListeners`"
+      Accepted: "False/NotAllowed: Gateway `infra/web` does not allow ListenerSets: set its `allowedListeners`"
+      Programmed: "False/NotAllowed: Gateway `infra/web` does not allow ListenerSets: set its `allowedListeners`"
     listeners: {}

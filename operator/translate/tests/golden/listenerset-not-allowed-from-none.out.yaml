@@ -12,7 +12,7 @@ gateways:
     attachedListenerSets: 0
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -20,12 +20,12 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   infra/extra:
     conditions:
-      Accepted: "False/NotAllowed: Gateway `infra/web` takes no ListenerSets: set its `allowedListeners`"
-      Programmed: "False/NotAllowed: Gateway `infra/web` takes no ListenerSets: set its `allowedListeners`"
+      Accepted: "False/NotAllowed: Gateway `infra/web` does not allow ListenerSets: set its `allowedListeners`"
+      Programmed: "False/NotAllowed: Gateway `infra/web` does not allow ListenerSets: set its `allowedListeners`"
     listeners: {}

@@ -20,22 +20,22 @@ gateways:
     addresses: "10.0.0.9"
     attachedListenerSets: 0
     conditions:
-      Accepted: "Unknown/Pending: GatewayClass `gone` does not exist: create it, or name another. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
-      Programmed: "Unknown/Pending: GatewayClass `gone` does not exist: create it, or name another. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
+      Accepted: "Unknown/Pending: GatewayClass `gone` does not exist: create it, or change `gatewayClassName`. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
+      Programmed: "Unknown/Pending: GatewayClass `gone` does not exist: create it, or change `gatewayClassName`. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
     listeners:
       own:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Pending: GatewayClass `gone` does not exist: create it, or name another. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
+          Programmed: "False/Pending: GatewayClass `gone` does not exist: create it, or change `gatewayClassName`. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/web:
     addresses: ""
     attachedListenerSets: 0
     conditions:
-      Accepted: "False/UnsupportedAddress: A hostname cannot be chosen: remove its value, or use IPAddress"
+      Accepted: "False/UnsupportedAddress: A specific hostname cannot be requested in `addresses`: remove its `value`, or use the type IPAddress"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -71,6 +71,6 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Pending: GatewayClass `gone` does not exist: create it, or name another. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
+          Programmed: "False/Pending: GatewayClass `gone` does not exist: create it, or change `gatewayClassName`. Until then the data planes of this Gateway keep serving its listeners and routes, and their Deployment and Service stay as they are"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute

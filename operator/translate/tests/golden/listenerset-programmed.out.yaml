@@ -52,7 +52,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -60,21 +60,21 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   infra/behind:
     conditions:
       Accepted: "True/Accepted @2: The ListenerSet and all of its listeners are valid"
-      Programmed: "False/Pending @2: Not all data planes have this generation of the ListenerSet yet"
+      Programmed: "False/Pending @2: Waiting for the data plane pods to load the current ListenerSet spec"
     listeners:
       http:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted @2: The listener is valid"
           Conflicted: "False/NoConflicts @2: No conflict with other listeners"
-          Programmed: "False/Pending @2: Not all data planes have this generation of the ListenerSet yet"
+          Programmed: "False/Pending @2: Waiting for the data plane pods to load the current ListenerSet spec"
           ResolvedRefs: "True/ResolvedRefs @2: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/busy:
@@ -93,14 +93,14 @@ listenerSets:
   infra/extra:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/waiting:
@@ -153,7 +153,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 0ab03cb563f3390a
+          postern.dev/revision: 98b365686211d85d
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: new-postern
@@ -243,6 +243,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:
@@ -375,7 +377,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 0ab03cb563f3390a
+          postern.dev/revision: 98b365686211d85d
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -465,6 +467,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:

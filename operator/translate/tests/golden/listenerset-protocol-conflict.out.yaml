@@ -32,7 +32,7 @@ gateways:
     attachedListenerSets: 2
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -40,7 +40,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       shared:
@@ -48,21 +48,21 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   infra/a-one:
     conditions:
       Accepted: "True/ListenersNotValid: Listener `tcp` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       later:
@@ -70,61 +70,61 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       tcp:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Programmed: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
+          Accepted: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Programmed: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
   infra/a-two:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       tcp:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Programmed: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
+          Accepted: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Programmed: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
   infra/b-one:
     conditions:
       Accepted: "True/ListenersNotValid: Listener `tcp` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       tcp:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Programmed: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
+          Accepted: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Programmed: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
   infra/b-two:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       tcp:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Conflicted: "True/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
-          Programmed: "False/ProtocolConflict: Port 80 cannot speak TCP here and another protocol on a listener of Gateway `infra/web`: use another port"
+          Accepted: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Conflicted: "True/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
+          Programmed: "False/ProtocolConflict: Port 80 is used for TCP by this listener and for a different protocol by a listener of Gateway `infra/web`: use another port"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute

@@ -33,7 +33,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -41,27 +41,27 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `secrets/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   infra/granted:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       https:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `secrets/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
   other/refused:
     conditions:
-      Accepted: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
-      Programmed: "False/ListenersNotValid: No listener can serve anything: see the conditions of the listeners"
+      Accepted: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
+      Programmed: "False/ListenersNotValid: None of the listeners is valid: see the conditions of the listeners"
     listeners:
       https:
         attachedRoutes: 0
@@ -69,5 +69,5 @@ listenerSets:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
-          ResolvedRefs: "False/RefNotPermitted: Secret `secrets/cert` is in another namespace: let a ReferenceGrant in namespace `secrets` allow ListenerSets of namespace `other` to refer to it"
+          ResolvedRefs: "False/RefNotPermitted: Secret `secrets/cert` is in another namespace: create a ReferenceGrant in namespace `secrets` that allows ListenerSets in namespace `other` to reference it"
         supportedKinds: GRPCRoute, HTTPRoute

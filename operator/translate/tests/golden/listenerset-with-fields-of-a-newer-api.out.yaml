@@ -29,7 +29,7 @@ gateways:
     attachedListenerSets: 1
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -37,7 +37,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/web:
@@ -45,7 +45,7 @@ gateways:
     attachedListenerSets: 0
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -53,14 +53,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   infra/kept-away:
     conditions:
-      Accepted: "False/NotAllowed: The field `surprise` in `allowedListeners` of Gateway `infra/web` is not known, and may keep ListenerSets away: remove it"
-      Programmed: "False/NotAllowed: The field `surprise` in `allowedListeners` of Gateway `infra/web` is not known, and may keep ListenerSets away: remove it"
+      Accepted: "False/NotAllowed: The field `surprise` in `allowedListeners` of Gateway `infra/web` is not known and might restrict ListenerSets, so none are allowed: remove it"
+      Programmed: "False/NotAllowed: The field `surprise` in `allowedListeners` of Gateway `infra/web` is not known and might restrict ListenerSets, so none are allowed: remove it"
     listeners: {}
   infra/odd:
     conditions:
@@ -70,20 +70,20 @@ listenerSets:
   infra/partly:
     conditions:
       Accepted: "True/ListenersNotValid: Listener `odd` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       http:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       odd:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `surprise` is not supported: remove it, then this listener is served"
+          Accepted: "False/UnsupportedValue: `surprise` is not supported, so this listener is not served: remove it"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"

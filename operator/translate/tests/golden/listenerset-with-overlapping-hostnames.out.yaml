@@ -48,7 +48,7 @@ gateways:
     attachedListenerSets: 2
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       wildcard:
@@ -56,22 +56,22 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of a listener of another object of the Gateway: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of another listener of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
 listenerSets:
   infra/one:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       alone:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       app:
@@ -79,22 +79,22 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of a listener of another object of the Gateway: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of another listener of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/two:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve the listeners"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
     listeners:
       deep:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `deeper` and of other objects of the Gateway: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `deeper` and of other listeners of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       deeper:
@@ -102,7 +102,7 @@ listenerSets:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `deep` and of other objects of the Gateway: requests that a client sends on a connection of the other are answered 421"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          OverlappingTLSConfig: "True/OverlappingHostnames: The hostname overlaps with that of listener `deep` and of other listeners of this Gateway or its ListenerSets: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/cert` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute

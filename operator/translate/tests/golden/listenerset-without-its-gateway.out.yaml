@@ -12,7 +12,7 @@ gateways:
     attachedListenerSets: 0
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       own:
@@ -20,10 +20,10 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 notes:
-- "HTTPRoute infra/app: ListenerSet `infra/losst` of a parentRef does not exist, so no controller will write a status for it; did you mean `lost`?"
-- "ListenerSet infra/lost: Gateway `infra/wbe` of its parentRef does not exist, so no controller will write a status for it; did you mean `web`?"
+- "HTTPRoute infra/app: ListenerSet `infra/losst` in a parentRef does not exist, so no controller will write a status for it; did you mean `lost`?"
+- "ListenerSet infra/lost: Gateway `infra/wbe` in its parentRef does not exist, so no controller will write a status for it; did you mean `web`?"
 - "ListenerSet infra/strange: its parentRef names a Balancer, which cannot have ListenerSets: name a Gateway"

@@ -25,7 +25,7 @@ configs:
               type: PathPrefix
               value: /
         - action:
-            message: "The expression `/admin/(.*` for the path cannot be used: unclosed group"
+            message: "The regular expression `/admin/(.*` for the path cannot be used: unclosed group"
             reason: UnsupportedValue
             type: fail
           index: 1
@@ -40,7 +40,7 @@ configs:
               type: PathPrefix
               value: /
         - action:
-            message: "The expression `(` for the header `x` cannot be used: unclosed group"
+            message: "The regular expression `(` for the header `x` cannot be used: unclosed group"
             reason: UnsupportedValue
             type: fail
           index: 2
@@ -49,7 +49,7 @@ configs:
               type: PathPrefix
               value: /c
         - action:
-            message: "`x y` cannot be the name of a header: use letters, digits and `-`"
+            message: "`x y` is not a valid header name: use letters, digits and `-`"
             reason: UnsupportedValue
             type: fail
           index: 3
@@ -76,7 +76,7 @@ configs:
               type: PathPrefix
               value: /f
         - action:
-            message: "The method `PURGE` is not known: use one of HTTP's"
+            message: "The method `PURGE` is not known: use a standard HTTP method such as GET or POST"
             reason: UnsupportedValue
             type: fail
           index: 6
@@ -102,7 +102,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -110,13 +110,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, 5, 6, and requests for them answer 500: rule 0: The path match type `Glob` is not supported: use Exact, PathPrefix or RegularExpression; rule 1: The expression `/admin/(.*` for the path cannot be used: unclosed group; rule 2: The expression `(` for the header `x` cannot be used: unclosed group; rule 3: `x y` cannot be the name of a header: use letters, digits and `-`; rule 4: The match type `Like` of query parameter `x` is not supported: use Exact or RegularExpression; rule 5: The path `f` has to begin with `/`; rule 6: The method `PURGE` is not known: use one of HTTP's"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, 5, 6, and requests that match them get status 500: rule 0: The path match type `Glob` is not supported: use Exact, PathPrefix or RegularExpression; rule 1: The regular expression `/admin/(.*` for the path cannot be used: unclosed group; rule 2: The regular expression `(` for the header `x` cannot be used: unclosed group; rule 3: `x y` is not a valid header name: use letters, digits and `-`; rule 4: The match type `Like` of query parameter `x` is not supported: use Exact or RegularExpression; rule 5: The path `f` has to begin with `/`; rule 6: The method `PURGE` is not known: use a standard HTTP method such as GET or POST"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

@@ -78,7 +78,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -86,13 +86,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, and requests for them answer 500: rule 0: The field `cookies` is not known: remove it; rule 1: The field `caseSensitive` is not known: remove it; rule 2: The field `invert` of header `x` is not known: remove it; rule 3: The field `throttle` is not known: remove it; rule 4: The field `tls` is not known: remove it"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 0, 1, 2, 3, 4, and requests that match them get status 500: rule 0: The field `cookies` is not known: remove it; rule 1: The field `caseSensitive` is not known: remove it; rule 2: The field `invert` of header `x` is not known: remove it; rule 3: The field `throttle` is not known: remove it; rule 4: The field `tls` is not known: remove it"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

@@ -12,7 +12,7 @@ configs:
         created: 0
         rules:
         - action:
-            message: "The method `GET\\u{1b}[2J\\nforged` is not known: use one of HTTP's"
+            message: "The method `GET\\u{1b}[2J\\nforged` is not known: use a standard HTTP method such as GET or POST"
             reason: UnsupportedValue
             type: fail
           index: 0
@@ -25,7 +25,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -33,12 +33,12 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
-      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: The method `GET\\u{1b}[2J\\nforged` is not known: use one of HTTP's"
+      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: The method `GET\\u{1b}[2J\\nforged` is not known: use a standard HTTP method such as GET or POST"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

@@ -14,7 +14,7 @@ gateways:
   shop/new-past-old:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: `spec.telemetry.logLevel` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Accepted: "False/InvalidParameters: `spec.telemetry.logLevel` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -29,7 +29,7 @@ gateways:
   shop/old-past-new:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: `spec.dataPlane.logLevel` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Accepted: "False/InvalidParameters: `spec.dataPlane.logLevel` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:

@@ -19,7 +19,7 @@ configs:
           type: http
 gatewayClasses:
   sidecar:
-    Accepted: "False/InvalidParameters: PosternParameters `infra/sidecar` has an invalid patch: `spec.patches.deployment.spec.template.spec.containers` must stay one container, which is named `postern`: a patch adds no containers"
+    Accepted: "False/InvalidParameters: PosternParameters `infra/sidecar` has an invalid patch: `spec.patches.deployment.spec.template.spec.containers` must contain only the container `postern`: a patch cannot add containers"
 gateways:
   shop/on-nodes:
     addresses: "127.0.0.1"
@@ -54,7 +54,7 @@ gateways:
   shop/with-sidecar:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "False/InvalidParameters: GatewayClass `sidecar` is not accepted: PosternParameters `infra/sidecar` has an invalid patch: `spec.patches.deployment.spec.template.spec.containers` must stay one container, which is named `postern`: a patch adds no containers"
+      Accepted: "False/InvalidParameters: GatewayClass `sidecar` is not accepted: PosternParameters `infra/sidecar` has an invalid patch: `spec.patches.deployment.spec.template.spec.containers` must contain only the container `postern`: a patch cannot add containers"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:

@@ -13,14 +13,14 @@ configs:
           type: http
 gatewayClasses:
   misspelt:
-    Accepted: "False/InvalidParameters: PosternParameters `infra/misspelt` is malformed: `spec.locked` names `service.types`, which is no field of the spec"
+    Accepted: "False/InvalidParameters: PosternParameters `infra/misspelt` is malformed: `spec.locked` names `service.types`, which is not a field of the spec"
   postern:
     Accepted: "True/Accepted: The class is served by this controller"
 gateways:
   shop/many:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "False/InvalidParameters: `spec.autoscaling` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Accepted: "False/InvalidParameters: `spec.autoscaling` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -35,7 +35,7 @@ gateways:
   shop/open:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "False/InvalidParameters: `spec.service.loadBalancerSourceRanges` of PosternParameters is locked by those of the GatewayClass: remove it, so that the value of the class counts"
+      Accepted: "False/InvalidParameters: `spec.service.loadBalancerSourceRanges` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:

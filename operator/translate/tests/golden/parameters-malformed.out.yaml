@@ -10,7 +10,7 @@ gateways:
   shop/affinity:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: PosternParameters `shop/affinity` is malformed: `spec.pod.affinity.podAntiAfinity` is not a field that Kubernetes has"
+      Accepted: "False/InvalidParameters: PosternParameters `shop/affinity` is malformed: `spec.pod.affinity.podAntiAfinity` is not a known Kubernetes field"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners: {}

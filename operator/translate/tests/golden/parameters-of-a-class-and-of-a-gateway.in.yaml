@@ -18,7 +18,7 @@ spec:
     labels: {tier: edge, team: platform}
     annotations: {example.com/note: of the class}
     resources: {requests: {cpu: 1, memory: 64Mi}}
-    nodeSelector: {kubernetes.io/os: linux}
+    nodeSelector: {example.com/pool: edge}
     tolerations: [{key: edge, operator: Exists}]
     affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: []}}
     priorityClassName: edge

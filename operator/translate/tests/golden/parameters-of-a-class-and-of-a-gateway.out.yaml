@@ -21,7 +21,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -29,14 +29,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   shop/special:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -44,7 +44,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 workloads:
@@ -89,7 +89,7 @@ workloads:
           container.apparmor.security.beta.kubernetes.io/postern: unconfined
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 5bd380e028a76774
+          postern.dev/revision: d095dae7e7e2dc59
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: plain-postern
@@ -197,6 +197,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             nodeSelector:
+              example.com/pool: edge
               kubernetes.io/os: linux
             priorityClassName: edge
             securityContext:
@@ -345,7 +346,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 5bd380e028a76774
+          postern.dev/revision: d095dae7e7e2dc59
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: special-postern
@@ -456,6 +457,7 @@ workloads:
                 name: state
             enableServiceLinks: false
             nodeSelector:
+              example.com/pool: edge
               kubernetes.io/os: linux
             priorityClassName: edge
             securityContext:

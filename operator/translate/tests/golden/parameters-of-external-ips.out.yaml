@@ -52,7 +52,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -60,14 +60,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/private:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -75,13 +75,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   shop/captures:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "False/InvalidParameters: `spec.service.externalIPs` of PosternParameters is only for Gateways in the namespace that has the parameters of their GatewayClass: remove it"
+      Accepted: "False/InvalidParameters: `spec.service.externalIPs` of PosternParameters is allowed only for Gateways in the same namespace as the parameters of their GatewayClass: remove it"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -96,8 +96,8 @@ gateways:
   shop/inherits:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: the Gateway does not get `service.externalIPs` of its class, which are only for Gateways in the namespace of the class's parameters"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: `service.externalIPs` of the GatewayClass is ignored, because it applies only to Gateways in the same namespace as the parameters of the class"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -105,7 +105,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 workloads:
@@ -145,7 +145,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: dd289a0b02fbd7f9
+          postern.dev/revision: ab8aa6f552d41b14
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: own-postern
@@ -234,6 +234,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:
@@ -364,7 +366,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: dd289a0b02fbd7f9
+          postern.dev/revision: ab8aa6f552d41b14
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: private-postern
@@ -453,6 +455,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:
@@ -581,7 +585,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: dd289a0b02fbd7f9
+          postern.dev/revision: ab8aa6f552d41b14
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: inherits-postern
@@ -670,6 +674,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:

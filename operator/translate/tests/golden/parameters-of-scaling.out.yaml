@@ -25,7 +25,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -33,7 +33,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   shop/many:
@@ -55,7 +55,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -63,7 +63,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 workloads:
@@ -96,7 +96,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 0ab03cb563f3390a
+          postern.dev/revision: 98b365686211d85d
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: fixed-postern
@@ -187,6 +187,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:
@@ -413,7 +415,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 0ab03cb563f3390a
+          postern.dev/revision: 98b365686211d85d
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: scaled-postern
@@ -503,6 +505,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:

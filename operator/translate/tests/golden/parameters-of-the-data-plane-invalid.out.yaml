@@ -12,7 +12,7 @@ gateways:
   shop/duration:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: PosternParameters `shop/duration` is malformed: `spec.dataPlane.timeouts.backendIdle` is `1d`, which is no duration: write 500ms, 10s or 1m30s"
+      Accepted: "False/InvalidParameters: PosternParameters `shop/duration` is malformed: `spec.dataPlane.timeouts.backendIdle` is `1d`, which is not a valid duration: use a value such as 500ms, 10s or 1m30s"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners: {}
@@ -26,7 +26,7 @@ gateways:
   shop/header:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: PosternParameters `shop/header` is malformed: `spec.dataPlane.requestId.header` is `Content-Length`, which cannot carry an ID: choose a header such as x-request-id"
+      Accepted: "False/InvalidParameters: PosternParameters `shop/header` is malformed: `spec.dataPlane.requestId.header` is `Content-Length`, which cannot be used for request IDs: choose a header such as x-request-id"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners: {}
@@ -40,14 +40,14 @@ gateways:
   shop/optional:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: `spec.dataPlane.proxyProtocol` of PosternParameters lets nobody send a header, since `trustedProxies` is empty: add the networks of the load balancers"
+      Accepted: "False/InvalidParameters: `spec.dataPlane.proxyProtocol` of PosternParameters would accept no PROXY protocol header, since `trustedProxies` is empty: add the networks of the load balancers"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners: {}
   shop/proxies:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: `spec.dataPlane.clientAddress` of PosternParameters believes no proxy, since `trustedProxies` is empty: add the networks of the load balancers"
+      Accepted: "False/InvalidParameters: `spec.dataPlane.clientAddress` of PosternParameters would trust no proxy, since `trustedProxies` is empty: add the networks of the load balancers"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners: {}

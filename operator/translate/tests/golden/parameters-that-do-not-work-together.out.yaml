@@ -8,7 +8,7 @@ gateways:
   shop/trusts-nobody:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: `spec.dataPlane.proxyProtocol` of PosternParameters lets nobody connect, since `trustedProxies` is empty: add the networks of the load balancers"
+      Accepted: "False/InvalidParameters: `spec.dataPlane.proxyProtocol` of PosternParameters would refuse every connection, since `trustedProxies` is empty: add the networks of the load balancers"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners: {}
@@ -56,7 +56,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: b404144443fc6a6d
+          postern.dev/revision: 99ccf5ae273b1430
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: without-postern
@@ -146,6 +146,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:

@@ -28,7 +28,7 @@ gateways:
   other/web:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "False/InvalidParameters: The GatewayClass gives ports of nodes only to the namespaces in its `daemonSet.namespaces`: add `other` there, or use another class"
+      Accepted: "False/InvalidParameters: The GatewayClass allows host ports only for the namespaces in `daemonSet.namespaces` of its parameters: add `other` there, or use another class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -44,7 +44,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http-80:
@@ -52,14 +52,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   shop/web:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/ListenersNotValid: Listener `tcp-22` is not valid: see its conditions"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http-80:
@@ -67,13 +67,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       tcp-22:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/PortUnavailable: The GatewayClass does not let listeners take port 22 of the nodes: use another port, or add it to `daemonSet.ports` in the parameters of the class"
+          Accepted: "False/PortUnavailable: The GatewayClass does not allow host port 22: use another port, or add it to `daemonSet.ports` in the parameters of the class"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
@@ -83,7 +83,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: UDPRoute
 workloads:
@@ -116,7 +116,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: f965be9b4b227548
+          postern.dev/revision: faa643a5041831f7
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: private-postern
@@ -200,6 +200,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:
@@ -316,7 +318,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: f965be9b4b227548
+          postern.dev/revision: faa643a5041831f7
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -408,6 +410,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:

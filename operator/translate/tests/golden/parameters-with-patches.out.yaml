@@ -13,7 +13,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http-80:
@@ -21,7 +21,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 workloads:
@@ -62,7 +62,7 @@ workloads:
         annotations:
           example.com/owner: edge
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 07194feecccd7891
+          postern.dev/revision: d9527b770aa60dec
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -156,6 +156,8 @@ workloads:
                 readOnly: true
               - mountPath: /var/lib/postern
                 name: state
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               runAsUser: 1234

@@ -14,7 +14,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       alt:
@@ -22,7 +22,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       http:
@@ -30,17 +30,17 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   guests/by-a-stranger:
   - conditions:
-      Accepted: "False/NoMatchingParent: Gateway `infra/web` has no listener named `https`: it has none for HTTPRoutes of namespace `guests`"
+      Accepted: "False/NoMatchingParent: Gateway `infra/web` has no listener named `https`: it has none that allows HTTPRoutes from namespace `guests`"
       ResolvedRefs: "False/BackendNotFound: Rule 0: Service `guests/v1` does not exist: create it"
     parent: Gateway infra/web https
   - conditions:
-      Accepted: "False/NotAllowedByListeners: Gateway `infra/web` has no listener that takes HTTPRoutes of namespace `guests`: see its allowedRoutes"
+      Accepted: "False/NotAllowedByListeners: Gateway `infra/web` has no listener that allows HTTPRoutes from namespace `guests`: see its allowedRoutes"
       ResolvedRefs: "False/BackendNotFound: Rule 0: Service `guests/v1` does not exist: create it"
     parent: Gateway infra/web
   infra/by-both:

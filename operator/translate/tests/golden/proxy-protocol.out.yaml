@@ -77,7 +77,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Port 3 of Service `shop/s` has appProtocol `postern.dev/proxy`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
+                  message: "Port 3 of Service `shop/s` has the unsupported appProtocol `postern.dev/proxy`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
                   reason: UnsupportedProtocol
               weight: 1
             timeouts: {}
@@ -92,7 +92,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -100,7 +100,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
       smtp:
@@ -108,7 +108,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
 grpcRoutes:
@@ -121,7 +121,7 @@ httpRoutes:
   shop/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 3 of Service `shop/s` has appProtocol `postern.dev/proxy`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
+      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 3 of Service `shop/s` has the unsupported appProtocol `postern.dev/proxy`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
     parent: Gateway shop/web
 tcpRoutes:
   shop/smtp:

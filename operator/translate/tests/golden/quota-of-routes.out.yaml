@@ -56,7 +56,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -64,7 +64,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
@@ -76,7 +76,7 @@ grpcRoutes:
 httpRoutes:
   busy/a-new:
   - conditions:
-      Accepted: "False/QuotaExceeded: Namespace `busy` has more than 2 routes, and only the oldest are served: remove some, or ask those who run Postern to raise `quotas.routes`"
+      Accepted: "False/QuotaExceeded: Namespace `busy` has more than 2 routes, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.routes`"
     parent: Gateway infra/web
   busy/c-old:
   - conditions:

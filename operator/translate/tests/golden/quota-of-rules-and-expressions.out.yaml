@@ -56,7 +56,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -64,13 +64,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
   expressions/b:
   - conditions:
-      Accepted: "False/QuotaExceeded: Namespace `expressions` has more than 2 regular expressions in its routes, and only the oldest are served: remove some, or ask those who run Postern to raise `quotas.expressions`"
+      Accepted: "False/QuotaExceeded: Namespace `expressions` has more than 2 regular expressions in its routes, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.expressions`"
     parent: Gateway infra/web
 httpRoutes:
   expressions/a:
@@ -85,9 +85,9 @@ httpRoutes:
     parent: Gateway infra/web
   rules/b-too-large:
   - conditions:
-      Accepted: "False/QuotaExceeded: Namespace `rules` has more than 3 rules in its routes, and only the oldest are served: remove some, or ask those who run Postern to raise `quotas.rules`"
+      Accepted: "False/QuotaExceeded: Namespace `rules` has more than 3 rules in its routes, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.rules`"
     parent: Gateway infra/web
   rules/c-small:
   - conditions:
-      Accepted: "False/QuotaExceeded: Namespace `rules` has more than 3 rules in its routes, and only the oldest are served: remove some, or ask those who run Postern to raise `quotas.rules`"
+      Accepted: "False/QuotaExceeded: Namespace `rules` has more than 3 rules in its routes, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.rules`"
     parent: Gateway infra/web

@@ -136,7 +136,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -144,7 +144,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
@@ -157,5 +157,5 @@ httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 3: Service `infra/v3` does not exist: create it; rule 4: Service `other/v2` is in another namespace: let a ReferenceGrant in namespace `other` allow HTTPRoutes of namespace `infra` to refer to it"
+      ResolvedRefs: "False/BackendNotFound: Rule 3: Service `infra/v3` does not exist: create it; rule 4: Service `other/v2` is in another namespace: create a ReferenceGrant in namespace `other` that allows HTTPRoutes in namespace `infra` to reference it"
     parent: Gateway infra/web

@@ -87,7 +87,7 @@ configs:
               type: PathPrefix
               value: /4
         - action:
-            message: "`retry.backoff` is `soon`, which is no duration: write 500ms, 10s or 1m30s"
+            message: "`retry.backoff` is `soon`, which is not a valid duration: use a value such as 500ms, 10s or 1m30s"
             reason: UnsupportedValue
             type: fail
           index: 5
@@ -109,7 +109,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -117,13 +117,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 4, 5, 6, and requests for them answer 500: rule 4: Responses with status 200 cannot be retried: use 400 to 599; rule 5: `retry.backoff` is `soon`, which is no duration: write 500ms, 10s or 1m30s; rule 6: The field `hedge` is not known: remove it"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 4, 5, 6, and requests that match them get status 500: rule 4: Responses with status 200 cannot be retried: use 400 to 599; rule 5: `retry.backoff` is `soon`, which is not a valid duration: use a value such as 500ms, 10s or 1m30s; rule 6: The field `hedge` is not known: remove it"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

@@ -16,7 +16,7 @@ configs:
         created: 0
         rules:
         - action:
-            message: "The expression `/a(` for the path cannot be used: unclosed group"
+            message: "The regular expression `/a(` for the path cannot be used: unclosed group"
             reason: UnsupportedValue
             type: fail
           index: 0
@@ -47,7 +47,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -55,13 +55,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
-      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: The expression `/a(` for the path cannot be used: unclosed group"
+      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: The regular expression `/a(` for the path cannot be used: unclosed group"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web
   infra/good:

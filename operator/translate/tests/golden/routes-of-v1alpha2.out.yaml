@@ -49,7 +49,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       tcp:
@@ -57,7 +57,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
       tls:
@@ -65,7 +65,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TLSRoute
       udp:
@@ -73,7 +73,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: UDPRoute
 tcpRoutes:
@@ -85,7 +85,7 @@ tcpRoutes:
 tlsRoutes:
   shop/address:
   - conditions:
-      Accepted: "False/NoMatchingListenerHostname: The hostnames `192.0.2.1` of the route and `*.db.example` of Gateway `shop/old` have no host in common: change one of them"
+      Accepted: "False/NoMatchingListenerHostname: The hostnames `192.0.2.1` of the route and `*.db.example` of Gateway `shop/old` do not overlap: change one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway shop/old
   shop/without-hostnames:

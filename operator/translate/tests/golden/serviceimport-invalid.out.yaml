@@ -36,7 +36,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "The reference to ServiceImport `infra/store` names no port: it has 80"
+                  message: "The reference to ServiceImport `infra/store` does not specify a port: it has 80"
                   reason: BackendNotFound
               weight: 1
             timeouts: {}
@@ -56,7 +56,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "ServiceImport `apps/store` is in another namespace: let a ReferenceGrant in namespace `apps` allow HTTPRoutes of namespace `infra` to refer to it"
+                  message: "ServiceImport `apps/store` is in another namespace: create a ReferenceGrant in namespace `apps` that allows HTTPRoutes in namespace `infra` to reference it"
                   reason: RefNotPermitted
               weight: 1
             timeouts: {}
@@ -76,7 +76,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "ServiceImport `infra/store` has no port 81 for TCP: it has 80"
+                  message: "ServiceImport `infra/store` has no TCP port 81: it has 80"
                   reason: BackendNotFound
               weight: 1
             timeouts: {}
@@ -91,7 +91,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -99,7 +99,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -111,15 +111,15 @@ httpRoutes:
   infra/no-port:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: The reference to ServiceImport `infra/store` names no port: it has 80"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: The reference to ServiceImport `infra/store` does not specify a port: it has 80"
     parent: Gateway infra/web
   infra/not-granted:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/RefNotPermitted: Rule 0: ServiceImport `apps/store` is in another namespace: let a ReferenceGrant in namespace `apps` allow HTTPRoutes of namespace `infra` to refer to it"
+      ResolvedRefs: "False/RefNotPermitted: Rule 0: ServiceImport `apps/store` is in another namespace: create a ReferenceGrant in namespace `apps` that allows HTTPRoutes in namespace `infra` to reference it"
     parent: Gateway infra/web
   infra/other-port:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: ServiceImport `infra/store` has no port 81 for TCP: it has 80"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: ServiceImport `infra/store` has no TCP port 81: it has 80"
     parent: Gateway infra/web

@@ -16,7 +16,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "The backend `infra/store` is a ServiceImport, and this cluster does not have the kind: install an implementation of the Multi-Cluster Services API"
+                  message: "The backend `infra/store` is a ServiceImport, but the ServiceImport CRD is not installed: install an implementation of the Multi-Cluster Services API"
                   reason: InvalidKind
               weight: 1
             timeouts: {}
@@ -31,7 +31,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -39,12 +39,12 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `infra/store` is a ServiceImport, and this cluster does not have the kind: install an implementation of the Multi-Cluster Services API"
+      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `infra/store` is a ServiceImport, but the ServiceImport CRD is not installed: install an implementation of the Multi-Cluster Services API"
     parent: Gateway infra/web

@@ -115,7 +115,7 @@ configs:
         created: 0
         rules:
         - action:
-            message: "`/; Domain=example.com` cannot be the path of a cookie: begin with `/`, and use no `;`"
+            message: "`/; Domain=example.com` is not a valid cookie path: it must start with `/` and must not contain `;`"
             reason: UnsupportedValue
             type: fail
           index: 0
@@ -124,7 +124,7 @@ configs:
               type: PathPrefix
               value: /invalid/0
         - action:
-            message: "`sessionPersistence.absoluteTimeout` cannot be `0s`: write 30m or 8h, or remove it"
+            message: "`sessionPersistence.absoluteTimeout` cannot be `0s`: use a duration such as 30m or 8h, or remove it"
             reason: UnsupportedValue
             type: fail
           index: 1
@@ -133,7 +133,7 @@ configs:
               type: PathPrefix
               value: /invalid/1
         - action:
-            message: "The header `Content-Length` cannot carry a session: use one of your own"
+            message: "The header `Content-Length` cannot be used for session persistence: use a custom header such as x-session"
             reason: UnsupportedValue
             type: fail
           index: 2
@@ -164,7 +164,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -172,7 +172,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
@@ -189,6 +189,6 @@ httpRoutes:
     parent: Gateway infra/web
   infra/invalid:
   - conditions:
-      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: `/; Domain=example.com` cannot be the path of a cookie: begin with `/`, and use no `;`; rule 1: `sessionPersistence.absoluteTimeout` cannot be `0s`: write 30m or 8h, or remove it; rule 2: The header `Content-Length` cannot carry a session: use one of your own; rule 3: The type `Stamp` of `sessionPersistence` is not supported: use Cookie or Header; rule 4: The field `idleTimeout` of `sessionPersistence` is not known: remove it"
+      Accepted: "False/UnsupportedValue: No rule can be served: rule 0: `/; Domain=example.com` is not a valid cookie path: it must start with `/` and must not contain `;`; rule 1: `sessionPersistence.absoluteTimeout` cannot be `0s`: use a duration such as 30m or 8h, or remove it; rule 2: The header `Content-Length` cannot be used for session persistence: use a custom header such as x-session; rule 3: The type `Stamp` of `sessionPersistence` is not supported: use Cookie or Header; rule 4: The field `idleTimeout` of `sessionPersistence` is not known: remove it"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

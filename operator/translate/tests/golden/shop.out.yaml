@@ -143,7 +143,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -151,7 +151,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -167,6 +167,6 @@ httpRoutes:
     parent: Gateway shop/web
   shop/elsewhere:
   - conditions:
-      Accepted: "False/NoMatchingListenerHostname: The hostnames `other.example` of the route and `*.shop.test` of Gateway `shop/web` have no host in common: change one of them"
+      Accepted: "False/NoMatchingListenerHostname: The hostnames `other.example` of the route and `*.shop.test` of Gateway `shop/web` do not overlap: change one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway shop/web

@@ -46,7 +46,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listener `http-only` has unresolved references: see its conditions"
     listeners:
       http-only:
@@ -54,15 +54,15 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: The listener can carry no kind of route that it allows: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidRouteKinds: A listener of protocol TCP cannot carry routes of kind HTTPRoute: use TCPRoute"
+          Programmed: "False/Invalid: None of the route kinds in `allowedRoutes.kinds` is supported by this listener: see the condition ResolvedRefs"
+          ResolvedRefs: "False/InvalidRouteKinds: A listener with protocol TCP does not support routes of kind HTTPRoute: use TCPRoute"
         supportedKinds: ""
       postgres:
         attachedRoutes: 2
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
       redis:
@@ -70,14 +70,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
 httpRoutes:
   shop/web:
   - conditions:
-      Accepted: "False/NotAllowedByListeners: Gateway `shop/db` has no listener that takes HTTPRoutes of namespace `shop`: see its allowedRoutes"
-      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 5432 of Service `shop/postgres` has appProtocol `example.com/postgres`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
+      Accepted: "False/NotAllowedByListeners: Gateway `shop/db` has no listener that allows HTTPRoutes from namespace `shop`: see its allowedRoutes"
+      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 5432 of Service `shop/postgres` has the unsupported appProtocol `example.com/postgres`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
     parent: Gateway shop/db
 tcpRoutes:
   shop/new:

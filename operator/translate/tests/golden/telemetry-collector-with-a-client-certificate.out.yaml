@@ -57,7 +57,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -65,27 +65,27 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   other/web:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
-      ResolvedRefs: "False/RefNotPermitted: No collector gets the access log: Secret `infra/client` is in another namespace: let a ReferenceGrant in namespace `infra` allow Gateways of namespace `other` to refer to it"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
+      ResolvedRefs: "False/RefNotPermitted: The access log is not exported: Secret `infra/client` is in another namespace: create a ReferenceGrant in namespace `infra` that allows Gateways in namespace `other` to reference it"
     listeners:
       http:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 policies:
   XBackend infra/collector:
   - ancestor: Gateway granted/web
     conditions:
-      Accepted: "True/Accepted: Requests are sent to it"
+      Accepted: "True/Accepted: The backend is valid"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

@@ -60,7 +60,7 @@ configs:
               type: PathPrefix
               value: /2
         - action:
-            message: "`timeouts.request` is `1.5s`, which is no duration: write 500ms, 10s or 1m30s"
+            message: "`timeouts.request` is `1.5s`, which is not a valid duration: use a value such as 500ms, 10s or 1m30s"
             reason: UnsupportedValue
             type: fail
           index: 3
@@ -69,7 +69,7 @@ configs:
               type: PathPrefix
               value: /3
         - action:
-            message: "`timeouts.backendRequest` is longer than `timeouts.request`, of which it is a part: shorten it"
+            message: "`timeouts.backendRequest` cannot be longer than `timeouts.request`: shorten it"
             reason: UnsupportedValue
             type: fail
           index: 4
@@ -106,7 +106,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -114,13 +114,13 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 3, 4, 5, and requests for them answer 500: rule 3: `timeouts.request` is `1.5s`, which is no duration: write 500ms, 10s or 1m30s; rule 4: `timeouts.backendRequest` is longer than `timeouts.request`, of which it is a part: shorten it; rule 5: The field `idle` is not known: remove it"
+      PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 3, 4, 5, and requests that match them get status 500: rule 3: `timeouts.request` is `1.5s`, which is not a valid duration: use a value such as 500ms, 10s or 1m30s; rule 4: `timeouts.backendRequest` cannot be longer than `timeouts.request`: shorten it; rule 5: The field `idle` is not known: remove it"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/web

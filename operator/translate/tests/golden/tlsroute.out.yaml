@@ -38,7 +38,7 @@ configs:
         backends:
         - target:
             invalid:
-              message: "Service `vault/db` is in another namespace: let a ReferenceGrant in namespace `vault` allow TLSRoutes of namespace `shop` to refer to it"
+              message: "Service `vault/db` is in another namespace: create a ReferenceGrant in namespace `vault` that allows TLSRoutes in namespace `shop` to reference it"
               reason: RefNotPermitted
           weight: 1
         created: 0
@@ -80,7 +80,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listeners `no-certificate`, `tcp-only` have unresolved references: see their conditions"
     listeners:
       https:
@@ -88,7 +88,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       no-certificate:
@@ -104,7 +104,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TLSRoute
       tcp-only:
@@ -112,15 +112,15 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: The listener can carry no kind of route that it allows: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidRouteKinds: A listener of protocol TLS cannot carry routes of kind TCPRoute: use TLSRoute"
+          Programmed: "False/Invalid: None of the route kinds in `allowedRoutes.kinds` is supported by this listener: see the condition ResolvedRefs"
+          ResolvedRefs: "False/InvalidRouteKinds: A listener with protocol TLS does not support routes of kind TCPRoute: use TLSRoute"
         supportedKinds: ""
       terminate:
         attachedRoutes: 1
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: TLSRoute
 tlsRoutes:
@@ -131,16 +131,16 @@ tlsRoutes:
     parent: Gateway shop/tls
   shop/elsewhere:
   - conditions:
-      Accepted: "False/NoMatchingListenerHostname: The hostnames `other.example` of the route and `none.example`, `*.end.example`, `*.pass.example` of Gateway `shop/tls` have no host in common: change one of them"
+      Accepted: "False/NoMatchingListenerHostname: The hostnames `other.example` of the route and `none.example`, `*.end.example`, `*.pass.example` of Gateway `shop/tls` do not overlap: change one of them"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway shop/tls
   shop/foreign:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/RefNotPermitted: Rule 0: Service `vault/db` is in another namespace: let a ReferenceGrant in namespace `vault` allow TLSRoutes of namespace `shop` to refer to it"
+      ResolvedRefs: "False/RefNotPermitted: Rule 0: Service `vault/db` is in another namespace: create a ReferenceGrant in namespace `vault` that allows TLSRoutes in namespace `shop` to reference it"
     parent: Gateway shop/tls
   shop/on-https:
   - conditions:
-      Accepted: "False/NotAllowedByListeners: Gateway `shop/tls` has no listener named `https` that takes TLSRoutes of namespace `shop`: see its allowedRoutes"
+      Accepted: "False/NotAllowedByListeners: Gateway `shop/tls` has no listener named `https` that allows TLSRoutes from namespace `shop`: see its allowedRoutes"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway shop/tls https

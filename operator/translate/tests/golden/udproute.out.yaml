@@ -24,7 +24,7 @@ configs:
         backends:
         - target:
             invalid:
-              message: The backend `outside` is an XBackend, and none of those speaks UDP
+              message: "The backend `outside` is an XBackend, and XBackends do not support UDP: use a Service"
               reason: InvalidKind
           weight: 1
         created: 1769904000
@@ -37,7 +37,7 @@ configs:
           weight: 9
         - target:
             invalid:
-              message: "Service `infra/tcp-only` has no port 53 for UDP: it has none"
+              message: "Service `infra/tcp-only` has no UDP port 53: it has none"
               reason: BackendNotFound
           weight: 1
         created: 1767225600
@@ -55,7 +55,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listener `tcp-only` has unresolved references: see its conditions"
     listeners:
       tcp:
@@ -63,7 +63,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TCPRoute
       tcp-only:
@@ -71,22 +71,22 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "False/Invalid: The listener can carry no kind of route that it allows: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidRouteKinds: A listener of protocol UDP cannot carry routes of kind TCPRoute: use UDPRoute"
+          Programmed: "False/Invalid: None of the route kinds in `allowedRoutes.kinds` is supported by this listener: see the condition ResolvedRefs"
+          ResolvedRefs: "False/InvalidRouteKinds: A listener with protocol UDP does not support routes of kind TCPRoute: use UDPRoute"
         supportedKinds: ""
       udp:
         attachedRoutes: 2
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: UDPRoute
 policies:
   BackendTLSPolicy infra/coredns:
   - ancestor: Gateway infra/dns
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
 tcpRoutes:
   infra/zones:
@@ -97,15 +97,15 @@ tcpRoutes:
 udpRoutes:
   infra/new:
   - conditions:
-      Accepted: "False/NotAllowedByListeners: Gateway `infra/dns` has no listener named `tcp` that takes UDPRoutes of namespace `infra`: see its allowedRoutes"
-      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `outside` is an XBackend, and none of those speaks UDP"
+      Accepted: "False/NotAllowedByListeners: Gateway `infra/dns` has no listener named `tcp` that allows UDPRoutes from namespace `infra`: see its allowedRoutes"
+      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `outside` is an XBackend, and XBackends do not support UDP: use a Service"
     parent: Gateway infra/dns tcp
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `outside` is an XBackend, and none of those speaks UDP"
+      ResolvedRefs: "False/InvalidKind: Rule 0: The backend `outside` is an XBackend, and XBackends do not support UDP: use a Service"
     parent: Gateway infra/dns udp
   infra/old:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/tcp-only` has no port 53 for UDP: it has none"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/tcp-only` has no UDP port 53: it has none"
     parent: Gateway infra/dns

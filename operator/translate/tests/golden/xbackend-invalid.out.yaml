@@ -4,22 +4,22 @@ configs:
       "XBackend/infra/address:80":
         endpoints: []
         fault:
-          message: "`169.254.169.254` is not the name of an external host: use a name such as api.example.com, and Services in the cluster"
+          message: "`169.254.169.254` is not an external hostname: use a DNS name such as api.example.com, or use a Service for a backend inside the cluster"
           reason: UnsupportedValue
       "XBackend/infra/authority:443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+          message: "There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
           reason: NoValidCACertificate
       "XBackend/infra/certificate:443":
         endpoints: []
         fault:
-          message: "Secret `elsewhere/client` is in another namespace: let a ReferenceGrant in namespace `elsewhere` allow XBackends of namespace `infra` to refer to it"
+          message: "Secret `elsewhere/client` is in another namespace: create a ReferenceGrant in namespace `elsewhere` that allows XBackends in namespace `infra` to reference it"
           reason: RefNotPermitted
       "XBackend/infra/localhost:15021":
         endpoints: []
         fault:
-          message: "`localhost` is not the name of an external host: use a name such as api.example.com, and Services in the cluster"
+          message: "`localhost` is not an external hostname: use a DNS name such as api.example.com, or use a Service for a backend inside the cluster"
           reason: UnsupportedValue
       "XBackend/infra/pods:8080":
         endpoints: []
@@ -100,7 +100,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "XBackend `elsewhere/api` is in another namespace, which no ReferenceGrant allows: create one in namespace `infra`"
+                  message: "XBackend `elsewhere/api` is in another namespace, and no ReferenceGrant allows the reference: create one in namespace `infra`"
                   reason: RefNotPermitted
               weight: 1
             timeouts: {}
@@ -115,7 +115,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -123,7 +123,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -135,28 +135,28 @@ httpRoutes:
   infra/references:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: XBackend `infra/missing` does not exist: create it; rule 1: XBackend `elsewhere/api` is in another namespace, which no ReferenceGrant allows: create one in namespace `infra`"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: XBackend `infra/missing` does not exist: create it; rule 1: XBackend `elsewhere/api` is in another namespace, and no ReferenceGrant allows the reference: create one in namespace `infra`"
     parent: Gateway infra/web
 policies:
   XBackend infra/address:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/UnsupportedValue: `169.254.169.254` is not the name of an external host: use a name such as api.example.com, and Services in the cluster"
+      Accepted: "False/UnsupportedValue: `169.254.169.254` is not an external hostname: use a DNS name such as api.example.com, or use a Service for a backend inside the cluster"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/authority:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
       ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/missing` does not exist: create it"
   XBackend infra/certificate:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/RefNotPermitted: Secret `elsewhere/client` is in another namespace: let a ReferenceGrant in namespace `elsewhere` allow XBackends of namespace `infra` to refer to it"
-      ResolvedRefs: "False/RefNotPermitted: Secret `elsewhere/client` is in another namespace: let a ReferenceGrant in namespace `elsewhere` allow XBackends of namespace `infra` to refer to it"
+      Accepted: "False/RefNotPermitted: Secret `elsewhere/client` is in another namespace: create a ReferenceGrant in namespace `elsewhere` that allows XBackends in namespace `infra` to reference it"
+      ResolvedRefs: "False/RefNotPermitted: Secret `elsewhere/client` is in another namespace: create a ReferenceGrant in namespace `elsewhere` that allows XBackends in namespace `infra` to reference it"
   XBackend infra/localhost:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/UnsupportedValue: `localhost` is not the name of an external host: use a name such as api.example.com, and Services in the cluster"
+      Accepted: "False/UnsupportedValue: `localhost` is not an external hostname: use a DNS name such as api.example.com, or use a Service for a backend inside the cluster"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/pods:
   - ancestor: Gateway infra/web

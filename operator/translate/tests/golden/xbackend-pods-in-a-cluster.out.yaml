@@ -11,12 +11,12 @@ configs:
       "XBackend/infra/taken:8080":
         endpoints: []
         fault:
-          message: "Service `infra/xbackend-taken-544a4366`, which is to find the pods, exists and does not belong to this XBackend: delete it"
+          message: "This XBackend needs to create Service `infra/xbackend-taken-544a4366` to select its pods, but a Service of that name already exists and does not belong to this XBackend: delete it"
           reason: Invalid
       "XBackend/infra/tls:8443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+          message: "There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
           reason: NoValidCACertificate
     listeners:
       http:
@@ -59,7 +59,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -67,7 +67,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -139,17 +139,17 @@ policies:
   XBackend infra/host:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: Requests are sent to it"
+      Accepted: "True/Accepted: The backend is valid"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/taken:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Invalid: Service `infra/xbackend-taken-544a4366`, which is to find the pods, exists and does not belong to this XBackend: delete it"
+      Accepted: "False/Invalid: This XBackend needs to create Service `infra/xbackend-taken-544a4366` to select its pods, but a Service of that name already exists and does not belong to this XBackend: delete it"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/tls:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
       ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/missing` does not exist: create it"
 workloads:
   infra/web:
@@ -188,7 +188,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 0ab03cb563f3390a
+          postern.dev/revision: 98b365686211d85d
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -278,6 +278,8 @@ workloads:
               - mountPath: /var/lib/postern
                 name: state
             enableServiceLinks: false
+            nodeSelector:
+              kubernetes.io/os: linux
             securityContext:
               runAsNonRoot: true
               seccompProfile:

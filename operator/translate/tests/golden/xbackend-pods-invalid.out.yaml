@@ -14,22 +14,22 @@ configs:
       "XBackend/infra/host:443":
         endpoints: []
         fault:
-          message: "`sessionPersistence` does not belong to the type ExternalHostname: remove it"
+          message: "`sessionPersistence` cannot be set for type ExternalHostname: remove it"
           reason: UnsupportedValue
       "XBackend/infra/session:8080":
         endpoints: []
         fault:
-          message: "The header `host` cannot carry a session: use one of your own"
+          message: "The header `host` cannot be used for session persistence: use a custom header such as x-session"
           reason: UnsupportedValue
       "XBackend/infra/taken:8080":
         endpoints: []
         fault:
-          message: "Service `infra/xbackend-taken-544a4366`, which is to find the pods, exists and does not belong to this XBackend: delete it"
+          message: "This XBackend needs to create Service `infra/xbackend-taken-544a4366` to select its pods, but a Service of that name already exists and does not belong to this XBackend: delete it"
           reason: Invalid
       "XBackend/infra/tls:8443":
         endpoints: []
         fault:
-          message: "No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+          message: "There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
           reason: NoValidCACertificate
     listeners:
       http:
@@ -80,7 +80,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -88,7 +88,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -111,20 +111,20 @@ policies:
   XBackend infra/host:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/UnsupportedValue: `sessionPersistence` does not belong to the type ExternalHostname: remove it"
+      Accepted: "False/UnsupportedValue: `sessionPersistence` cannot be set for type ExternalHostname: remove it"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/session:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/UnsupportedValue: The header `host` cannot carry a session: use one of your own"
+      Accepted: "False/UnsupportedValue: The header `host` cannot be used for session persistence: use a custom header such as x-session"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/taken:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Invalid: Service `infra/xbackend-taken-544a4366`, which is to find the pods, exists and does not belong to this XBackend: delete it"
+      Accepted: "False/Invalid: This XBackend needs to create Service `infra/xbackend-taken-544a4366` to select its pods, but a Service of that name already exists and does not belong to this XBackend: delete it"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/tls:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: No authority can be trusted: ConfigMap `infra/missing` does not exist: create it"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/missing` does not exist: create it"
       ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/missing` does not exist: create it"

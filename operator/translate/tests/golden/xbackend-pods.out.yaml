@@ -95,7 +95,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -103,14 +103,14 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
   infra/web:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -118,7 +118,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 grpcRoutes:
@@ -141,14 +141,14 @@ policies:
   XBackend infra/app:
   - ancestor: Gateway infra/inner
     conditions:
-      Accepted: "True/Accepted: Requests are sent to it"
+      Accepted: "True/Accepted: The backend is valid"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: Requests are sent to it"
+      Accepted: "True/Accepted: The backend is valid"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend infra/rpc:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: Requests are sent to it"
+      Accepted: "True/Accepted: The backend is valid"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

@@ -99,7 +99,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -107,7 +107,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -120,7 +120,7 @@ policies:
   XBackendTrafficPolicy infra/defaults:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackendTrafficPolicy infra/invalid:
   - ancestor: Gateway infra/web
@@ -130,15 +130,15 @@ policies:
   XBackendTrafficPolicy infra/new:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Conflicted: `infra/old` is for Service `infra/limited`, too, and takes precedence since it is older or comes first by name: remove one of the two"
+      Accepted: "False/Conflicted: Policy `infra/old` also targets Service `infra/limited`, and takes precedence because it is older or comes first by name: remove one of the two policies"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackendTrafficPolicy infra/old:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackendTrafficPolicy infra/sessions:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

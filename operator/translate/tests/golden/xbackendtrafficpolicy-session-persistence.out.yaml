@@ -61,7 +61,7 @@ gateways:
     addresses: "127.0.0.1"
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
-      Programmed: "True/Programmed: Data planes serve this generation of the Gateway"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
       http:
@@ -69,7 +69,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: Data planes serve the listener"
+          Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
 httpRoutes:
@@ -82,10 +82,10 @@ policies:
   XBackendTrafficPolicy infra/invalid:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/Invalid: The header `Host` cannot carry a session: use one of your own"
+      Accepted: "False/Invalid: The header `Host` cannot be used for session persistence: use a custom header such as x-session"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackendTrafficPolicy infra/sessions:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "True/Accepted: The policy is honored"
+      Accepted: "True/Accepted: The policy is in effect"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

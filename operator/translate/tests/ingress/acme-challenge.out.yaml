@@ -1,6 +1,6 @@
-# shop/allowlist: nginx.ingress.kubernetes.io/allowlist-source-range: not needed: it admits every address
-# shop/cm-acme-http-solver-token: nginx.ingress.kubernetes.io/whitelist-source-range: not needed: it admits every address
-# shop/ipv4: nginx.ingress.kubernetes.io/allowlist-source-range: not supported: limit the addresses of clients in the Service of the Gateway, or by a NetworkPolicy
+# shop/allowlist: nginx.ingress.kubernetes.io/allowlist-source-range: not needed: it allows every address
+# shop/cm-acme-http-solver-token: nginx.ingress.kubernetes.io/whitelist-source-range: not needed: it allows every address
+# shop/ipv4: nginx.ingress.kubernetes.io/allowlist-source-range: not supported: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

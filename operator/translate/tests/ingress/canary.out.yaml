@@ -2,7 +2,7 @@
 # next/beta-canary: nginx.ingress.kubernetes.io/canary-by-header: kept
 # next/beta-canary: nginx.ingress.kubernetes.io/canary-by-header-pattern: kept
 # shop/gamma-canary: nginx.ingress.kubernetes.io/canary: kept
-# shop/gamma-canary: nginx.ingress.kubernetes.io/canary-by-header: not supported: write the name of a header
+# shop/gamma-canary: nginx.ingress.kubernetes.io/canary-by-header: not supported: use a valid header name
 # shop/web-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/web-canary: nginx.ingress.kubernetes.io/canary-by-cookie: kept
 # shop/web-canary: nginx.ingress.kubernetes.io/canary-by-header: kept

@@ -1,5 +1,5 @@
 # shop/codes: nginx.ingress.kubernetes.io/use-regex: kept
-# shop/web: host shop.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/web: host shop.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

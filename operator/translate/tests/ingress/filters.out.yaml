@@ -1,12 +1,12 @@
 # shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: kept
 # shop/moved: nginx.ingress.kubernetes.io/upstream-vhost: kept
-# shop/open: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are no preflight reach the backend
+# shop/open: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend
 # shop/partner: nginx.ingress.kubernetes.io/cors-allow-methods: kept
 # shop/partner: nginx.ingress.kubernetes.io/cors-allow-origin: kept
 # shop/partner: nginx.ingress.kubernetes.io/cors-max-age: kept
-# shop/partner: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are no preflight reach the backend; origins that are neither http:// nor https:// are refused; a wildcard in an origin stands for several labels, too
+# shop/partner: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend; origins that are neither http:// nor https:// are refused; a wildcard in an origin now also matches nested subdomains
 # shop/partner: nginx.ingress.kubernetes.io/upstream-vhost: kept
-# shop/sale: nginx.ingress.kubernetes.io/temporal-redirect: changed: the new URL has the query of the request
+# shop/sale: nginx.ingress.kubernetes.io/temporal-redirect: changed: the redirect now keeps the query string of the request
 # shop/sale: nginx.ingress.kubernetes.io/temporal-redirect-code: kept
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

@@ -1,5 +1,5 @@
-# shop/partners: host shop.example: not supported: all its paths answer 500, since an annotation of shop/partners is for all of them
-# shop/partners: nginx.ingress.kubernetes.io/auth-tls-secret: not supported: validate the certificates of clients in spec.tls.frontend of the Gateway
+# shop/partners: host shop.example: not supported: all of its paths return 500, because an unsupported annotation of Ingress shop/partners applies to the whole host
+# shop/partners: nginx.ingress.kubernetes.io/auth-tls-secret: not supported: configure client certificate validation in spec.tls.frontend of the Gateway
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

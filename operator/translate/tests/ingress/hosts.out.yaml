@@ -1,5 +1,5 @@
-# shop/shop: nginx.ingress.kubernetes.io/app-root: changed: the new URL has the query of the request
-# shop/shop: nginx.ingress.kubernetes.io/server-alias: changed: ~^shop-[0-9]+\.example$ is not served: write names of hosts
+# shop/shop: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
+# shop/shop: nginx.ingress.kubernetes.io/server-alias: changed: ~^shop-[0-9]+\.example$ is not served: use plain hostnames, not regular expressions
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

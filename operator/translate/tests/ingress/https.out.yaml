@@ -1,8 +1,8 @@
 # shop/all: cert-manager.io/cluster-issuer: changed: cert-manager reads it on the Gateway: copy it there
-# shop/default: host default.example: changed: it is not served over HTTPS, where it had the default certificate: name a Secret for it in spec.tls
+# shop/default: host default.example: changed: it is no longer served over HTTPS, because it relied on the default certificate of ingress-nginx: add a secretName for it in spec.tls
 # shop/none: nginx.ingress.kubernetes.io/ssl-redirect: kept
 # shop/some-plain: nginx.ingress.kubernetes.io/ssl-redirect: kept
-# shop/tenants: host *.tenants.example: changed: the wildcard stands for several labels, too
+# shop/tenants: host *.tenants.example: changed: the wildcard now also matches nested subdomains
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

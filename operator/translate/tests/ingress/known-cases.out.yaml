@@ -1,21 +1,21 @@
-# shop/auth: nginx.ingress.kubernetes.io/auth-url: not supported: put an ExternalAuth filter (experimental channel) into the rules
-# shop/capture: host capture.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/auth: nginx.ingress.kubernetes.io/auth-url: not supported: add an ExternalAuth filter (experimental channel) to the rules
+# shop/capture: host capture.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/capture: nginx.ingress.kubernetes.io/rewrite-target: kept
 # shop/capture: nginx.ingress.kubernetes.io/use-regex: kept
 # shop/cookie-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/cookie-canary: nginx.ingress.kubernetes.io/canary-by-cookie: kept
-# shop/cors: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are no preflight reach the backend
+# shop/cors: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend
 # shop/header-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/header-canary: nginx.ingress.kubernetes.io/canary-by-header: kept
-# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: changed: the new URL has the query of the request
-# shop/regex: host regex.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: changed: the redirect now keeps the query string of the request
+# shop/regex: host regex.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/regex: nginx.ingress.kubernetes.io/use-regex: kept
-# shop/rewrite: host rewrite.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/rewrite: host rewrite.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/rewrite: nginx.ingress.kubernetes.io/rewrite-target: kept
-# shop/root: nginx.ingress.kubernetes.io/app-root: changed: the new URL has the query of the request
-# shop/snippet: nginx.ingress.kubernetes.io/configuration-snippet: not supported: put what it does into filters
-# shop/sources: nginx.ingress.kubernetes.io/whitelist-source-range: not supported: limit the addresses of clients in the Service of the Gateway, or by a NetworkPolicy
-# shop/sticky: nginx.ingress.kubernetes.io/affinity: changed: requests of a client go to any pod: add sessionPersistence (experimental channel) to the rules
+# shop/root: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
+# shop/snippet: nginx.ingress.kubernetes.io/configuration-snippet: not supported: replace the nginx snippet with route filters
+# shop/sources: nginx.ingress.kubernetes.io/whitelist-source-range: not supported: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy
+# shop/sticky: nginx.ingress.kubernetes.io/affinity: changed: session affinity is lost: add sessionPersistence (experimental channel) to the rules
 # shop/weight-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/weight-canary: nginx.ingress.kubernetes.io/canary-weight: kept
 apiVersion: gateway.networking.k8s.io/v1

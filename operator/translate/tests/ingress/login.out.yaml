@@ -1,6 +1,6 @@
-# shop/dashboard: nginx.ingress.kubernetes.io/auth-signin: not supported: put an ExternalAuth filter (experimental channel) into the rules
-# shop/dashboard: nginx.ingress.kubernetes.io/auth-url: not supported: put an ExternalAuth filter (experimental channel) into the rules
-# shop/dashboard: nginx.ingress.kubernetes.io/backend-protocol: not supported: remove it, and write a BackendTLSPolicy for the Service
+# shop/dashboard: nginx.ingress.kubernetes.io/auth-signin: not supported: add an ExternalAuth filter (experimental channel) to the rules
+# shop/dashboard: nginx.ingress.kubernetes.io/auth-url: not supported: add an ExternalAuth filter (experimental channel) to the rules
+# shop/dashboard: nginx.ingress.kubernetes.io/backend-protocol: not supported: remove it, and create a BackendTLSPolicy for the Service
 # shop/dashboard: nginx.ingress.kubernetes.io/force-ssl-redirect: kept
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

@@ -1,7 +1,7 @@
 # shop/blue: nginx.ingress.kubernetes.io/server-alias: kept
 # shop/green: nginx.ingress.kubernetes.io/server-alias: kept
-# shop/new-start: nginx.ingress.kubernetes.io/app-root: changed: the new URL has the query of the request
-# shop/old-start: nginx.ingress.kubernetes.io/app-root: changed: the new URL has the query of the request
+# shop/new-start: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
+# shop/old-start: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

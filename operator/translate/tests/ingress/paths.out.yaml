@@ -1,4 +1,4 @@
-# shop/web: host *.shop.example: changed: the wildcard stands for several labels, too
+# shop/web: host *.shop.example: changed: the wildcard now also matches nested subdomains
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

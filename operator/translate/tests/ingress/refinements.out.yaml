@@ -6,8 +6,8 @@
 # shop/cors: nginx.ingress.kubernetes.io/cors-allow-credentials: kept
 # shop/cors: nginx.ingress.kubernetes.io/cors-allow-headers: kept
 # shop/cors: nginx.ingress.kubernetes.io/cors-expose-headers: kept
-# shop/cors: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are no preflight reach the backend
-# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: changed: the new URL has the query of the request
+# shop/cors: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend
+# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: changed: the redirect now keeps the query string of the request
 # shop/moved: nginx.ingress.kubernetes.io/permanent-redirect-code: kept
 # shop/slash: nginx.ingress.kubernetes.io/preserve-trailing-slash: kept
 apiVersion: gateway.networking.k8s.io/v1

@@ -1,4 +1,4 @@
-# shop/app: host shop.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/app: host shop.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/app: nginx.ingress.kubernetes.io/rewrite-target: kept
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

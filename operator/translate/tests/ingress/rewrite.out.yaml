@@ -1,10 +1,10 @@
 # shop/api: nginx.ingress.kubernetes.io/rewrite-target: kept
-# shop/api: rewrite-target of shop.example/(en|fr)/(.*): not supported: let the backend take the path as it is, or write the path as `/PREFIX(/|$)(.*)` and the target as `/OTHER/$2`
-# shop/codes: host codes.example: changed: a request such as http://codes.example/code/all was for `/code/[A-Z0-9]{3}`, and is for `/code/all` now
-# shop/codes: host codes.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/api: rewrite-target of shop.example/(en|fr)/(.*): not supported: make the backend accept the original path, or write the path as `/PREFIX(/|$)(.*)` and the target as `/OTHER/$2`
+# shop/codes: host codes.example: changed: a request such as http://codes.example/code/all matched `/code/[A-Z0-9]{3}` before, and now matches `/code/all`
+# shop/codes: host codes.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/codes: nginx.ingress.kubernetes.io/use-regex: kept
-# shop/codes: path of codes.example/(?!admin): not supported: write another expression: look-around, including look-ahead and look-behind, is not supported: until then, all paths below `/` answer 500
-# shop/single-page: host shop.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/codes: path of codes.example/(?!admin): not supported: change the regular expression: look-around, including look-ahead and look-behind, is not supported: until then, all paths under `/` return 500
+# shop/single-page: host shop.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/single-page: nginx.ingress.kubernetes.io/rewrite-target: kept
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

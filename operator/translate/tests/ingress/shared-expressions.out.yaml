@@ -1,6 +1,6 @@
 # shop/codes: nginx.ingress.kubernetes.io/use-regex: kept
-# shop/headers: host api.example: changed: a request such as http://api.example/Header was for `/[A-Z]{3}`, and is for `/Header` now
-# shop/headers: host api.example: changed: its paths matched in any case, and with more characters behind; now they match whole segments as written
+# shop/headers: host api.example: changed: a request such as http://api.example/Header matched `/[A-Z]{3}` before, and now matches `/Header`
+# shop/headers: host api.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

@@ -100,7 +100,7 @@ fn names_that_would_be_the_same_or_too_long_are_not() {
 fn last_ingress_of_a_name_counts() {
     let conversion = converted([ingress("web", &["old.example"]), ingress("web", &["new.example"])].concat());
     assert!(
-        text(&conversion).starts_with("# shop/web: an earlier one: not needed: "),
+        text(&conversion).starts_with("# shop/web: an earlier duplicate: not needed: "),
         "{}",
         text(&conversion)
     );

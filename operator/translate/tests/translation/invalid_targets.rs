@@ -28,9 +28,9 @@ const TARGETS: &[(&str, &str, &[&str])] = &[
     (
         "gateway.networking.k8s.io/v1",
         "Gateway",
-        &["Gateway `default/it` of a parentRef", "Gateway `default/it` of its parentRef"],
+        &["Gateway `default/it` in a parentRef", "Gateway `default/it` in its parentRef"],
     ),
-    ("gateway.networking.k8s.io/v1", "ListenerSet", &["ListenerSet `default/it` of a parentRef"]),
+    ("gateway.networking.k8s.io/v1", "ListenerSet", &["ListenerSet `default/it` in a parentRef"]),
 ];
 
 /// Loads the referrers, and a file `target.yaml` with this text.

@@ -164,7 +164,7 @@ fn has_host_expression<A>(candidate: &Candidate<A>) -> bool {
 impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::LargeExpressions => "their regular expressions are too large together",
+            Self::LargeExpressions => "their combined regular expressions are too large",
             Self::HostExpression => "they depend on a regular expression for the header Host",
             Self::UnreadableText => "some of their regular expressions match text that cannot be shown",
             Self::ManyConditions => "their matches have too many conditions",

@@ -221,7 +221,7 @@ mod tests {
             ("(?=a)", "look-around"),
             ("((a{1,1000}){1,1000}){1,1000}", "too large"),
             (r"(?u)\w{10}", "too large"),
-            ("(?iu)a[b-d]", "both of the flags"),
+            ("(?iu)a[b-d]", "both flags"),
         ] {
             let error = check_regex(pattern).expect_err(pattern);
             assert!(error.contains(reason) && !error.contains('\n'), "{pattern}: {error}");

@@ -24,11 +24,14 @@ pub(super) fn check(expression: &Ast) -> Result<(), String> {
     let mut flags = SeenFlags::default();
     let size = flags.size(expression);
     if flags.has_slow_class {
-        let why = "it has a class such as `[a-z]`, and both of the flags `i` and `u`: write letters in both cases instead";
+        let why = "it combines a character class such as `[a-z]` with both flags `i` and `u`: drop `i` and list both \
+                   cases, as in `[a-zA-Z]`";
         return Err(why.into());
     }
     if size > MAX_SIZE {
-        return Err("it is too large: repeat less of it, or less often".into());
+        return Err(
+            "it is too large when compiled: use smaller repetition counts, or repeat a shorter part".into()
+        );
     }
     Ok(())
 }

@@ -286,5 +286,5 @@ impl MirroredRequest {
 }
 
 fn closed() -> Fault {
-    Fault::Upstream("closed while the request was sent".into())
+    Fault::Upstream("connection closed while the request was being sent".into())
 }

@@ -194,7 +194,7 @@ impl Validator {
 
     fn check_min(&mut self, min: usize, there: usize, what: &str, at: Position) {
         if there < min {
-            let hint = (there == 0).then(|| "remove the field, or add to it".to_owned());
+            let hint = (there == 0).then(|| "add an entry, or remove the field".to_owned());
             self.report(at, format!("must have at least {}, not {there}", counted(min, what)), hint);
         }
     }

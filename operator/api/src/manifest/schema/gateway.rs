@@ -76,7 +76,7 @@ pub(super) fn listeners(listener: Schema) -> Schema {
             violating_items(listeners, |_, it| has_protocol(it, &["TCP", "UDP"]) && it.has("hostname"))
                 .within("hostname")
         })
-        .hint("remove hostname: TCP and UDP carry none")
+        .hint("remove hostname: TCP and UDP traffic has no hostname")
         .rule("Listener name must be unique within the Gateway", |listeners| {
             duplicates(listeners, |one, other| one.text("name") == other.text("name"))
         })
@@ -126,7 +126,7 @@ fn addresses() -> Schema {
         let value = address.text("value").filter(|_| has_type(address, "IPAddress"));
         violated(value.is_some_and(|value| value.parse::<IpAddr>().is_err())).within("value")
     })
-    .hint("for a name, make the type Hostname")
+    .hint("for a DNS name, set type to Hostname")
     .rule(
         r"Hostname value must be empty or contain only valid characters (matching ^(\*\.)?[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$)",
         |address| {
@@ -134,7 +134,7 @@ fn addresses() -> Schema {
             violated(value.is_some_and(|value| !HOSTNAME.is_match(value))).within("value")
         },
     )
-    .hint("leave value out to ask for any name");
+    .hint("omit value to have a hostname assigned");
     list(address)
         .max(16)
         .rule("IPAddress values must be unique", |addresses| duplicate_values(addresses, "IPAddress"))

@@ -31,7 +31,7 @@ fn route_rules() -> Schema {
             "While 16 rules and 64 matches per rule are allowed, the total number of matches across all rules in a route must be less than 128",
             max_128_matches,
         )
-        .hint("spread the rules over several routes")
+        .hint("split the rules across several routes")
         .rule("Rule name must be unique within the route", unique_names)
 }
 

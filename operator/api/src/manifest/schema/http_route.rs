@@ -63,7 +63,7 @@ fn route_rules() -> Schema {
             "While 16 rules and 64 matches per rule are allowed, the total number of matches across all rules in a route must be less than 128",
             max_128_matches,
         )
-        .hint("spread the rules over several routes")
+        .hint("split the rules across several routes")
 }
 
 fn filters_with(holder: &Node, field: &str) -> usize {
@@ -145,7 +145,7 @@ fn path_match() -> Schema {
         "must only contain valid characters (matching ^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|[%][0-9a-fA-F]{2})+$) for types ['Exact', 'PathPrefix']",
             |value| !PATH.is_match(value);
     }
-    .hint("write all other characters as %XX, or make the type RegularExpression")
+    .hint("percent-encode other characters (%XX), or set type to RegularExpression")
 }
 
 fn timeouts() -> Schema {

@@ -55,13 +55,13 @@ patterns! {
     HEADER_VALUE = r"^[!-~]+([\t ]?[!-~]+)*$", "printable ASCII characters, with single spaces or tabs between them";
     TELEMETRY_NAME = r"^[a-zA-Z0-9_.:/-]+$", "letters, digits and _.:/-";
     SPAN_NAME = r"^[a-zA-Z0-9_.:/-]+( [a-zA-Z0-9_.:/-]+)*$", "words of letters, digits and _.:/-";
-    ATTRIBUTE_KEY = r"^[a-z0-9_.-]+$", "an attribute of OpenTelemetry, such as http.request.method";
+    ATTRIBUTE_KEY = r"^[a-z0-9_.-]+$", "an OpenTelemetry attribute name, such as http.request.method";
     ROUTE_NAME = r"^(GRPC|HTTP|TCP|TLS|UDP)Route/[-a-z0-9]+/[^/]+$", "kind, namespace and name, such as HTTPRoute/cafe/menu";
     LOGGED_HEADER = r"^[-_.a-z0-9]+$", "the name of a header in lower case, such as x-request-id";
     STATUS = r"^([1-5](xx|[0-9]{2})|0)$", "a status such as 404, a class such as 5xx, or 0";
     DURATION = r"^([0-9]{1,5}(h|m|s|ms)){1,4}$", "a duration such as 10s, 500ms or 1h30m";
     PATH = r"^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|[%][0-9a-fA-F]{2})+$",
-        "characters that a URL path may have; all others are written as %XX";
+        "characters that are valid in a URL path; percent-encode all others (%XX)";
     PROTOCOL = r"^[a-zA-Z0-9]([-a-zA-Z0-9]*[a-zA-Z0-9])?$|[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/[A-Za-z0-9]+$",
         "HTTP, HTTPS, TLS, TCP, UDP, or a name with a domain such as example.com/quic";
     ADDRESS_TYPE = r"^Hostname|IPAddress|NamedAddress|[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/[A-Za-z0-9\/\-._~%!$&'()*+,;=:]+$",

@@ -97,7 +97,7 @@ fn validation() -> Schema {
                 violated(validation.has("caCertificateRefs") == validation.has("wellKnownCACertificates"))
             },
         )
-        .hint("name a ConfigMap with the certificate in `ca.crt`, or use wellKnownCACertificates: System")
+        .hint("reference a ConfigMap with the CA certificate in `ca.crt`, or use wellKnownCACertificates: System")
 }
 
 fn is_mode(tls: &Node, mode: &str) -> bool {

@@ -23,7 +23,7 @@ pub fn orphaned(set: &ListenerSet, objects: &ObjectSet) -> Option<ListenerSetSta
     }
     let message = match gateway {
         Some(gateway) => {
-            let otherwise = "does not exist: create it, or name another in `parentRef`";
+            let otherwise = "does not exist: create it, or change `parentRef`";
             format!("Gateway `{gateway}` {}", objects.why_missing("Gateway", &gateway, otherwise))
         }
         None => format!("A {} cannot have ListenerSets: name a Gateway in `parentRef`", parent.kind),

@@ -149,7 +149,8 @@ impl Export {
         while !self.batch.is_empty() {
             let was_connected = self.client.is_some();
             let sent = timeout(REQUEST_TIMEOUT, self.try_send()).await;
-            let Err(failure) = sent.unwrap_or_else(|_| Err(Failure::temporary("it does not answer".into())))
+            let Err(failure) =
+                sent.unwrap_or_else(|_| Err(Failure::temporary("the collector does not respond".into())))
             else {
                 return;
             };
@@ -160,7 +161,7 @@ impl Export {
                 continue;
             }
             if self.warnings.try_spend(1, Instant::now().into_std()) {
-                tracing::warn!(error = failure.message, "the collector does not take traces");
+                tracing::warn!(error = failure.message, "cannot export traces to the collector");
             }
             if gives_up {
                 return self.drop_batch();

@@ -227,8 +227,9 @@ fn internal_error(generation: Option<i64>) -> Condition {
         kind: "Accepted".into(),
         status: ConditionStatus::False,
         reason: "InternalError".into(),
-        message: "A bug of Postern keeps this object from being translated; its last good state, if any, is still served: \
-                  change the object, and please report this with the operator's log"
+        message:
+            "Postern cannot process this object because of a bug; its last working version, if any, is still served: change \
+             the object, and please report the bug with the operator's log"
             .into(),
         observed_generation: generation.or(Some(1)),
         last_transition_time: None,

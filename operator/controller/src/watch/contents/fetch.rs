@@ -67,7 +67,7 @@ enum FetchError {
     Api(#[from] kube::Error),
     #[error("the API server did not respond in time")]
     Timeout,
-    #[error("the API server has another version of it than the watch has delivered so far")]
+    #[error("the object has changed since the last watch event")]
     OtherVersion,
 }
 
@@ -142,7 +142,12 @@ impl Request {
             };
             drop(permits);
             if failures == 2 {
-                tracing::warn!(kind, %object, %error, "cannot fetch the object, will retry: edits that refer to it are waiting");
+                tracing::warn!(
+                    kind,
+                    %object,
+                    %error,
+                    "cannot fetch the object, will retry: changes that reference it are delayed until then"
+                );
             }
             let is_refusal =
                 matches!(&error, FetchError::Api(kube::Error::Api(status)) if status.code == 403);

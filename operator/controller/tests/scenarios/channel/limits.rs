@@ -84,7 +84,11 @@ async fn tenant_that_takes_all_it_can_keeps_no_other_namespace_out() {
 
     let mut bank = [follower(&world, "bank@web-1").await, follower(&world, "bank@web-2").await];
     assert!(shop[2].next().await.is_err(), "the newest connection of the shop has made room");
-    assert!(refusal(&world, "shop@web-2").await.starts_with("the operator has 4 connections"));
+    assert!(
+        refusal(&world, "shop@web-2")
+            .await
+            .starts_with("the operator has reached its limit of 4 connections")
+    );
     world.publish(2, super::listens(80), super::listens(80));
     for client in bank.iter_mut().chain(&mut shop[..2]) {
         client.update().await;

@@ -309,7 +309,7 @@ async fn oldest_secrets_are_served_within_the_budget_of_their_namespace() {
     assert!(shop.always(|it| served(it) == ["shared", "one", "two"] && kept(it) == served(it)));
     let status = cluster.get("gateways", "shop", "web")["status"]["listeners"][1].to_string();
     let parts =
-        ["InvalidCertificateRef", "`shop/newest` is beyond a quota", "25000 bytes", "`quotas.secretBytes`"];
+        ["InvalidCertificateRef", "`shop/newest` exceeds a quota", "25000 bytes", "`quotas.secretBytes`"];
     assert!(parts.iter().all(|part| status.contains(part)), "{status}");
 
     refer_to(&cluster, &["newest", "two"]);

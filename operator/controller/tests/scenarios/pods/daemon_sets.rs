@@ -83,7 +83,7 @@ async fn status_says_why_no_pod_runs() {
     set_nodes(&cluster, NAME, 0, 0);
     running.until("no node matches", |it| says(it, "No node matches")).await;
     set_nodes(&cluster, NAME, 1, 0);
-    running.until("no pod is admitted", |it| says(it, "permit host ports")).await;
+    running.until("no pod is admitted", |it| says(it, "allow host ports")).await;
     let taken = json!({ "type": "PodScheduled", "status": "False", "message": "no free ports" });
     put_pod(&cluster, "a", &json!({ "conditions": [taken] }));
     running.until("the ports are taken", |it| says(it, "no free ports")).await;

@@ -22,22 +22,22 @@ enum Treatment {
 }
 use Treatment::{Changed, Read, Tuning, Unsupported};
 
-const AUTH: &str =
-    "put an ExternalAuth filter (experimental channel) with a service that checks passwords into the rules";
-const BACKEND_TLS: &str = "write a BackendTLSPolicy for the Service";
-const CLIENT_TLS: &str = "validate the certificates of clients in spec.tls.frontend of the Gateway";
-const COOKIE: &str =
-    "requests of a client go to any pod: add sessionPersistence (experimental channel) to the rules";
-const ERRORS: &str = "errors of backends reach clients as they are";
-const EXTERNAL_AUTH: &str = "put an ExternalAuth filter (experimental channel) into the rules";
-const EXTERNAL_AUTH_HEADERS: &str = "list them in http.allowedResponseHeaders of an ExternalAuth filter (experimental channel), which copies no others";
-const FIREWALL: &str = "put a firewall in front of the Service";
-const LIMIT: &str = "limit requests in front of the Gateway, or in the backend";
-const MIRROR: &str = "requests are not copied: put a RequestMirror filter into the rules";
-const RETRY: &str = "requests are sent again only where that is safe: add retry to the rules";
-const SNIPPET: &str = "put what it does into filters";
-const SOURCES: &str = "limit the addresses of clients in the Service of the Gateway, or by a NetworkPolicy";
-const TIMEOUT: &str = "a backend may be silent for 60 s: set timeouts.backendRequest for the whole response (0s for no limit), or dataPlane.timeouts.backendIdle of PosternParameters";
+const AUTH: &str = "add an ExternalAuth filter (experimental channel) with a service that checks passwords";
+const BACKEND_TLS: &str = "create a BackendTLSPolicy for the Service";
+const CLIENT_TLS: &str = "configure client certificate validation in spec.tls.frontend of the Gateway";
+const COOKIE: &str = "session affinity is lost: add sessionPersistence (experimental channel) to the rules";
+const ERRORS: &str = "error responses from backends reach clients unchanged";
+const EXTERNAL_AUTH: &str = "add an ExternalAuth filter (experimental channel) to the rules";
+const EXTERNAL_AUTH_HEADERS: &str =
+    "list the headers in http.allowedResponseHeaders of an ExternalAuth filter (experimental channel)";
+const FIREWALL: &str = "put a web application firewall in front of the Service";
+const LIMIT: &str = "apply rate limits in front of the Gateway, or in the backend";
+const MIRROR: &str = "requests are not mirrored: add a RequestMirror filter to the rules";
+const RETRY: &str = "requests are retried only when that is safe: set retry in the rules for more retries";
+const SNIPPET: &str = "replace the nginx snippet with route filters";
+const SOURCES: &str = "restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy";
+const TIMEOUT: &str = "the backend idle timeout defaults to 60 s: set timeouts.backendRequest for the whole response \
+                       (0s for no limit), or dataPlane.timeouts.backendIdle of PosternParameters";
 
 /// The annotations by name. Those that are not here are not known to ingress-nginx 1.15, either.
 const ANNOTATIONS: &[(&str, Treatment)] = &[
@@ -81,7 +81,7 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("canary-weight-total", Read),
     ("client-body-buffer-size", Tuning),
     ("configuration-snippet", Unsupported(SNIPPET)),
-    ("connection-proxy-header", Changed("backends get no header `Connection`")),
+    ("connection-proxy-header", Changed("no `Connection` header is sent to backends")),
     ("cors-allow-credentials", Read),
     ("cors-allow-headers", Read),
     ("cors-allow-methods", Read),
@@ -90,10 +90,10 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("cors-max-age", Read),
     (
         "custom-headers",
-        Changed("its headers are missing: put a ResponseHeaderModifier filter into the rules"),
+        Changed("the custom headers are not set: add a ResponseHeaderModifier filter to the rules"),
     ),
     ("custom-http-errors", Changed(ERRORS)),
-    ("default-backend", Changed("requests without a ready pod are answered 503")),
+    ("default-backend", Changed("requests get status 503 when the Service has no ready pod")),
     ("denylist-source-range", Unsupported(SOURCES)),
     ("disable-proxy-intercept-errors", Tuning),
     ("enable-access-log", Tuning),
@@ -103,10 +103,13 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("enable-opentelemetry", Tuning),
     ("enable-owasp-core-rules", Unsupported(FIREWALL)),
     ("enable-rewrite-log", Tuning),
-    ("fastcgi-index", Unsupported("put a server that speaks HTTP in front of the backend")),
-    ("fastcgi-params-configmap", Unsupported("put a server that speaks HTTP in front of the backend")),
+    ("fastcgi-index", Unsupported("put an HTTP server in front of the FastCGI backend")),
+    ("fastcgi-params-configmap", Unsupported("put an HTTP server in front of the FastCGI backend")),
     ("force-ssl-redirect", Read),
-    ("from-to-www-redirect", Changed("the other host is not redirected: add a listener and a route for it")),
+    (
+        "from-to-www-redirect",
+        Changed("there is no redirect to or from the www host: add a listener and a route for it"),
+    ),
     ("http2-push-preload", Tuning),
     ("limit-allowlist", Unsupported(LIMIT)),
     ("limit-burst-multiplier", Unsupported(LIMIT)),
@@ -134,18 +137,18 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("proxy-busy-buffers-size", Tuning),
     (
         "proxy-connect-timeout",
-        Changed("connecting to a pod may take 5 s: set dataPlane.timeouts.connect of PosternParameters"),
+        Changed("the connect timeout defaults to 5 s: set dataPlane.timeouts.connect of PosternParameters"),
     ),
-    ("proxy-cookie-domain", Changed("cookies keep the domain that the backend gives them")),
-    ("proxy-cookie-path", Changed("cookies keep the path that the backend gives them")),
+    ("proxy-cookie-domain", Changed("the domain of cookies is not rewritten")),
+    ("proxy-cookie-path", Changed("the path of cookies is not rewritten")),
     ("proxy-http-version", Tuning),
     ("proxy-max-temp-file-size", Tuning),
     ("proxy-next-upstream", Changed(RETRY)),
     ("proxy-next-upstream-timeout", Changed(RETRY)),
     ("proxy-next-upstream-tries", Changed(RETRY)),
     ("proxy-read-timeout", Changed(TIMEOUT)),
-    ("proxy-redirect-from", Changed("redirects of the backend reach clients as they are")),
-    ("proxy-redirect-to", Changed("redirects of the backend reach clients as they are")),
+    ("proxy-redirect-from", Changed("redirects from the backend are not rewritten")),
+    ("proxy-redirect-to", Changed("redirects from the backend are not rewritten")),
     ("proxy-request-buffering", Tuning),
     ("proxy-send-timeout", Changed(TIMEOUT)),
     ("proxy-ssl-ciphers", Unsupported(BACKEND_TLS)),
@@ -155,7 +158,7 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("proxy-ssl-server-name", Unsupported(BACKEND_TLS)),
     ("proxy-ssl-verify", Unsupported(BACKEND_TLS)),
     ("proxy-ssl-verify-depth", Unsupported(BACKEND_TLS)),
-    ("relative-redirects", Changed("redirects name the host")),
+    ("relative-redirects", Changed("redirects use absolute URLs")),
     ("rewrite-target", Read),
     ("satisfy", Unsupported(AUTH)),
     ("server-alias", Read),
@@ -171,10 +174,7 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("session-cookie-samesite", Changed(COOKIE)),
     ("session-cookie-secure", Changed(COOKIE)),
     ("ssl-ciphers", Changed("connections use the ciphers of the Gateway")),
-    (
-        "ssl-passthrough",
-        Unsupported("write a listener of protocol TLS with mode Passthrough, and a TLSRoute"),
-    ),
+    ("ssl-passthrough", Unsupported("create a TLS listener with mode Passthrough, and a TLSRoute")),
     ("ssl-prefer-server-ciphers", Tuning),
     ("ssl-redirect", Read),
     ("stream-snippet", Unsupported(SNIPPET)),
@@ -184,12 +184,12 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("upstream-hash-by-subset", Changed(COOKIE)),
     ("upstream-hash-by-subset-size", Changed(COOKIE)),
     ("upstream-vhost", Read),
-    ("use-port-in-redirects", Changed("redirects have the port of the listener")),
+    ("use-port-in-redirects", Changed("redirects use the port of the listener")),
     ("use-regex", Read),
     ("whitelist-source-range", Unsupported(SOURCES)),
     (
         "x-forwarded-prefix",
-        Changed("its header is missing: put a RequestHeaderModifier filter into the rules"),
+        Changed("X-Forwarded-Prefix is not set: add a RequestHeaderModifier filter to the rules"),
     ),
 ];
 
@@ -271,17 +271,19 @@ fn admits_everybody(ranges: &str) -> bool {
 
 fn verdict(name: &str, value: &str) -> Verdict {
     if ["allowlist-source-range", "whitelist-source-range"].contains(&name) && admits_everybody(value) {
-        return Verdict::Unneeded("it admits every address".into());
+        return Verdict::Unneeded("it allows every address".into());
     }
     let known = ANNOTATIONS.iter().find(|(known, _)| *known == name);
     match known.map(|(_, treatment)| *treatment) {
         // It asks for nothing.
         Some(Changed(_) | Unsupported(_)) if is_off(value) => Verdict::Kept,
         Some(Read) => Verdict::Kept,
-        Some(Tuning) => Verdict::Unneeded("it tunes nginx, and changes no answer".into()),
+        Some(Tuning) => Verdict::Unneeded("it only tunes nginx and does not affect responses".into()),
         Some(Changed(what)) => Verdict::Changed(what.into()),
         Some(Unsupported(fix)) => Verdict::Unsupported(fix.into()),
-        None => Verdict::Unsupported("ingress-nginx does not know it, either: remove it".into()),
+        None => {
+            Verdict::Unsupported("this is not a known ingress-nginx annotation: correct or remove it".into())
+        }
     }
 }
 

@@ -23,7 +23,7 @@ impl Canary {
         let mut conditions = Vec::new();
         if let Some(name) = annotations.get("canary-by-header") {
             if HeaderName::from_bytes(name.as_bytes()).is_err() {
-                return Err(("canary-by-header", "write the name of a header".into()));
+                return Err(("canary-by-header", "use a valid header name".into()));
             }
             let header = |kind: &str, value: String| json!({ "type": kind, "name": name, "value": value });
             let value = annotations.get("canary-by-header-value");
@@ -33,7 +33,7 @@ impl Canary {
                     // It may match anywhere in the value.
                     let expression = format!(".*(?:{pattern}).*");
                     check_regex(&expression).map_err(|why| {
-                        ("canary-by-header-pattern", format!("write another expression: {why}"))
+                        ("canary-by-header-pattern", format!("change the regular expression: {why}"))
                     })?;
                     conditions.push((header("RegularExpression", expression), true));
                 }
@@ -45,7 +45,10 @@ impl Canary {
         }
         if let Some(name) = annotations.get("canary-by-cookie") {
             if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte)) {
-                return Err(("canary-by-cookie", "name a cookie of letters, digits, `-` and `_`".into()));
+                return Err((
+                    "canary-by-cookie",
+                    "use a cookie name made of letters, digits, `-` and `_`".into(),
+                ));
             }
             conditions.extend([("always", true), ("never", false)].map(|(value, is_canary)| {
                 let expression = format!("(?:.*; *)?{name}={value}(?: *;.*)?");

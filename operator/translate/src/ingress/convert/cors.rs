@@ -22,7 +22,7 @@ pub(super) fn filter(annotations: &Annotations<'_>) -> (Value, String) {
         }
         items
     };
-    let mut changes = vec!["OPTIONS requests that are no preflight reach the backend"];
+    let mut changes = vec!["OPTIONS requests that are not CORS preflights now reach the backend"];
     let mut origins = list("cors-allow-origin", "*");
     let is_any = origins.iter().any(|origin| origin == "*");
     if is_any {
@@ -34,7 +34,7 @@ pub(super) fn filter(annotations: &Annotations<'_>) -> (Value, String) {
         changes.push("origins that are neither http:// nor https:// are refused");
     }
     if origins.iter().any(|origin| origin.contains("//*.")) {
-        changes.push("a wildcard in an origin stands for several labels, too");
+        changes.push("a wildcard in an origin now also matches nested subdomains");
     }
     let mut methods = list("cors-allow-methods", DEFAULT_METHODS);
     methods.iter_mut().for_each(|method| method.make_ascii_uppercase());

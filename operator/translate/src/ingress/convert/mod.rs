@@ -31,7 +31,7 @@ use self::servers::Source;
 use self::settings::Settings;
 
 const EXTERNAL_DNS: &str = "external-dns reads it on the HTTPRoutes or the Gateway: copy it there";
-const OTHER_CONTROLLER: &str = "it is for another controller than ingress-nginx, and is not converted";
+const OTHER_CONTROLLER: &str = "it belongs to a controller other than ingress-nginx, and is not converted";
 /// Annotations that others read, with what they need on a Gateway.
 const OTHERS: [(&str, &str); 9] = [
     ("cert-manager.io/", "cert-manager reads it on the Gateway: copy it there"),
@@ -129,8 +129,8 @@ fn oldest_first<'a>(
     for ingress in ingresses {
         let key = kinds::key(&ingress.metadata);
         if latest.insert(key.clone(), ingress).is_some() {
-            let verdict = Verdict::Unneeded("the last Ingress of this name counts".into());
-            findings.push(Finding { ingress: key, subject: "an earlier one".into(), verdict });
+            let verdict = Verdict::Unneeded("only the last Ingress with this name is converted".into());
+            findings.push(Finding { ingress: key, subject: "an earlier duplicate".into(), verdict });
         }
     }
     let mut sorted: Vec<_> = latest.into_iter().collect();

@@ -15,10 +15,10 @@ pub(super) fn matched(path: &str) -> Result<PathMatch, String> {
 /// Returns an expression that takes what ingress-nginx does: in any case, and with any characters behind. Fails with what to do.
 pub(super) fn expression(path: &str) -> Result<PathMatch, String> {
     if has_alternatives(path) {
-        return Err("write a path for each alternative".into());
+        return Err("split the alternatives (`|`) into separate paths".into());
     }
     let expression = format!("(?i){path}.*");
-    check_regex(&expression).map_err(|why| format!("write another expression: {why}"))?;
+    check_regex(&expression).map_err(|why| format!("change the regular expression: {why}"))?;
     Ok(PathMatch::RegularExpression(expression))
 }
 
@@ -40,7 +40,7 @@ pub(super) fn around(path: &str) -> String {
 /// Returns the change of the path that a rewrite-target asks for. Fails with what to do.
 pub(super) fn rewritten(path: &str, target: &str) -> Result<Option<PathModifier>, String> {
     if !target.starts_with('/') || target.contains('?') {
-        return Err("write a path without a host and a query".into());
+        return Err("use a path without a host or a query string".into());
     }
     if !target.contains('$') {
         // The whole path is replaced, whatever follows the one that matched.
@@ -53,8 +53,7 @@ pub(super) fn rewritten(path: &str, target: &str) -> Result<Option<PathModifier>
             Ok((replaced != prefix).then(|| PathModifier::ReplacePrefixMatch(replaced.into())))
         }
         None => Err(
-            "let the backend take the path as it is, or write the path as `/PREFIX(/|$)(.*)` and the target \
-                     as `/OTHER/$2`"
+            "make the backend accept the original path, or write the path as `/PREFIX(/|$)(.*)` and the target as `/OTHER/$2`"
                 .into(),
         ),
     }

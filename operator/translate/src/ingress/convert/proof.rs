@@ -42,7 +42,10 @@ pub(super) fn differences(host: &str, locations: &[Served<'_>]) -> Vec<String> {
     };
     let found = comparison.differences.iter().map(|found| {
         let (old, new) = (taken(&found.old), taken(&found.new));
-        format!("a request such as http://{host}{} was for {old}, and is for {new} now", found.request.path)
+        format!(
+            "a request such as http://{host}{} matched {old} before, and now matches {new}",
+            found.request.path
+        )
     });
     let undecided = comparison.undecided.iter().map(|it| format!("not compared, since {}", it.obstacle));
     found.chain(undecided).collect()
@@ -129,13 +132,14 @@ mod tests {
 
     #[test]
     fn prefix_without_its_slash_is_a_difference() {
-        let expected = "a request such as http://a/foo was for `/`, and is for `/foo/` now";
+        let expected = "a request such as http://a/foo matched `/` before, and now matches `/foo/`";
         assert_eq!(found(&["/foo/", "/"]), [expected]);
     }
 
     #[test]
     fn prefix_that_precedes_an_expression_is_a_difference() {
-        let expected = "a request such as http://a/foo/bar/bar was for `/foo/bar/[A-Z0-9]{3}`, and is for `/foo/bar/bar` now";
+        let expected = "a request such as http://a/foo/bar/bar matched `/foo/bar/[A-Z0-9]{3}` before, and now matches \
+             `/foo/bar/bar`";
         assert_eq!(found(&["/foo/bar/[A-Z0-9]{3}", "/foo/bar/bar"]), [expected]);
     }
 
@@ -143,7 +147,7 @@ mod tests {
     fn expression_whose_route_has_the_first_name_is_a_difference() {
         let found = |routes: [&str; 2]| found_in(&[(routes[0], "/v[1-9]"), (routes[1], "/v[0-7]")]);
         assert_eq!(found(["api", "web"]), [""; 0]);
-        let expected = "a request such as http://a/v1 was for `/v[1-9]`, and is for `/v[0-7]` now";
+        let expected = "a request such as http://a/v1 matched `/v[1-9]` before, and now matches `/v[0-7]`";
         assert_eq!(found(["web", "api"]), [expected]);
     }
 }

@@ -66,7 +66,10 @@ fn obstacles(server: &Server<'_>, location: &Location<'_>, rules: &Rules) -> Vec
 fn refusal(server: &Server<'_>) -> Option<Finding> {
     let by = server.refused_by?;
     let keeps_others = server.locations.iter().any(|location| !location.source.settings.is_refused);
-    let what = format!("all its paths answer 500, since an annotation of {} is for all of them", by.key);
+    let what = format!(
+        "all of its paths return 500, because an unsupported annotation of Ingress {} applies to the whole host",
+        by.key
+    );
     keeps_others.then(|| server.finding(Verdict::Unsupported(what)))
 }
 
@@ -74,17 +77,19 @@ fn refusal(server: &Server<'_>) -> Option<Finding> {
 fn changes(server: &Server<'_>, locations: &[(&Location<'_>, Rules)]) -> Vec<Verdict> {
     let mut changes = Vec::new();
     if server.host.starts_with("*.") {
-        changes.push("the wildcard stands for several labels, too".to_owned());
+        changes.push("the wildcard now also matches nested subdomains".to_owned());
     }
     if server.secret.is_none() && server.has_tls {
         changes.push(
-            "it is not served over HTTPS, where it had the default certificate: name a Secret for it in spec.tls"
+            "it is no longer served over HTTPS, because it relied on the default certificate of ingress-nginx: add a \
+             secretName for it in spec.tls"
                 .into(),
         );
     }
     if server.secret.is_none() && locations.iter().any(|(it, _)| it.source.settings.forces_https) {
         changes.push(
-            "nothing redirects to HTTPS without a certificate: name its Secret in spec.tls, or redirect where HTTPS ends"
+            "requests are not redirected to HTTPS, because the host has no certificate: add its Secret to spec.tls, or \
+             redirect in the load balancer that terminates TLS"
                 .into(),
         );
     }
@@ -92,7 +97,8 @@ fn changes(server: &Server<'_>, locations: &[(&Location<'_>, Rules)]) -> Vec<Ver
         let is_narrower = |rules: &Rules| matches!(&rules.matched, PathMatch::PathPrefix(it) if it != "/");
         if locations.iter().any(|(_, rules)| is_narrower(rules)) {
             changes.push(
-                "its paths matched in any case, and with more characters behind; now they match whole segments as written"
+                "ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match \
+                 whole path segments"
                     .into(),
             );
         }

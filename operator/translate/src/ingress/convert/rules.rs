@@ -13,8 +13,8 @@ use super::paths;
 use super::servers::{Location, Server, Source};
 
 /// What to do about a prefix that would take requests for a protected path.
-const PROTECTED: &str =
-    "first carry over what protects another path that begins alike: until then, no prefix can be replaced";
+const PROTECTED: &str = "another path with the same prefix is protected by an unsupported annotation: migrate that \
+                         annotation first, then this prefix can be rewritten";
 
 /// A location as an HTTPRoute has it.
 pub(super) struct Rules {
@@ -41,7 +41,7 @@ impl Rules {
             let matched = if is_ordered { paths::expression(path) } else { paths::matched(path) };
             matched.unwrap_or_else(|fix| {
                 let around = paths::around(path);
-                obstacles.push(("path", format!("{fix}: until then, all paths below `{around}` answer 500")));
+                obstacles.push(("path", format!("{fix}: until then, all paths under `{around}` return 500")));
                 PathMatch::PathPrefix(around)
             })
         } else {
@@ -176,7 +176,7 @@ fn refusal(rules: &[Value]) -> Option<String> {
     });
     let FieldError { path, message, hint } = manifest::validate(&route).into_iter().next()?;
     let hint = hint.map(|hint| format!(" ({hint})")).unwrap_or_default();
-    Some(format!("the API server refuses {path}: {message}{hint}"))
+    Some(format!("the API server would reject {path}: {message}{hint}"))
 }
 
 fn url_rewrite(path: Option<PathModifier>, hostname: Option<&str>) -> Option<Value> {
@@ -241,7 +241,7 @@ fn backend(
     let spec = service.and_then(|service| service.spec.as_ref());
     if spec.and_then(|spec| spec.type_.as_deref()) == Some("ExternalName") {
         return Err(format!(
-            "Service {name} leads to another host: write an XBackend (experimental channel) for it"
+            "Service {name} is of type ExternalName: replace it with an XBackend (experimental channel)"
         ));
     }
     let number = port.and_then(|port| port.number);
@@ -257,7 +257,11 @@ fn backend(
     let found = spec.and_then(|spec| spec.ports.iter().flatten().find(is_wanted));
     match found.map(|port| port.port).or(number) {
         Some(number) => Ok(json!({ "name": name, "port": number })),
-        None if spec.is_some() => Err(format!("name a port that Service {name} has")),
-        None => Err(format!("add Service {name} to the input: its port has a name, and a number is needed")),
+        None if spec.is_some() => {
+            Err(format!("the port does not exist: use one of the ports of Service {name}"))
+        }
+        None => Err(format!(
+            "add Service {name} to the input: the Ingress refers to its port by name, and an HTTPRoute needs the number"
+        )),
     }
 }

@@ -11,7 +11,7 @@ use super::canary::Canary;
 use super::{Verdict, annotations, cors};
 
 /// What differs about redirects to a path.
-const QUERY: &str = "the new URL has the query of the request";
+const QUERY: &str = "the redirect now keeps the query string of the request";
 
 /// What the annotations of an Ingress ask for.
 #[derive(Debug, Default)]
@@ -58,7 +58,7 @@ impl Settings {
         }
         let hostname = annotations.get("upstream-vhost");
         if hostname.is_some_and(|name| !matches!(name.parse::<Hostname>(), Ok(Hostname::Exact(_)))) {
-            refuse("upstream-vhost", "backends can only see another host without a port or variables".into());
+            refuse("upstream-vhost", "use a plain hostname, without a port or nginx variables".into());
         }
         let redirect = redirect(annotations).unwrap_or_else(|(name, fix)| {
             refuse(name, fix);
@@ -76,7 +76,8 @@ impl Settings {
         });
         let (aliases, others) = aliases(annotations.get("server-alias").unwrap_or_default());
         if !others.is_empty() {
-            let what = format!("{} is not served: write names of hosts", others.join(", "));
+            let what =
+                format!("{} is not served: use plain hostnames, not regular expressions", others.join(", "));
             verdicts.insert("server-alias", Verdict::Changed(what));
         }
         let is_forced = annotations.is_on("force-ssl-redirect", false);
@@ -131,7 +132,7 @@ fn refusal(verdicts: &BTreeMap<&str, Verdict>) -> (bool, bool) {
 fn app_root(path: &str) -> (Option<String>, &'static str) {
     match path.starts_with('/') && !path.contains(['?', '#', '$']) {
         true => (Some(path.into()), QUERY),
-        false => (None, "`/` is not redirected: write a path without a query"),
+        false => (None, "`/` is not redirected: use an absolute path without a query string or variables"),
     }
 }
 
@@ -143,10 +144,10 @@ fn aliases(names: &str) -> (Vec<String>, Vec<String>) {
 
 fn protocol_fix(protocol: &str) -> String {
     match protocol.to_ascii_uppercase().as_str() {
-        "HTTPS" => "remove it, and write a BackendTLSPolicy for the Service",
-        "GRPC" => "write a GRPCRoute, or remove it and set appProtocol: kubernetes.io/h2c in the Service",
-        "GRPCS" => "write a GRPCRoute, and a BackendTLSPolicy for the Service",
-        _ => "let the backend speak HTTP, and remove it",
+        "HTTPS" => "remove it, and create a BackendTLSPolicy for the Service",
+        "GRPC" => "create a GRPCRoute, or remove it and set appProtocol: kubernetes.io/h2c in the Service",
+        "GRPCS" => "create a GRPCRoute, and a BackendTLSPolicy for the Service",
+        _ => "switch the backend to HTTP, and remove the annotation",
     }
     .into()
 }
@@ -160,14 +161,15 @@ fn redirect(annotations: &Annotations<'_>) -> Result<Option<(&'static str, Value
     let asked = annotations.get(code).and_then(|code| code.parse::<u16>().ok());
     let status = asked.filter(|status| (300..=last).contains(status)).unwrap_or(default);
     if ![301, 302, 303, 307, 308].contains(&status) {
-        return Err((code, "write 301, 302, 303, 307 or 308".into()));
+        return Err((code, "use 301, 302, 303, 307 or 308".into()));
     }
     // The only variable that keeps the path.
     let (place, keeps_path) = match url.strip_suffix("$request_uri") {
         Some(place) => (place, true),
         None => (url, false),
     };
-    let fix = || (name, "write a URL without a query and variables, or a RequestRedirect filter".to_owned());
+    let fix =
+        || (name, "use a URL without a query string or variables, or a RequestRedirect filter".to_owned());
     let uri: Uri = place.parse().map_err(|_| fix())?;
     let (Some(scheme), Some(host)) = (uri.scheme_str(), uri.host()) else { return Err(fix()) };
     let is_plain = !place.contains(['$', '?', '#', '@']) && ["http", "https"].contains(&scheme);

@@ -132,19 +132,20 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
 fn unserved(demands: &Demands) -> Vec<Refusal> {
     let because = |message: String| Reason::UnsupportedValue.because(message);
     if demands.is_canary {
-        let message =
-            "a canary of ingress-nginx gets no requests here: `postern from-ingress` makes weights of it";
+        let message = "an ingress-nginx canary Ingress gets no requests: convert it to a weighted HTTPRoute with \
+                       `postern from-ingress`";
         return vec![because(message.into())];
     }
     let protective = demands.protective.iter().map(|(name, fix)| {
         because(format!(
-            "all paths answer 500, since nobody should get past `{name}`, which is not supported: {fix}"
+            "all paths return 500, because the annotation `{name}` is not supported and ignoring it could expose the \
+             backend: {fix}"
         ))
     });
     let others = (!demands.others.is_empty()).then(|| {
         let names = quoted(&demands.others);
         because(format!(
-            "these annotations have no effect here, see what `postern from-ingress` makes of them: {names}"
+            "these annotations are ignored (`postern from-ingress` shows how to convert them): {names}"
         ))
     });
     protective.chain(others).collect()
@@ -248,7 +249,8 @@ fn certificate(
     if host.is_empty() || host.starts_with('*') {
         let hosts = if host.is_empty() { "all hosts".into() } else { format!("`{host}`") };
         let message = format!(
-            "the certificate in Secret `{}/{secret}` is not served for {hosts}: give it to a listener of the Gateway",
+            "the certificate in Secret `{}/{secret}` is not served for {hosts}: add it to `tls.certificateRefs` of a \
+             listener of the Gateway",
             key.namespace
         );
         return Some(Err(Reason::InvalidCertificateRef.because(message)));

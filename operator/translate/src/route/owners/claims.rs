@@ -102,9 +102,9 @@ impl<'a> Claim<'a> {
 
     /// Refuses a host that has an owner.
     fn refuse(&self, host: Option<&Hostname>, owner: &Self) -> Refusal {
-        let host = host.map_or_else(|| "what no other hostname is for".into(), |host| format!("`{host}`"));
+        let host = host.map_or_else(|| "the catch-all host (no hostname)".into(), |host| format!("`{host}`"));
         let reason = if self.is_route { Reason::HostnameConflict } else { Reason::PathConflict };
-        reason.because(format!("{host} belongs to {owner}, which is older: remove it there or here"))
+        reason.because(format!("{host} belongs to {owner}, which is older: remove it from one of the two"))
     }
 
     /// Refuses a host of which another Ingress of the namespace protects all paths.
@@ -112,7 +112,8 @@ impl<'a> Claim<'a> {
         let is_other = ingress_of(&self.name.key) != ingress_of(&protective.name.key);
         let host = host.filter(|_| is_other)?;
         Some(Reason::UnsupportedValue.because(format!(
-            "`{host}` is not served, since nobody should get past an annotation of {protective} for all of its paths, which is not supported: remove it there"
+            "`{host}` is not served, because {protective} protects the whole host with an annotation that is not supported: \
+             remove the annotation from that Ingress"
         )))
     }
 
@@ -120,7 +121,7 @@ impl<'a> Claim<'a> {
     fn refuse_below(&self, host: &Hostname, wildcard: &Hostname, owner: &Self) -> Refusal {
         let reason = if self.is_route { Reason::NotAllowedByListeners } else { Reason::PathConflict };
         reason.because(format!(
-            "`{host}` is below `{wildcard}`, which belongs to {owner} of another namespace and is older: use another host"
+            "`{host}` is covered by `{wildcard}`, which belongs to the older {owner} in another namespace: use another host"
         ))
     }
 }
@@ -255,7 +256,8 @@ pub(super) fn hostnames(attachment: &Attachment) -> impl Iterator<Item = (&Attac
 pub(super) fn out_of_reach(host: Option<&Hostname>) -> Refusal {
     let host = host.map_or_else(|| "all hosts".into(), |host| format!("`{host}`"));
     Reason::NotAllowedByListeners.because(format!(
-        "a listener of the Gateway has a more specific hostname for {host}, and takes no HTTPRoutes of this namespace: see its allowedRoutes"
+        "a listener of the Gateway has a more specific hostname for {host}, and does not allow HTTPRoutes from this \
+         namespace: see its allowedRoutes"
     ))
 }
 

@@ -96,7 +96,8 @@ fn guard(attached: BTreeMap<ListenerName, Vec<Hostname>>) -> ServedRoute {
     let wanted = RouteMatch { path: PathMatch::PathPrefix(acme::CHALLENGES.into()), ..RouteMatch::default() };
     let fault = Fault {
         reason: "HostnameConflict".into(),
-        message: "no solver has this ACME challenge, and the wildcard of another namespace may not answer it"
+        message:
+            "no solver route matches this ACME challenge, and a wildcard route from another namespace is not allowed to answer it"
             .into(),
     };
     let rule = RouteRule { index: 0, name: None, matches: vec![wanted], action: RuleAction::Fail(fault) };

@@ -87,7 +87,8 @@ impl Settled<'_> {
             // Requests that the routes of a host leave go on to the wildcards above it.
             if self.hosts.have_owners && !self.hosts.cross_namespace_paths {
                 return Some(reason.because(
-                    "only the namespace of the listener may answer ACME challenges for many hosts at once: name a single host",
+                    "only routes in the listener's namespace may answer ACME challenges for a wildcard or for all hosts: use \
+                     an exact hostname",
                 ));
             }
         } else if self.listeners.taker(HTTPS.into(), hosts.as_ref()).is_some_and(is_own) {
@@ -98,10 +99,10 @@ impl Settled<'_> {
         let owner =
             owners.first().filter(|_| owners.iter().all(|it| it.is_strange_to(solver, self.hosts)))?;
         let hosts =
-            hosts.as_ref().map_or_else(|| "what no other hostname is for".into(), |it| format!("`{it}`"));
+            hosts.as_ref().map_or_else(|| "the catch-all host (no hostname)".into(), |it| format!("`{it}`"));
         Some(reason.because(format!(
-            "{hosts} belongs to {owner}, and only its namespace and that of the listener may answer ACME challenges for it: \
-             request the certificate there"
+            "{hosts} belongs to {owner}, and only routes in that namespace or in the listener's namespace may answer ACME \
+             challenges for it: request the certificate in one of them"
         )))
     }
 }

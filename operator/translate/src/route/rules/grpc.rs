@@ -63,7 +63,7 @@ fn path_match(inputs: &Inputs<'_>, refusals: &mut Vec<Refusal>, wanted: &GrpcMet
     match wanted.kind.as_ref().unwrap_or(&GrpcMethodMatchType::Exact) {
         GrpcMethodMatchType::Exact => {
             if let Some(name) = service.iter().chain(&method).find(|name| !is_name(name)) {
-                return refuse(format!("`{name}` cannot be the name of a gRPC service or method"));
+                return refuse(format!("`{name}` is not a valid gRPC service or method name"));
             }
             match (service, method) {
                 (Some(service), Some(method)) => PathMatch::Exact(format!("/{service}/{method}")),

@@ -60,10 +60,9 @@ fn route_match(inputs: &Inputs<'_>, refusals: &mut Vec<Refusal>, wanted: &HttpRo
     let method = wanted.method.as_ref().filter(|method| {
         let known = HTTP_METHODS.contains(&method.as_str());
         if !known {
-            refusals.push(
-                Reason::UnsupportedValue
-                    .because(format!("the method `{method}` is not known: use one of HTTP's")),
-            );
+            refusals.push(Reason::UnsupportedValue.because(format!(
+                "the method `{method}` is not known: use a standard HTTP method such as GET or POST"
+            )));
         }
         known
     });
@@ -137,7 +136,7 @@ pub(super) fn headers(
         }
         if http::HeaderName::from_bytes(name.as_bytes()).is_err() {
             let message =
-                format!("`{}` cannot be the name of a header: use letters, digits and `-`", header.name);
+                format!("`{}` is not a valid header name: use letters, digits and `-`", header.name);
             refusals.push(Reason::UnsupportedValue.because(message));
             continue;
         }
@@ -180,7 +179,7 @@ fn value_match(inputs: &Inputs<'_>, what: &str, wanted: &HttpHeaderMatch) -> Res
 pub(super) fn regex(inputs: &Inputs<'_>, what: &str, pattern: &str) -> Result<(), Refusal> {
     inputs.check_regex(pattern).map_err(|problem| {
         Reason::UnsupportedValue
-            .because(format!("the expression `{pattern}` for the {what} cannot be used: {problem}"))
+            .because(format!("the regular expression `{pattern}` for the {what} cannot be used: {problem}"))
     })
 }
 
@@ -202,8 +201,7 @@ fn timeouts(refusals: &mut Vec<Refusal>, wanted: &HttpRouteTimeouts) -> Timeouts
         && backend_request > request
         && backend_request != Timeouts::UNLIMITED
     {
-        let message =
-            "`timeouts.backendRequest` is longer than `timeouts.request`, of which it is a part: shorten it";
+        let message = "`timeouts.backendRequest` cannot be longer than `timeouts.request`: shorten it";
         refusals.push(Reason::UnsupportedValue.because(message));
     }
     timeouts
@@ -213,8 +211,9 @@ fn timeouts(refusals: &mut Vec<Refusal>, wanted: &HttpRouteTimeouts) -> Timeouts
 fn duration(refusals: &mut Vec<Refusal>, field: &str, text: &Option<String>) -> Option<Duration> {
     let text = text.as_ref()?;
     let parsed = durations::parse(text).ok_or_else(|| {
-        Reason::UnsupportedValue
-            .because(format!("`{field}` is `{text}`, which is no duration: write 500ms, 10s or 1m30s"))
+        Reason::UnsupportedValue.because(format!(
+            "`{field}` is `{text}`, which is not a valid duration: use a value such as 500ms, 10s or 1m30s"
+        ))
     });
     keep(refusals, parsed)
 }

@@ -86,7 +86,7 @@ fn merged_list(present: Value, patch: &[Value], path: &str) -> Result<Value, Str
     for (index, entry) in entries {
         let place = format!("{path}[{index}]");
         let Some(fields) = entry.as_object().filter(|_| !entry[key].is_null()) else {
-            return Err(format!("`{place}` needs the field `{key}`, by which this list is merged"));
+            return Err(format!("`{place}` needs the field `{key}`, which is the merge key of this list"));
         };
         // A Gateway may have the same port for TCP and for UDP.
         let protocol = &entry["protocol"];

@@ -67,7 +67,7 @@ fn patch_object<T: Serialize + DeserializeOwned>(
     let after = json!(patched);
     if let Some(field) = lost(&merged, &after, path.into()) {
         let kind = before["kind"].as_str().unwrap_or_default();
-        return Err(format!("`{field}` is not a field that a {kind} has: correct or remove it"));
+        return Err(format!("`{field}` is not a field of a {kind}: correct or remove it"));
     }
     check(&before, &after).map_err(|pinned::Violation { field, why }| format!("`{path}.{field}` {why}"))?;
     *object = patched;
@@ -121,8 +121,11 @@ mod tests {
             (of_pod(json!({ "hostNetwork": true })), "hostNetwork"),
             (of_pod(json!({ "volumes": [{ "name": "a", "emptyDir": {} }] })), "volumes"),
             (of_pod(json!({ "initContainers": [{ "name": "a" }] })), "initContainers"),
-            (of_pod(json!({ "containers": [{ "name": "a" }] })), "one container"),
-            (of_pod(json!({ "containers": [{ "name": "postern", "$patch": "delete" }] })), "one container"),
+            (of_pod(json!({ "containers": [{ "name": "a" }] })), "only the container `postern`"),
+            (
+                of_pod(json!({ "containers": [{ "name": "postern", "$patch": "delete" }] })),
+                "only the container `postern`",
+            ),
             (of_pod(json!({ "securityContext": { "runAsUser": 0 } })), "runAsUser"),
             (of_pod(json!({ "securityContext": { "runAsNonRoot": null } })), "runAsNonRoot"),
             (of_pod(json!({ "securityContext": { "seccompProfile": null } })), "seccompProfile"),
@@ -183,6 +186,7 @@ mod tests {
         for patch in [
             json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "labels": { "a": "b" } } }),
             of_pod(json!({ "securityContext": { "runAsUser": 1234, "sysctls": null }, "hostUsers": false })),
+            of_pod(json!({ "nodeSelector": { "kubernetes.io/os": null } })),
             of_container(json!({ "env": [node], "resources": { "limits": { "cpu": 2 } } })),
             of_container(json!({ "lifecycle": { "preStop": { "sleep": { "seconds": 5 } } } })),
         ] {

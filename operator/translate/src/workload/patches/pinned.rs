@@ -14,7 +14,8 @@ pub(super) struct Violation {
 }
 
 const PINNED: &str = "cannot be changed by a patch: remove it from the patch";
-const WEAKENS: &str = "would give the pods more rights than a data plane may have: remove it from the patch";
+const WEAKENS: &str =
+    "would give the pods more privileges than a data plane is allowed: remove it from the patch";
 
 /// The labels by which objects are found.
 const LABELS: [&str; 7] = [
@@ -110,7 +111,7 @@ pub(super) fn of_pods(before: &Value, after: &Value) -> Result<(), Violation> {
     let containers = pod.at("containers");
     let [_, all] = containers.lists();
     let (before, after) = (&containers.before[0], &containers.after[0]);
-    let why = "must stay one container, which is named `postern`: a patch adds no containers";
+    let why = "must contain only the container `postern`: a patch cannot add containers";
     containers.require(all.len() == 1 && before["name"] == after["name"], why)?;
     container(&Part { path: format!("{}[0]", containers.path), before, after })
 }

@@ -262,12 +262,12 @@ fn plain_text_in_place_of_base64_is_an_error_that_names_the_field_for_it() {
     let secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ndata:\n  tls.key: ''\n  tls.crt: |\n    -----BEGIN CERTIFICATE-----\n";
     assert_eq!(
         errors(secret),
-        ["f:7: Secret default/a: data[\"tls.crt\"]: is not base64 (put plain text into `stringData`)"]
+        ["f:7: Secret default/a: data[\"tls.crt\"]: is not base64 (use `stringData` for plain text)"]
     );
     let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\nbinaryData: {a: 'two words'}\n";
     assert_eq!(
         errors(map),
-        ["f:4: ConfigMap default/a: binaryData.a: is not base64 (put plain text into `data`)"]
+        ["f:4: ConfigMap default/a: binaryData.a: is not base64 (use `data` for plain text)"]
     );
 }
 

@@ -35,7 +35,7 @@ fn validation() -> Schema {
             let references = !validation.items("caCertificateRefs").is_empty();
             violated(!references && !validation.has("wellKnownCACertificates"))
         })
-        .hint("name a ConfigMap with the certificate in `ca.crt`, or use wellKnownCACertificates: System")
+        .hint("reference a ConfigMap with the CA certificate in `ca.crt`, or use wellKnownCACertificates: System")
 }
 
 fn subject_alt_name() -> Schema {
