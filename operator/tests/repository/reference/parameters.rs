@@ -109,7 +109,7 @@ impl Field<'_> {
 fn kind(schema: &Value) -> String {
     if let Some(values) = schema["enum"].as_array() {
         let values: Vec<_> = values.iter().filter_map(Value::as_str).map(|it| format!("`{it}`")).collect();
-        return format!("one of {}", values.join(", "));
+        return values.join(" or ");
     }
     let bounds = |min: &str, max: &str, unit: &str| match (schema[min].as_i64(), schema[max].as_i64()) {
         (Some(min), Some(max)) => format!(" ({min} to {max}{unit})"),
@@ -125,11 +125,11 @@ fn kind(schema: &Value) -> String {
         Some("string") => format!("string{}", bounds("minLength", "maxLength", " characters")),
         Some("integer") => format!("integer{}", bounds("minimum", "maximum", "")),
         Some("array") => {
-            format!("list{}, each {}", bounds("minItems", "maxItems", " items"), kind(&schema["items"]))
+            format!("list{} of {}", bounds("minItems", "maxItems", " items"), kind(&schema["items"]))
         }
         Some("object") if schema["additionalProperties"].is_object() => {
             let size = bounds("minProperties", "maxProperties", " entries");
-            format!("map{size}, each {}", kind(&schema["additionalProperties"]))
+            format!("map{size} of {}", kind(&schema["additionalProperties"]))
         }
         Some(plain @ ("object" | "boolean")) => plain.into(),
         _ => panic!("no name is known for this type: {schema}"),
