@@ -1,6 +1,7 @@
-# Publishes a tag such as v0.1.0: the image and the charts in the container registry of the repository's owner, and all files as a
-# GitHub release. Needs the secrets COSIGN_PRIVATE_KEY and COSIGN_PASSWORD, from `cosign generate-key-pair`. GitHub makes new packages
-# private, so make them public after the first release.
+# Publishes a tag such as v0.1.0: the image and the charts in your registry, and all files as a GitHub release. Needs:
+#
+# - the variable REGISTRY, such as registry.example.com/team, and the secrets REGISTRY_USERNAME and REGISTRY_PASSWORD
+# - the secrets COSIGN_PRIVATE_KEY and COSIGN_PASSWORD, from `cosign generate-key-pair`
 name: Release
 
 on:
@@ -10,6 +11,9 @@ on:
 permissions:
   contents: read
 
+env:
+  REGISTRY: ${{ vars.REGISTRY }}
+
 jobs:
   version:
     runs-on: ubuntu-24.04
@@ -18,6 +22,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - name: Check that a registry is named
+        run: ': "${REGISTRY:?set the variable REGISTRY of the repository, such as registry.example.com/team}"'
       - name: Compare the tag with Cargo.toml
         run: |
           grep -qxF "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml && exit
@@ -54,7 +60,6 @@ jobs:
     timeout-minutes: 30
     permissions:
       contents: write
-      packages: write
     steps:
       - uses: actions/checkout@v5
         with:
@@ -65,8 +70,9 @@ jobs:
           path: ${{ runner.temp }}/programs
       - name: Log in to the registry
         env:
-          TOKEN: ${{ github.token }}
-        run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          USERNAME: ${{ secrets.REGISTRY_USERNAME }}
+          PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+        run: docker login "${REGISTRY%%/*}" --username "$USERNAME" --password-stdin <<<"$PASSWORD"
       - name: Build and push the release
         env:
           COSIGN_PRIVATE_KEY: ${{ secrets.COSIGN_PRIVATE_KEY }}
@@ -75,7 +81,7 @@ jobs:
           # Artifacts lose their modes.
           chmod +x "$RUNNER_TEMP"/programs/*/*
           source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
-          charts/release/build --registry "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" --key env://COSIGN_PRIVATE_KEY \
+          charts/release/build --registry "$REGISTRY" --key env://COSIGN_PRIVATE_KEY \
             --programs "$RUNNER_TEMP/programs" --source "$source" --downloads "$source/releases/download/$GITHUB_REF_NAME" release
           charts/release/push --key env://COSIGN_PRIVATE_KEY release >"$RUNNER_TEMP/commands"
       - name: Create the GitHub release
