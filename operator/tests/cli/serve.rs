@@ -444,3 +444,14 @@ fn access_log_has_a_line_per_request() {
     let line: serde_json::Value = serde_json::from_str(&server.line()).expect("a line of JSON");
     assert!(line.to_string().contains("shop/app"), "{line}");
 }
+
+#[test]
+fn access_log_has_the_size_of_generated_responses() {
+    let mut server =
+        Server::start_in(&fixtures(), ["-f", "shop.yaml", "--access-log"].iter().chain(&ANY_PORT));
+    let web = server.listener("shop/web http");
+    let response = get(web, "nobody.test", "/", &[]);
+    assert_eq!((response.status, response.body.is_empty()), (404, false));
+    let line: serde_json::Value = serde_json::from_str(&server.line()).expect("a line of JSON");
+    assert_eq!(line["http.response.body.size"], response.body.len(), "{line}");
+}

@@ -378,6 +378,9 @@ async fn conclude(
     let mut transforms = filters.response(reply.status, &mut reply.headers, reply.is_fault);
     // Of a body that a transform cannot read, the client gets nothing.
     reply.body = transforms.whole(reply.body).unwrap_or_default();
+    if downstream.request().method != http::Method::HEAD {
+        record.progress.bytes = reply.body.len() as u64;
+    }
     record.status = reply.send(downstream, label).await;
 }
 
