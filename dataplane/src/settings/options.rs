@@ -78,7 +78,7 @@ pub struct Options {
     /// of the memory limit if that is less)
     #[arg(long, env = "POSTERN_BUFFERED_BODIES_TOTAL", value_name = "BYTES")]
     buffered_bodies_total: Option<usize>,
-    /// How long a client connection may stay idle between requests (default: 60s, and 620s for trusted proxies)
+    /// How long a client connection may stay idle between requests. A value also applies to trusted proxies (default: 60s, and 620s for trusted proxies)
     #[arg(long, env = "POSTERN_KEEP_ALIVE_TIMEOUT", value_name = "DURATION", value_parser = timeout)]
     keep_alive_timeout: Option<Duration>,
     /// How long a client may pause while it sends a request or reads a response (default: 60s)

@@ -73,7 +73,7 @@ fn taken(decision: &Decision<'_, Effect>, other: &Decision<'_, Effect>) -> Taken
         Decision::Taken(candidate) => candidate,
         Decision::NotFound => return Taken::nothing("404"),
         Decision::Refused => {
-            return Taken::nothing("400, since servers could read the path as that of another rule");
+            return Taken::nothing("400, since a backend could interpret the path as a path of another rule");
         }
     };
     let other = other.taken_by().map(|other| other.rule().action());
@@ -101,12 +101,12 @@ fn because(new_rules: &RouteTable<Effect>, difference: &Difference<'_, Effect>) 
     let listener = new_rules.port(request.port).and_then(|port| port.listener(&request.host));
     let remaining = listener.and_then(|listener| listener.candidates().find(|other| is_same(other)));
     match (new.taken_by(), remaining) {
-        (Some(after), _) if is_same(after) => "the same match has another answer".into(),
+        (Some(after), _) if is_same(after) => "the same match handles the request differently".into(),
         (Some(after), Some(remaining)) => match after.rank().advantage_over(&remaining.rank()) {
             Some(advantage) => format!("the match of {name} is still there, and loses on {advantage}"),
             None => format!("the match of {name} is still there, and does not apply"),
         },
-        _ => format!("the match of {name} is gone"),
+        _ => format!("the match of {name} was changed or removed"),
     }
 }
 

@@ -61,7 +61,7 @@ pub fn explain(
         beats_the_next_on: explanation.runner_up().map(|(_, advantage)| advantage.to_string()),
     });
     if listener.is_ambiguous(&request.routed(), winner) {
-        let because = "servers could read the path as that of another rule";
+        let because = "a backend could interpret the path as a path of another rule";
         return explained.answer(Answer::new(400, because));
     }
     let rule = winner.rule().rule();

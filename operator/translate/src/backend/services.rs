@@ -77,7 +77,11 @@ impl<'a> ServiceView<'a> {
     /// Lists the ports for a message.
     fn list_ports(&self, transport: Transport) -> String {
         let ports: Vec<String> = self.ports(transport).map(|port| port.port.to_string()).collect();
-        if ports.is_empty() { "it has none".into() } else { format!("it has {}", ports.join(", ")) }
+        if ports.is_empty() {
+            format!("it has no {} ports", protocol_of(transport))
+        } else {
+            format!("it has {}", ports.join(", "))
+        }
     }
 }
 
@@ -92,7 +96,7 @@ pub(super) fn resolve<'a>(
     let kinds = [(BackendKind::Service, SERVICE), (BackendKind::ServiceImport, SERVICE_IMPORT)];
     let Some((kind, target)) = kinds.into_iter().find(|(_, it)| it.group == group && it.kind == kind) else {
         return Err(Reason::InvalidKind.because(format!(
-            "the backend `{name}` is a {kind} of group `{group}`: only core Services, ServiceImports and XBackends are supported"
+            "the backend `{name}` has the kind `{kind}` and the group `{group}`: only core Services, ServiceImports and XBackends are supported"
         )));
     };
     let object = ObjectKey::new(reference.namespace.as_deref().unwrap_or(from.namespace), name.as_str());

@@ -142,7 +142,12 @@ fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
     }
     let certificates: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(pem.as_bytes())
         .collect::<Result<_, _>>()
-        .map_err(|e| format!("holds malformed PEM in {field}: {e}"))?;
+        .map_err(|error| match error {
+            rustls::pki_types::pem::Error::Base64Decode(_) => {
+                format!("holds malformed PEM in {field}: a certificate is not valid base64")
+            }
+            error => format!("holds malformed PEM in {field}: {error}"),
+        })?;
     let authority = Authority { certificates: to_pem(&certificates) };
     let (usable, _) = RootCertStore::empty().add_parsable_certificates(certificates);
     if usable == 0 {

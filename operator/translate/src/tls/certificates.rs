@@ -106,7 +106,9 @@ fn follow(
     if (reference.group.as_str(), reference.kind.as_str()) != (SECRET.group, SECRET.kind) {
         let SecretObjectReference { group, kind, name, .. } = reference;
         let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
-        return Err(refuse(format!("{kind} `{name}`{group} cannot hold a certificate: use a core Secret")));
+        return Err(refuse(format!(
+            "the certificate reference names {kind} `{name}`{group}: refer to a Secret, and leave out `group`"
+        )));
     }
     let namespace = reference.namespace.as_deref().unwrap_or(from.namespace);
     let key = ObjectKey::new(namespace, &*reference.name);

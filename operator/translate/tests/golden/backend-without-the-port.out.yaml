@@ -31,7 +31,7 @@ configs:
             - protocol: http1
               target:
                 invalid:
-                  message: "Service `infra/dns` has no TCP port 53: it has none"
+                  message: "Service `infra/dns` has no TCP port 53: it has no TCP ports"
                   reason: BackendNotFound
               weight: 1
             timeouts: {}
@@ -76,5 +76,5 @@ httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/v1` has no TCP port 8081: it has 8080, 9090; rule 1: Service `infra/dns` has no TCP port 53: it has none; rule 2: The reference to Service `infra/v1` does not specify a port: it has 8080, 9090"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/v1` has no TCP port 8081: it has 8080, 9090; rule 1: Service `infra/dns` has no TCP port 53: it has no TCP ports; rule 2: The reference to Service `infra/v1` does not specify a port: it has 8080, 9090"
     parent: Gateway infra/web

@@ -21,7 +21,7 @@ configs:
       "infra/malformed:443":
         endpoints: []
         fault:
-          message: "There is no usable CA certificate: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
+          message: "There is no usable CA certificate: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: a certificate is not valid base64"
           reason: NoValidCACertificate
       "infra/missing:443":
         endpoints: []
@@ -120,8 +120,8 @@ policies:
   BackendTLSPolicy infra/malformed:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
-      ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: base64 decode error: InvalidTrailingPadding"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: a certificate is not valid base64"
+      ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `infra/malformed` holds malformed PEM in ca.crt: a certificate is not valid base64"
   BackendTLSPolicy infra/missing:
   - ancestor: Gateway infra/web
     conditions:

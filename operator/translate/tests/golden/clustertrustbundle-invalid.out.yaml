@@ -11,7 +11,7 @@ configs:
       "infra/malformed:443":
         endpoints: []
         fault:
-          message: "There is no usable CA certificate: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
+          message: "There is no usable CA certificate: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: a certificate is not valid base64"
           reason: NoValidCACertificate
       "infra/missing:443":
         endpoints: []
@@ -105,8 +105,8 @@ policies:
   BackendTLSPolicy infra/malformed:
   - ancestor: Gateway infra/web
     conditions:
-      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
-      ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: base64 decode error: InvalidTrailingPadding"
+      Accepted: "False/NoValidCACertificate: There is no usable CA certificate: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: a certificate is not valid base64"
+      ResolvedRefs: "False/InvalidCACertificateRef: ClusterTrustBundle `malformed` holds malformed PEM in spec.trustBundle: a certificate is not valid base64"
   BackendTLSPolicy infra/missing:
   - ancestor: Gateway infra/web
     conditions:

@@ -43,7 +43,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
-      ResolvedRefs: "False/InvalidClientCertificateRef: Secret `a` of group `wrong.group.company.io` cannot hold a certificate: use a core Secret"
+      ResolvedRefs: "False/InvalidClientCertificateRef: The certificate reference names Secret `a` of group `wrong.group.company.io`: refer to a Secret, and leave out `group`"
     listeners:
       http:
         attachedRoutes: 0
@@ -58,7 +58,7 @@ gateways:
     conditions:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
-      ResolvedRefs: "False/InvalidClientCertificateRef: WrongKind `a` cannot hold a certificate: use a core Secret"
+      ResolvedRefs: "False/InvalidClientCertificateRef: The certificate reference names WrongKind `a`: refer to a Secret, and leave out `group`"
     listeners:
       http:
         attachedRoutes: 0

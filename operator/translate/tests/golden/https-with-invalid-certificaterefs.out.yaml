@@ -75,7 +75,7 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidCertificateRef: Secret `a` of group `wrong.group.company.io` cannot hold a certificate: use a core Secret"
+          ResolvedRefs: "False/InvalidCertificateRef: The certificate reference names Secret `a` of group `wrong.group.company.io`: refer to a Secret, and leave out `group`"
         supportedKinds: GRPCRoute, HTTPRoute
       key:
         attachedRoutes: 0
@@ -91,7 +91,7 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener has no certificate, so it refuses every connection: see the condition ResolvedRefs"
-          ResolvedRefs: "False/InvalidCertificateRef: ConfigMap `a` cannot hold a certificate: use a core Secret"
+          ResolvedRefs: "False/InvalidCertificateRef: The certificate reference names ConfigMap `a`: refer to a Secret, and leave out `group`"
         supportedKinds: GRPCRoute, HTTPRoute
       malformed:
         attachedRoutes: 0

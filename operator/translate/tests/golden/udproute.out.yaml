@@ -37,7 +37,7 @@ configs:
           weight: 9
         - target:
             invalid:
-              message: "Service `infra/tcp-only` has no UDP port 53: it has none"
+              message: "Service `infra/tcp-only` has no UDP port 53: it has no UDP ports"
               reason: BackendNotFound
           weight: 1
         created: 1767225600
@@ -107,5 +107,5 @@ udpRoutes:
   infra/old:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/tcp-only` has no UDP port 53: it has none"
+      ResolvedRefs: "False/BackendNotFound: Rule 0: Service `infra/tcp-only` has no UDP port 53: it has no UDP ports"
     parent: Gateway infra/dns

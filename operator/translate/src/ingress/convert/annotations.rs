@@ -36,7 +36,7 @@ const MIRROR: &str = "requests are not mirrored: add a RequestMirror filter to t
 const RETRY: &str = "requests are retried only when that is safe: set retry in the rules for more retries";
 const SNIPPET: &str = "replace the nginx snippet with route filters";
 const SOURCES: &str = "restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy";
-const TIMEOUT: &str = "the backend idle timeout defaults to 60 s: set timeouts.backendRequest for the whole response \
+const TIMEOUT: &str = "the value is not carried over, and backends may pause for 60 s: set timeouts.backendRequest for the whole response \
                        (0s for no limit), or dataPlane.timeouts.backendIdle of PosternParameters";
 
 /// The annotations by name. Those that are not here are not known to ingress-nginx 1.15, either.
