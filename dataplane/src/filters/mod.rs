@@ -12,6 +12,7 @@ mod path;
 mod preview;
 mod request_mirror;
 mod request_redirect;
+pub(crate) mod traffic;
 mod url_rewrite;
 
 use std::fmt::Debug;
@@ -24,6 +25,7 @@ use postern_config::{BackendKey, Filter, Scheme};
 
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub(crate) use self::request_mirror::MirrorCopy;
+use self::traffic::Traffic;
 use crate::backend::{Backend, BackendIndex, Caller};
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
@@ -172,6 +174,8 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) listener: Option<Arc<Filters>>,
     pub(crate) rule: Option<&'a Filters>,
     pub(crate) backend_ref: Option<&'a Filters>,
+    /// The settings of the request's TrafficPolicies: those of its listener, and then those of its rule.
+    pub(crate) traffic: Option<Arc<Traffic>>,
     /// The call, if the request was translated from gRPC-Web. Its response is translated before any other filter sees it.
     pub(crate) grpc_web: Option<Box<Call>>,
     /// See [`FilteredRequest::extensions`].

@@ -16,6 +16,7 @@ pub(crate) use self::shared::Shared;
 use crate::backend::persistence::{Persistence, Session, SessionKeys};
 use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
+use crate::filters::traffic::TrafficTable;
 use crate::net::{Inbound, VerifiedCertificate};
 use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
@@ -27,6 +28,8 @@ pub(crate) struct State {
     pub(crate) table: Arc<RouteTable<Arc<Action>>>,
     /// What requests pass before a rule is selected, by listener. Most listeners have nothing here.
     pub(crate) listener_filters: Arc<ListenerFilters>,
+    /// The TrafficPolicies, if there are any.
+    pub(crate) traffic: Option<Arc<TrafficTable>>,
     /// The routes of connections that are forwarded as they are.
     pub(crate) layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     pub(crate) tls: Arc<HashMap<u16, TlsPort>>,
@@ -119,6 +122,7 @@ impl State {
         Self {
             table: Arc::default(),
             listener_filters: Arc::default(),
+            traffic: None,
             layer4: Arc::new(Layer4Table::build(&Config::default(), |_, _| {
                 unreachable!("there is no route")
             })),

@@ -11,6 +11,7 @@ mod listener;
 mod log_level;
 mod milliseconds;
 mod name;
+mod policy;
 mod port;
 mod retry;
 mod route;
@@ -34,6 +35,7 @@ pub use layer4::{Layer4Route, WeightedTarget};
 pub use listener::{HTTP_ALPN, Listener, ListenerName, Protocol, StartTls};
 pub use log_level::LogLevel;
 pub use name::{ObjectKey, RouteKind, RouteName};
+pub use policy::*;
 pub use port::{Port, Transport};
 pub use retry::{Retry, RetryBudget};
 pub use route::{
@@ -66,6 +68,18 @@ pub struct Config {
     /// Which endpoints to prefer, for the backends whose endpoints are not all equal.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub balancing: SharedMap<BackendKey, Arc<Balancing>>,
+    /// The settings that BackendPolicies give backends.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub backend_settings: SharedMap<BackendKey, Arc<BackendSettings>>,
+    /// The TrafficPolicies that `listener_policies` and `route_policies` name.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub traffic_policies: SharedMap<PolicyName, Arc<TrafficPolicy>>,
+    /// The TrafficPolicies that cover each listener, from those of the Gateway down to its own. No level is empty.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub listener_policies: SharedMap<ListenerName, Arc<Vec<PolicyLevel>>>,
+    /// The TrafficPolicies that target routes and their rules.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub route_policies: SharedMap<RouteName, Arc<RoutePolicies>>,
     /// The zones that the data planes are in. There is one entry at most.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub zones: SharedMap<String, Arc<PodZones>>,

@@ -14,9 +14,10 @@ use serde::{Deserialize, Serialize};
 pub use self::refusal::Refusal;
 pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 use crate::{
-    AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, Balancing, Certificate, CertificateKey,
-    Config, Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, PodZones, Route, RouteName,
-    SessionKey, SessionKeyName, SharedMap, Tracing, TracingName, with_secrets_exposed,
+    AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, BackendSettings, Balancing, Certificate,
+    CertificateKey, Config, Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, PodZones,
+    PolicyLevel, PolicyName, Route, RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap, Tracing,
+    TracingName, TrafficPolicy, with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -153,6 +154,10 @@ resources! {
     "metrics" => Metrics(String, MetricsSettings) in metrics,
     "balancing" => Balancing(BackendKey, Balancing) in balancing,
     "zones" => Zones(String, PodZones) in zones,
+    "backend-settings" => BackendSettings(BackendKey, BackendSettings) in backend_settings,
+    "traffic-policy" => TrafficPolicy(PolicyName, TrafficPolicy) in traffic_policies,
+    "listener-policies" => ListenerPolicies(ListenerName, Vec<PolicyLevel>) in listener_policies,
+    "route-policies" => RoutePolicies(RouteName, RoutePolicies) in route_policies,
 }
 
 impl Delta {

@@ -63,6 +63,11 @@ impl Refusal {
                 (describe(error), Some(Resource::Balancing(key.clone(), Arc::default())))
             }
             ResourceKey::Zones(key) => (describe(error), Some(Resource::Zones(key.clone(), Arc::default()))),
+            // Settings protect no access. The previous ones are closer to what their author wants than the defaults are.
+            ResourceKey::BackendSettings(_)
+            | ResourceKey::TrafficPolicy(_)
+            | ResourceKey::ListenerPolicies(_)
+            | ResourceKey::RoutePolicies(_) => (describe(error), None),
             // No request depends on them.
             ResourceKey::Tracing(_) | ResourceKey::AccessLog(_) => {
                 // Other messages may quote a header for the collector.
@@ -111,6 +116,10 @@ impl Resource {
             Self::Authority(key, _) => Self::Authority(key.clone(), Arc::default()),
             Self::Balancing(key, _) => Self::Balancing(key.clone(), Arc::default()),
             Self::Zones(key, _) => Self::Zones(key.clone(), Arc::default()),
+            Self::BackendSettings(key, _) => Self::BackendSettings(key.clone(), Arc::default()),
+            Self::TrafficPolicy(key, _) => Self::TrafficPolicy(key.clone(), Arc::default()),
+            Self::ListenerPolicies(key, _) => Self::ListenerPolicies(key.clone(), Arc::default()),
+            Self::RoutePolicies(key, _) => Self::RoutePolicies(key.clone(), Arc::default()),
             // They claim nothing, and are never large.
             Self::SessionKey(..)
             | Self::Tracing(..)

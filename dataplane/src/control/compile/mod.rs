@@ -22,6 +22,7 @@ use crate::backend::persistence::{Persistence, SessionKeys};
 use crate::backend::resolver::HostAddresses;
 use crate::backend::{BackendIndex, Weighted};
 use crate::filters::Filters;
+use crate::filters::traffic::TrafficTable;
 use crate::settings::Location;
 use crate::state::{
     Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
@@ -38,6 +39,7 @@ pub(crate) struct Compiler {
     pub(crate) location: Location,
     table: Arc<RouteTable<Arc<Action>>>,
     listener_filters: Arc<ListenerFilters>,
+    traffic: Option<Arc<TrafficTable>>,
     layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     tls: Arc<HashMap<u16, TlsPort>>,
     tcp: Arc<HashMap<u16, Arc<str>>>,
@@ -59,6 +61,7 @@ impl Compiler {
             location: Location::default(),
             table: Arc::default(),
             listener_filters: Arc::default(),
+            traffic: None,
             layer4: State::empty().layer4,
             tls: Arc::default(),
             tcp: Arc::default(),
@@ -122,6 +125,7 @@ impl Compiler {
         let state = State {
             table: Arc::clone(&self.table),
             listener_filters: Arc::clone(&self.listener_filters),
+            traffic: self.traffic.clone(),
             layer4: Arc::clone(&self.layer4),
             tls: Arc::clone(&self.tls),
             tcp: Arc::clone(&self.tcp),
@@ -141,7 +145,7 @@ impl Compiler {
     }
 
     /// Brings everything up to date that refers to backends by their index.
-    fn update_tables(&mut self, before: &Config, config: &Config) {
+    fn update_tables(&mut self, before: &Config, config: &Arc<Config>) {
         let renumber = self.backends.is_stale(config);
         if renumber {
             self.backends.forget_indices();
@@ -155,6 +159,9 @@ impl Compiler {
         if new_listeners {
             self.listener_filters = Arc::new(self.listener_filters(config));
         }
+        let previous = self.traffic.take().filter(|_| !renumber);
+        self.traffic =
+            TrafficTable::new(config, previous.as_deref(), &mut |key| self.backends.index(key)).map(Arc::new);
         if renumber || before.layer4_routes != config.layer4_routes {
             self.layer4 =
                 Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));

@@ -154,6 +154,11 @@ async fn route(
     if let Some(tracer) = &state.tracer {
         record.trace = RequestTrace::begin(tracer, downstream.request(), &context.shared.spans);
     }
+    if let Some(table) = &state.traffic {
+        let listener =
+            state.listener(&context.inbound, &routing::host(target::authority(downstream.request())));
+        filters.traffic = listener.ok().and_then(|it| table.of_listener(it.name()));
+    }
     if let Some((listener, found)) = listener_filters::find(downstream.request(), context, &state) {
         record.listener = Some(listener);
         filters.listener = Some(found);
@@ -172,7 +177,7 @@ async fn route(
             ControlFlow::Break(reply) => return Ok(ControlFlow::Break(reply)),
         }
     }
-    let matched = select(downstream.request(), context, &state, rewrites, record)?;
+    let matched = select(downstream.request(), context, &state, rewrites, filters, record)?;
     Ok(ControlFlow::Continue((matched, state)))
 }
 
@@ -182,6 +187,7 @@ fn select(
     context: &ConnectionContext,
     state: &State,
     rewrites: Rewrites,
+    filters: &mut PassedFilters<'_>,
     record: &mut RequestRecord,
 ) -> Result<MatchedRoute, Fault> {
     let host = routing::host(target::authority(head));
@@ -204,6 +210,12 @@ fn select(
         record.trace.resample(selected.candidate.route(), head, &context.shared.spans);
     }
     record.trace.matched(request.method, selected.candidate);
+    if let Some(table) = &state.traffic
+        && let Some(traffic) =
+            table.of_rule(listener.name(), selected.candidate.route(), selected.action.rule.index)
+    {
+        filters.traffic = Some(traffic);
+    }
     Ok(MatchedRoute {
         listener: Arc::clone(listener.name()),
         action: Arc::clone(selected.action),

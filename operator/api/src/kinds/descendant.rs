@@ -5,7 +5,7 @@ use postern_config::ObjectKey;
 use serde::Serialize;
 
 use super::ObjectSet;
-use crate::types::{DescendantSpec, Object, PolicyStatus, PolicyTargetReference};
+use crate::types::{DescendantSpec, Object, PolicyStatus, PolicyTargetReference, TargetSelector};
 use crate::{kinds, types};
 
 macro_rules! descendants {
@@ -56,6 +56,8 @@ pub struct AnyDescendant<'a> {
     pub metadata: &'a ObjectMeta,
     /// The objects that a policy is for; other descendants have none.
     pub target_refs: &'a [PolicyTargetReference],
+    /// The selectors for further targets.
+    pub target_selectors: &'a [TargetSelector],
     /// The status that the object came with.
     pub status: Option<&'a PolicyStatus>,
     /// The whole object.
@@ -73,6 +75,7 @@ impl<'a> AnyDescendant<'a> {
             key,
             metadata: &descendant.metadata,
             target_refs: descendant.spec.target_refs(),
+            target_selectors: descendant.spec.target_selectors(),
             status: descendant.status.as_ref(),
             object,
         }

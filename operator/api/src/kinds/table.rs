@@ -31,6 +31,9 @@ macro_rules! kinds {
                 x_backends: XBackend = X_GROUP "XBackend" ["v1alpha1"] Namespaced x_backend,
                 backend_traffic_policies: BackendTrafficPolicy = X_GROUP "XBackendTrafficPolicy" ["v1alpha1"] Namespaced backend_traffic_policy,
                 telemetry_policies: TelemetryPolicy = X_GROUP "XTelemetryPolicy" ["v1alpha1"] Namespaced telemetry_policy,
+                traffic_policies: TrafficPolicy = OWN_GROUP "TrafficPolicy" ["v1alpha1"] Namespaced traffic_policy,
+                backend_policies: BackendPolicy = OWN_GROUP "BackendPolicy" ["v1alpha1"] Namespaced backend_policy,
+                own_filters: OwnFilter = OWN_GROUP "HTTPFilter" ["v1alpha1"] Namespaced http_filter,
             }
             Ingress {
                 ingresses: Ingress = INGRESS_GROUP "Ingress" ["v1"] Namespaced,

@@ -13,6 +13,7 @@ mod http_route;
 mod layer4_routes;
 mod listener_set;
 mod open;
+mod own;
 mod parameters;
 mod policy;
 mod reference_grant;
@@ -45,6 +46,7 @@ pub use k8s_openapi::api::networking::v1::{Ingress, IngressClass};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 pub use layer4_routes::{Layer4BackendRef, Layer4RouteRule, TcpRouteSpec, TlsRouteSpec, UdpRouteSpec};
 pub use listener_set::{ListenerSetSpec, ParentGatewayReference};
+pub use own::*;
 pub use parameters::{
     AccessLog, AccessLogFilter, AccessLogFormat, AccessLogParameters, AutoscalingParameters,
     BufferedBodiesParameters, ClientAddressParameters, ClientAddressSource, DataPlaneParameters,
@@ -135,6 +137,12 @@ pub type BackendTlsPolicy = Object<BackendTlsPolicySpec>;
 pub type BackendTrafficPolicy = Object<BackendTrafficPolicySpec>;
 /// An `XTelemetryPolicy`
 pub type TelemetryPolicy = Object<TelemetryPolicySpec>;
+/// A `TrafficPolicy`
+pub type TrafficPolicy = Object<TrafficPolicySpec>;
+/// A `BackendPolicy`
+pub type BackendPolicy = Object<BackendPolicySpec>;
+/// An `HTTPFilter`
+pub type OwnFilter = Object<OwnFilterSpec>;
 /// An `XBackend`
 pub type XBackend = Object<XBackendSpec>;
 /// A `ReferenceGrant`
@@ -174,6 +182,11 @@ pub trait RouteSpec: Kind<Status = RouteStatus> {
 pub trait DescendantSpec: Kind<Status = PolicyStatus> {
     /// The objects that a policy is for, all of its own namespace.
     fn target_refs(&self) -> &[PolicyTargetReference] {
+        &[]
+    }
+
+    /// The selectors for further targets, which only Postern's own policies have.
+    fn target_selectors(&self) -> &[TargetSelector] {
         &[]
     }
 }

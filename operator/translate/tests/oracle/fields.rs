@@ -98,6 +98,9 @@ fn parse(kind: &str, object: &Value) -> Result<Value, WrongShape> {
     let again = match object {
         AnyObject::BackendTlsPolicy(object) => serde_json::to_value(object),
         AnyObject::TelemetryPolicy(object) => serde_json::to_value(object),
+        AnyObject::TrafficPolicy(object) => serde_json::to_value(object),
+        AnyObject::BackendPolicy(object) => serde_json::to_value(object),
+        AnyObject::OwnFilter(object) => serde_json::to_value(object),
         AnyObject::BackendTrafficPolicy(object) => serde_json::to_value(object),
         AnyObject::GatewayClass(object) => serde_json::to_value(object),
         AnyObject::Gateway(object) => serde_json::to_value(object),

@@ -17,6 +17,7 @@ mod http_route;
 mod listener_set;
 pub(super) mod metadata;
 mod openapi;
+mod own;
 mod parameters;
 mod pattern;
 mod policies;
@@ -35,6 +36,7 @@ pub use openapi::{openapi, openapi_of_version};
 pub(super) use pattern::Pattern;
 use serde_json::Value;
 
+use self::own::{backend_policy, http_filter, traffic_policy};
 use self::policies::{backend_tls_policy, backend_traffic_policy, telemetry_policy};
 use super::tree::Node;
 use crate::kinds;

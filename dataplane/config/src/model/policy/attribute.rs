@@ -1,0 +1,137 @@
+//! The names by which policies and filters refer to parts of a request. They follow OpenTelemetry's, as GEP-5253 does.
+
+use std::fmt;
+use std::str::FromStr;
+
+use http::HeaderName;
+use serde::{Deserialize, Serialize};
+
+/// A part of a request.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum RequestAttribute {
+    /// `client.address`: the client's IP address, as trusted proxies report it.
+    ClientAddress,
+    /// `client.port`
+    ClientPort,
+    /// `server.address`: the requested host in lower case, without its port.
+    ServerAddress,
+    /// `server.port`: the port of the listener.
+    ServerPort,
+    /// `url.scheme`
+    Scheme,
+    /// `url.path`: the path as the client sent it.
+    Path,
+    /// `url.query`: the query without its `?`.
+    Query,
+    /// `url.target`: the path and the query as the client sent them.
+    Target,
+    /// `url.query.NAME`: the first query parameter of that name, not decoded.
+    QueryParameter(String),
+    /// `http.request.method`
+    Method,
+    /// `http.request.header.NAME`: all values of that header, separated by commas.
+    Header(HeaderName),
+    /// `http.request.cookie.NAME`: the first cookie of that name.
+    Cookie(String),
+}
+
+/// A text that names no attribute.
+#[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
+#[error(
+    "`{0}` is not a request attribute: use client.address, client.port, server.address, server.port, url.scheme, url.path, \
+     url.query, url.target, url.query.NAME, http.request.method, http.request.header.NAME or http.request.cookie.NAME"
+)]
+pub struct InvalidAttribute(String);
+
+const QUERY_PARAMETER: &str = "url.query.";
+const HEADER: &str = "http.request.header.";
+const COOKIE: &str = "http.request.cookie.";
+
+impl RequestAttribute {
+    const WITHOUT_NAME: [Self; 9] = [
+        Self::ClientAddress,
+        Self::ClientPort,
+        Self::ServerAddress,
+        Self::ServerPort,
+        Self::Scheme,
+        Self::Path,
+        Self::Query,
+        Self::Target,
+        Self::Method,
+    ];
+
+    /// Returns the fixed part of its text, and the name that the user chose.
+    fn parts(&self) -> (&'static str, &str) {
+        match self {
+            Self::ClientAddress => ("client.address", ""),
+            Self::ClientPort => ("client.port", ""),
+            Self::ServerAddress => ("server.address", ""),
+            Self::ServerPort => ("server.port", ""),
+            Self::Scheme => ("url.scheme", ""),
+            Self::Path => ("url.path", ""),
+            Self::Query => ("url.query", ""),
+            Self::Target => ("url.target", ""),
+            Self::Method => ("http.request.method", ""),
+            Self::QueryParameter(name) => (QUERY_PARAMETER, name),
+            Self::Header(name) => (HEADER, name.as_str()),
+            Self::Cookie(name) => (COOKIE, name),
+        }
+    }
+}
+
+impl FromStr for RequestAttribute {
+    type Err = InvalidAttribute;
+
+    fn from_str(text: &str) -> Result<Self, InvalidAttribute> {
+        let is_name = |name: &&str| {
+            !name.is_empty() && name.bytes().all(|it| it.is_ascii_graphic() && !b"=&;".contains(&it))
+        };
+        let after = |prefix: &str| text.strip_prefix(prefix).filter(is_name);
+        Self::WITHOUT_NAME
+            .into_iter()
+            .find(|it| it.parts().0 == text)
+            .or_else(|| after(HEADER)?.parse().ok().map(Self::Header))
+            .or_else(|| Some(Self::Cookie(after(COOKIE)?.into())))
+            .or_else(|| Some(Self::QueryParameter(after(QUERY_PARAMETER)?.into())))
+            .ok_or_else(|| InvalidAttribute(text.into()))
+    }
+}
+
+impl fmt::Display for RequestAttribute {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (fixed, name) = self.parts();
+        write!(f, "{fixed}{name}")
+    }
+}
+
+impl TryFrom<String> for RequestAttribute {
+    type Error = InvalidAttribute;
+
+    fn try_from(text: String) -> Result<Self, InvalidAttribute> {
+        text.parse()
+    }
+}
+
+impl From<RequestAttribute> for String {
+    fn from(attribute: RequestAttribute) -> Self {
+        attribute.to_string()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn attribute_is_printed_as_it_is_parsed() {
+        let named =
+            ["url.query.id", "http.request.header.x-user", "http.request.cookie.SID"].map(String::from);
+        for text in RequestAttribute::WITHOUT_NAME.map(String::from).into_iter().chain(named) {
+            assert_eq!(text.parse::<RequestAttribute>().unwrap().to_string(), text);
+        }
+        for text in ["", "client", "url.query.", "http.request.header.a b", "http.request.cookie.a=b"] {
+            assert!(text.parse::<RequestAttribute>().is_err(), "{text}");
+        }
+    }
+}

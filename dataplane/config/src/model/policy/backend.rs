@@ -1,0 +1,175 @@
+//! The settings that BackendPolicies give a backend, after inheritance. Their `tls` is part of [`crate::Backend`] instead, so that a
+//! data plane that does not know it refuses the backend and never falls back to cleartext.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::{PolicyName, RequestAttribute, StatusRange};
+use crate::AppProtocol;
+use crate::model::milliseconds;
+
+/// The settings of one backend. `None` leaves a setting to the data plane.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct BackendSettings {
+    /// The policy that decides each setting, by the name of the setting in the API. It includes `tls`, and only explanations read it.
+    pub origins: BTreeMap<String, PolicyName>,
+    /// How an endpoint is chosen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub load_balancing: Option<LoadBalancing>,
+    /// When an endpoint is taken out of service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub health: Option<Health>,
+    /// What one data plane sends at the same time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limits: Option<BackendLimits>,
+    /// The timeouts and the lifetime of connections.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub connection: Option<ConnectionSettings>,
+}
+
+/// How an endpoint is chosen.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct LoadBalancing {
+    /// The algorithm.
+    pub algorithm: Algorithm,
+    /// The time in which a new or recovered endpoint reaches its full share. Never with a hash.
+    #[serde(skip_serializing_if = "Option::is_none", with = "milliseconds::optional")]
+    pub slow_start: Option<Duration>,
+}
+
+/// A load balancing algorithm.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub enum Algorithm {
+    /// Prefers endpoints with fewer requests in flight.
+    #[default]
+    LeastRequest,
+    /// Takes the endpoints in turn.
+    RoundRobin,
+    /// Hashes these attributes together. Never empty.
+    ConsistentHash(Vec<RequestAttribute>),
+}
+
+/// When an endpoint is taken out of service.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct Health {
+    /// The periodic check; `None` if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub active: Option<ActiveCheck>,
+    /// The ejection of endpoints whose requests fail.
+    pub passive: Ejection,
+    /// While a smaller percentage of the endpoints is healthy, all of them get traffic.
+    pub min_healthy_percent: u8,
+}
+
+/// A periodic check of each endpoint.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ActiveCheck {
+    /// The request; `None` only opens a TCP connection.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub http: Option<HttpCheck>,
+    /// The port to check; `None` is that of the endpoint.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub port: Option<u16>,
+    /// The time between two checks of an endpoint.
+    #[serde(with = "milliseconds")]
+    pub interval: Duration,
+    /// The time for one check.
+    #[serde(with = "milliseconds")]
+    pub timeout: Duration,
+    /// The consecutive failed checks that take an endpoint out of service. Never 0.
+    pub failures: u32,
+    /// The consecutive passed checks that bring it back. Never 0.
+    pub successes: u32,
+}
+
+/// The GET request of a check.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct HttpCheck {
+    /// The path, which may have a query.
+    pub path: String,
+    /// The value of `Host`.
+    pub host: String,
+    /// The protocol that the checked port speaks.
+    pub protocol: AppProtocol,
+    /// The status codes that pass. Never empty.
+    pub statuses: Vec<StatusRange>,
+}
+
+/// The ejection of endpoints whose requests fail. `None` leaves a value to the data plane.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct Ejection {
+    /// Whether no endpoint is ever ejected.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_disabled: bool,
+    /// The recent failures that eject an endpoint while the others have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failures: Option<u32>,
+    /// What counts as a failure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub count: Option<Vec<Failure>>,
+    /// How long an endpoint stays ejected before its trial.
+    #[serde(skip_serializing_if = "Option::is_none", with = "milliseconds::optional")]
+    pub time: Option<Duration>,
+    /// The largest percentage of the endpoints that is ejected.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_percent: Option<u8>,
+}
+
+/// A kind of failure of a request.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize, Deserialize)]
+pub enum Failure {
+    /// No connection could be made.
+    ConnectFailure,
+    /// The connection or the stream broke, or the response was invalid.
+    Reset,
+    /// A timeout expired.
+    Timeout,
+    /// A response with 502, 503 or 504.
+    GatewayError,
+    /// A response with any status from 500 to 599.
+    ServerError,
+}
+
+/// What one data plane sends to a backend at the same time. `None` is no limit.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct BackendLimits {
+    /// The most open connections.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub connections: Option<u32>,
+    /// The most requests in flight.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requests: Option<u32>,
+    /// The most requests that wait for one of the limits.
+    pub pending: u32,
+    /// Whether `connections` and `requests` are counted for each endpoint, rather than for all together.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_per_endpoint: bool,
+}
+
+/// The timeouts and the lifetime of connections to a backend. `None` leaves a value to the data plane.
+#[derive(Clone, Copy, Debug, Default, Eq, Hash, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct ConnectionSettings {
+    /// The time to establish a connection, including TLS. Never zero.
+    #[serde(skip_serializing_if = "Option::is_none", with = "milliseconds::optional")]
+    pub connect_timeout: Option<Duration>,
+    /// How long an unused connection is kept; zero keeps none.
+    #[serde(skip_serializing_if = "Option::is_none", with = "milliseconds::optional")]
+    pub idle_timeout: Option<Duration>,
+    /// The requests after which a connection is no longer reused. Never 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_requests: Option<u32>,
+    /// The age after which a connection is no longer reused. Never zero.
+    #[serde(skip_serializing_if = "Option::is_none", with = "milliseconds::optional")]
+    pub max_age: Option<Duration>,
+}

@@ -1,0 +1,24 @@
+//! Postern's own policies as data planes get them, and the law by which their settings are inherited.
+//!
+//! They are resources of their own. An edit of a policy therefore travels once, however many routes it reaches, and a data plane
+//! that does not know them refuses only them.
+
+mod attribute;
+mod backend;
+mod error_response;
+mod inherit;
+mod negotiation;
+mod traffic;
+
+pub use attribute::{InvalidAttribute, RequestAttribute};
+pub use backend::{
+    ActiveCheck, Algorithm, BackendLimits, BackendSettings, ConnectionSettings, Ejection, Failure, Health,
+    HttpCheck, LoadBalancing,
+};
+pub use error_response::{ErrorAction, ErrorResponse, ErrorSource, StatusRange};
+pub use inherit::{Inherited, inherit};
+pub use negotiation::{Body, preferences};
+pub use traffic::{
+    Compression, DefaultRetry, DefaultTimeouts, Encoding, PolicyLevel, PolicyName, RoutePolicies,
+    TrafficField, TrafficPolicy,
+};

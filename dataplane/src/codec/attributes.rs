@@ -1,0 +1,98 @@
+//! Reads the attributes of a request that policies and filters name.
+
+use std::borrow::Cow;
+
+use http::{HeaderMap, HeaderName, header};
+use postern_config::{RequestAttribute, Scheme, routing};
+
+use super::{RequestHeader, target};
+use crate::net::Client;
+
+/// A request with what its connection says about it.
+#[derive(Clone, Copy)]
+pub(crate) struct Attributes<'a> {
+    pub(crate) head: &'a RequestHeader,
+    pub(crate) client: Client,
+    pub(crate) scheme: Scheme,
+    /// The port of the listener.
+    pub(crate) port: u16,
+}
+
+impl<'a> Attributes<'a> {
+    /// Returns the value of an attribute; `None` if the request lacks it.
+    pub(crate) fn get(self, attribute: &RequestAttribute) -> Option<Cow<'a, [u8]>> {
+        let text = |text: &'a str| Cow::Borrowed(text.as_bytes());
+        let owned = |text: String| Cow::Owned(text.into_bytes());
+        let target = target::path_and_query(self.head);
+        let query = || target.split_once('?').map(|(_, query)| query);
+        match attribute {
+            RequestAttribute::ClientAddress => Some(owned(self.client.ip.to_string())),
+            RequestAttribute::ClientPort => self.client.port.map(|port| owned(port.to_string())),
+            RequestAttribute::ServerAddress => Some(match routing::host(target::authority(self.head)) {
+                Cow::Borrowed(host) => text(host),
+                Cow::Owned(host) => owned(host),
+            }),
+            RequestAttribute::ServerPort => Some(owned(self.port.to_string())),
+            RequestAttribute::Scheme => Some(text(self.scheme.as_str())),
+            RequestAttribute::Path => target.split('?').next().map(text),
+            RequestAttribute::Query => query().map(text),
+            RequestAttribute::Target => Some(text(target)),
+            RequestAttribute::QueryParameter(name) => {
+                query()?.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).map(text)
+            }
+            RequestAttribute::Method => Some(text(self.head.method.as_str())),
+            RequestAttribute::Header(name) => joined(&self.head.headers, name),
+            RequestAttribute::Cookie(name) => cookie(&self.head.headers, name).map(Cow::Borrowed),
+        }
+    }
+}
+
+fn joined<'h>(headers: &'h HeaderMap, name: &HeaderName) -> Option<Cow<'h, [u8]>> {
+    let separator = if name == header::COOKIE { b"; " } else { b", " };
+    let mut values = headers.get_all(name).into_iter().map(http::HeaderValue::as_bytes);
+    let mut joined = Cow::Borrowed(values.next()?);
+    for value in values {
+        joined.to_mut().extend(separator.iter().chain(value));
+    }
+    Some(joined)
+}
+
+fn cookie<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h [u8]> {
+    let lines = headers.get_all(header::COOKIE).into_iter();
+    let mut cookies = lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';'));
+    cookies.find_map(|cookie| cookie.trim_ascii().strip_prefix(name.as_bytes())?.strip_prefix(b"="))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_attribute_is_read_from_its_part_of_the_request() {
+        let mut head = RequestHeader::build("GET", b"/a%20b?uid=1&id=2&id=3", None).unwrap();
+        let lines = [("host", "Shop.example:8443"), ("x-a", "1"), ("x-a", "2"), ("cookie", "xid=1; id=a=b")];
+        for (name, value) in lines {
+            head.append_header(name, value).unwrap();
+        }
+        let client = Client { ip: [192, 0, 2, 7].into(), port: None };
+        let attributes = Attributes { head: &head, client, scheme: Scheme::Https, port: 443 };
+        for (name, value) in [
+            ("client.address", Some("192.0.2.7")),
+            ("client.port", None),
+            ("server.address", Some("shop.example")),
+            ("server.port", Some("443")),
+            ("url.scheme", Some("https")),
+            ("url.path", Some("/a%20b")),
+            ("url.query", Some("uid=1&id=2&id=3")),
+            ("url.target", Some("/a%20b?uid=1&id=2&id=3")),
+            ("url.query.id", Some("2")),
+            ("url.query.i", None),
+            ("http.request.method", Some("GET")),
+            ("http.request.header.X-A", Some("1, 2")),
+            ("http.request.header.x-b", None),
+            ("http.request.cookie.id", Some("a=b")),
+        ] {
+            assert_eq!(attributes.get(&name.parse().unwrap()).as_deref(), value.map(str::as_bytes), "{name}");
+        }
+    }
+}

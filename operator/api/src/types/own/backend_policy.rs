@@ -1,0 +1,262 @@
+//! `BackendPolicy`: how data planes balance over the endpoints of a backend, check them and connect to them.
+
+use serde::{Deserialize, Serialize};
+
+use super::{StatusCodes, TargetSelector};
+use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference, UnknownFields};
+
+/// Settings for a backend. Each setting is inherited as a whole, and a policy for a port takes precedence over one for the
+/// Service.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct BackendPolicySpec {
+    /// The Services, ServiceImports and XBackends that the policy applies to. `sectionName` names a port.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub target_refs: Vec<PolicyTargetReference>,
+    /// Further targets, selected by their labels.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub target_selectors: Vec<TargetSelector>,
+    /// The settings of this policy that policies for single ports cannot change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub enforce: Vec<BackendSetting>,
+    /// How an endpoint is chosen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub load_balancing: Option<LoadBalancingSettings>,
+    /// When an endpoint is taken out of service.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub health: Option<HealthSettings>,
+    /// Limits what each data plane sends to the backend at the same time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limits: Option<BackendLimitSettings>,
+    /// The timeouts and the lifetime of connections to the backend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub connection: Option<BackendConnectionSettings>,
+    /// TLS to a backend whose certificate no CA vouches for. A BackendTLSPolicy for the same port takes precedence.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<UnverifiedTlsSettings>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    pub unknown: UnknownFields,
+}
+
+/// A setting of a BackendPolicy.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum BackendSetting {
+    /// `loadBalancing`
+    LoadBalancing,
+    /// `health`
+    Health,
+    /// `limits`
+    Limits,
+    /// `connection`
+    Connection,
+    /// `tls`
+    Tls,
+}
+
+/// How an endpoint is chosen.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LoadBalancingSettings {
+    /// The algorithm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub algorithm: Option<BalancingAlgorithm>,
+    /// The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`.
+    /// A request that has none of them is balanced by `LeastRequest`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hash_on: Vec<String>,
+    /// The time in which a new or recovered endpoint reaches its full share. It cannot be set with `ConsistentHash`. Default:
+    /// off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slow_start: Option<String>,
+}
+
+/// `LeastRequest` prefers endpoints with fewer requests in flight. `RoundRobin` takes them in turn. `ConsistentHash` sends
+/// requests with the same `hashOn` attributes to the same endpoint. Default: `LeastRequest`.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub enum BalancingAlgorithm {
+    /// Fewer requests in flight
+    LeastRequest,
+    /// In turn
+    RoundRobin,
+    /// By a hash of the request
+    ConsistentHash,
+}
+
+/// When an endpoint is taken out of service.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct HealthSettings {
+    /// Checks each endpoint periodically. Default: off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub active: Option<ActiveHealthCheck>,
+    /// Tunes the ejection of endpoints whose requests fail. Default: on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub passive: Option<PassiveHealthCheck>,
+    /// If a smaller share of the endpoints is healthy, such as `30%`, all endpoints get traffic. Default: only if none is
+    /// healthy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_healthy: Option<String>,
+}
+
+/// A periodic check. Without `http`, it opens a TCP connection.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ActiveHealthCheck {
+    /// Sends a GET request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub http: Option<HttpHealthCheck>,
+    /// The port of the endpoint that is checked. Default: the port that gets the traffic.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub port: Option<u16>,
+    /// The time between checks, at least `1s`. Default: `5s`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interval: Option<String>,
+    /// The time for one check. Default: `1s`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timeout: Option<String>,
+    /// The consecutive failed checks that take an endpoint out of service. Default: `3`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failures: Option<u32>,
+    /// The consecutive passed checks that bring it back. Default: `2`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub successes: Option<u32>,
+}
+
+/// The request of a health check.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct HttpHealthCheck {
+    /// The path. Default: `/`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub path: Option<String>,
+    /// The `Host` header. Default: the DNS name of the backend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// The status codes that pass. Default: `200-399`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub statuses: Vec<StatusCodes>,
+}
+
+/// The ejection of endpoints whose requests fail.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PassiveHealthCheck {
+    /// `false` never ejects an endpoint for its failed requests. Default: `true`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub enabled: Option<bool>,
+    /// The recent failures that eject an endpoint while the others have none. Default: `8`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failures: Option<u32>,
+    /// What counts as a failure. Default: as without a policy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub count: Option<Vec<FailureKind>>,
+    /// How long an endpoint stays ejected before it gets a trial request. Default: from `2s`, growing to `30s`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub eject: Option<String>,
+    /// The largest share of the endpoints that is ejected. Default: `50%`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_ejected: Option<String>,
+}
+
+/// A kind of failure of a request.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub enum FailureKind {
+    /// No connection could be made
+    ConnectFailure,
+    /// The connection or stream broke, or the response was invalid
+    Reset,
+    /// A timeout expired
+    Timeout,
+    /// A response with 502, 503 or 504
+    GatewayError,
+    /// A response with any status from 500 to 599
+    ServerError,
+}
+
+/// Limits of one data plane. A request beyond them waits if `pending` has room, and otherwise gets 503.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct BackendLimitSettings {
+    /// The most open connections. Default: no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub connections: Option<u32>,
+    /// The most requests in flight. Default: no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requests: Option<u32>,
+    /// The most requests that wait for one of these limits. Default: `1024`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending: Option<u32>,
+    /// What `connections` and `requests` are counted for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per: Option<LimitScope>,
+}
+
+/// `Backend` counts all endpoints together, and `Endpoint` each by itself. Default: `Backend`.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub enum LimitScope {
+    /// All endpoints together
+    Backend,
+    /// Each endpoint
+    Endpoint,
+}
+
+/// The timeouts and the lifetime of connections.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct BackendConnectionSettings {
+    /// The time to establish a connection, including TLS. Default: the data plane's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub connect_timeout: Option<String>,
+    /// How long an unused connection is kept. `0s` keeps none. Default: the data plane's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idle_timeout: Option<String>,
+    /// The requests after which a connection is no longer reused. Default: no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_requests: Option<u32>,
+    /// The age after which a connection is no longer reused. Default: no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_age: Option<String>,
+}
+
+/// TLS without a CA.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct UnverifiedTlsSettings {
+    /// How the certificate is checked.
+    pub verify: CertificateCheck,
+    /// For `Pinned`: the SHA-256 fingerprints of the accepted certificates in hexadecimal, with or without colons.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fingerprints: Vec<String>,
+    /// The server name (SNI). Default: the DNS name of the backend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hostname: Option<String>,
+}
+
+/// `Pinned` accepts only the certificates in `fingerprints`. `None` accepts any certificate, which does not protect against an
+/// attacker on the network.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub enum CertificateCheck {
+    /// By fingerprint
+    Pinned,
+    /// Not at all
+    None,
+}
+
+impl Kind for BackendPolicySpec {
+    const GROUP: &'static str = OWN_GROUP;
+    const KIND: &'static str = "BackendPolicy";
+    const VERSION: &'static str = "v1alpha1";
+    type Status = PolicyStatus;
+}
+
+impl DescendantSpec for BackendPolicySpec {
+    fn target_refs(&self) -> &[PolicyTargetReference] {
+        &self.target_refs
+    }
+
+    fn target_selectors(&self) -> &[TargetSelector] {
+        &self.target_selectors
+    }
+}

@@ -1,0 +1,103 @@
+//! The parts that several of Postern's own kinds have.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+/// Selects targets of one kind by their labels, in the policy's own namespace. Without `matchLabels` and `matchExpressions`, it
+/// selects all objects of that kind.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TargetSelector {
+    /// The API group of the targets. Default: the group that has `kind`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+    /// The kind of the targets.
+    pub kind: String,
+    /// Labels that a target must have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub match_labels: Option<BTreeMap<String, String>>,
+    /// Conditions on the labels of a target, all of which must hold.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub match_expressions: Vec<LabelRequirement>,
+}
+
+/// A condition on a label.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LabelRequirement {
+    /// The name of the label.
+    pub key: String,
+    /// How the label is compared with `values`.
+    pub operator: LabelOperator,
+    /// The values for `In` and `NotIn`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub values: Vec<String>,
+}
+
+/// How a label is compared.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub enum LabelOperator {
+    /// It has one of the values
+    In,
+    /// It is absent, or has none of the values
+    NotIn,
+    /// It is present
+    Exists,
+    /// It is absent
+    DoesNotExist,
+}
+
+/// One key of a ConfigMap or a Secret in the same namespace.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct KeyReference {
+    /// The name of the object.
+    pub name: String,
+    /// The key in its data.
+    pub key: String,
+}
+
+/// A header with its value.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct NamedValue {
+    /// The name of the header.
+    pub name: String,
+    /// The value of the header.
+    pub value: String,
+}
+
+/// A response body in one format. It has either `text` or `configMapRef`.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct BodyVariant {
+    /// The media type, such as `text/html`, which is compared with the `Accept` header of the request.
+    pub content_type: String,
+    /// The body.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text: Option<String>,
+    /// The ConfigMap key that holds the body.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub config_map_ref: Option<KeyReference>,
+}
+
+/// A status code such as `404`, or an inclusive range such as `500-599`.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(untagged)]
+pub enum StatusCodes {
+    /// One status code.
+    Number(i64),
+    /// One status code or a range.
+    Text(String),
+}
+
+impl StatusCodes {
+    /// Returns the range; `None` unless it is ascending and within 100 to 599.
+    pub fn range(&self) -> Option<postern_config::StatusRange> {
+        match self {
+            Self::Number(code) => code.to_string().parse().ok(),
+            Self::Text(text) => text.parse().ok(),
+        }
+    }
+}
