@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
-use postern_config::{BackendKey, Balancing, ProxyProtocol};
+use postern_config::{BackendKey, BackendSettings, Balancing, ProxyProtocol};
 
 use super::health::{self, EjectionPolicy, Health};
 use super::persistence::Persistence;
@@ -36,6 +36,8 @@ pub(crate) struct Backend {
     pub(crate) persistence: Option<Arc<Persistence>>,
     /// The version of the PROXY protocol header that begins each connection.
     pub(crate) proxy_protocol: Option<ProxyProtocol>,
+    /// What BackendPolicies say about it; `None` if there are none.
+    pub(crate) settings: Option<Arc<BackendSettings>>,
     pub(super) ejection: EjectionPolicy,
     /// Limits the warnings about ejected endpoints.
     pub(super) ejection_log: Arc<LogLimit>,
@@ -90,6 +92,7 @@ impl Backend {
             tls,
             persistence,
             proxy_protocol,
+            settings: None,
             ejection: EjectionPolicy::DEFAULT,
             ejection_log: Arc::default(),
         };
@@ -104,6 +107,12 @@ impl Backend {
             self.preference = Some(Box::new(Preference::new(&self.endpoints, balancing, zone, has_route)));
             health::readmit_if_too_few_work(&self, milliseconds());
         }
+        self
+    }
+
+    /// Gives it the settings of its BackendPolicies.
+    pub(crate) fn with_settings(mut self, settings: Option<&Arc<BackendSettings>>) -> Self {
+        self.settings = settings.cloned();
         self
     }
 

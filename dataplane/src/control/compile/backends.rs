@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use postern_config::{self as config, BackendKey, Balancing, Config, SharedMap};
+use postern_config::{self as config, BackendKey, BackendSettings, Balancing, Config, SharedMap};
 
 use super::persistence;
 use crate::backend::resolver::HostAddresses;
@@ -24,6 +24,7 @@ pub(super) struct Backends {
     /// What they were made of.
     wanted: SharedMap<BackendKey, Arc<config::Backend>>,
     balancing: SharedMap<BackendKey, Arc<Balancing>>,
+    settings: SharedMap<BackendKey, Arc<BackendSettings>>,
     /// The zone of this data plane, if it is known.
     zone: Option<String>,
     hosts: Arc<HostAddresses>,
@@ -53,8 +54,8 @@ impl Backends {
     pub(super) fn forget_indices(&mut self) {
         let (tls, wanted) = (std::mem::take(&mut self.tls), std::mem::take(&mut self.wanted));
         let (balancing, zone) = (std::mem::take(&mut self.balancing), self.zone.take());
-        let renumbered =
-            Self { tls, wanted, balancing, zone, hosts: Arc::clone(&self.hosts), ..Self::default() };
+        let (settings, hosts) = (std::mem::take(&mut self.settings), Arc::clone(&self.hosts));
+        let renumbered = Self { tls, wanted, balancing, settings, zone, hosts, ..Self::default() };
         let before = std::mem::replace(self, renumbered);
         for (key, backend) in &self.wanted.clone() {
             if let Some(kept) = before.index.get(key).map(|index| &before.all[*index]) {
@@ -78,6 +79,8 @@ impl Backends {
         let mut changed: BTreeSet<&BackendKey> = before.changed_keys(&config.backends).collect();
         let balanced = std::mem::replace(&mut self.balancing, config.balancing.clone());
         changed.extend(balanced.changed_keys(&config.balancing));
+        let settings = std::mem::replace(&mut self.settings, config.backend_settings.clone());
+        changed.extend(settings.changed_keys(&config.backend_settings));
         if self.zone.as_deref() != zone {
             tracing::info!(zone, "the zone of this data plane has changed");
             self.zone = zone.map(str::to_owned);
@@ -129,7 +132,9 @@ impl Backends {
             same_tls && same_budget && same_sessions && now.proxy_protocol == wanted.proxy_protocol;
         let balancing = self.balancing.get(key).map(Arc::as_ref);
         let is_plain = balancing.is_none() && !now.has_preference();
+        let settings = self.settings.get(key);
         if same_settings
+            && now.settings.as_ref() == settings
             && is_plain
             && now.endpoints().iter().map(|endpoint| &endpoint.address).eq(addresses.iter())
         {
@@ -149,6 +154,6 @@ impl Backends {
             kept.get(address).map_or_else(|| Arc::new(Endpoint::new(*address)), |kept| Arc::clone(kept))
         });
         let next = Backend::new(key, endpoints, tls.cloned(), budget, persistence, wanted.proxy_protocol);
-        Some(next.balanced(balancing, self.zone.as_deref()))
+        Some(next.balanced(balancing, self.zone.as_deref()).with_settings(settings))
     }
 }
