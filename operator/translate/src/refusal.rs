@@ -76,6 +76,8 @@ names! {
         ProtocolConflict,
         /// The namespace has more than is served of it.
         QuotaExceeded,
+        /// A ConfigMap key that holds a body cannot be used.
+        ReferenceUnresolved,
         RefNotPermitted,
         /// Data planes of another release do not support it.
         RefusedByDataPlane,

@@ -7,6 +7,7 @@
 mod attach;
 pub(crate) mod backend_tls;
 pub(crate) mod backend_traffic;
+pub(crate) mod bodies;
 mod scope;
 mod target;
 
