@@ -117,12 +117,16 @@ fn x_backend(
         );
         return Err(Reason::UnsupportedValue.because(message));
     }
-    let protocol = match &spec.protocol {
+    let port = spec.port.number.unwrap_or_default();
+    Ok((BackendKey { kind: BackendKind::XBackend, object, port: port.into() }, x_backend_protocol(spec)))
+}
+
+/// Returns what an XBackend speaks.
+pub(crate) fn x_backend_protocol(spec: &XBackendSpec) -> AppProtocol {
+    match &spec.protocol {
         Some(XBackendProtocol::Http2 | XBackendProtocol::H2c | XBackendProtocol::Grpc) => AppProtocol::H2c,
         _ => AppProtocol::Http1,
-    };
-    let port = spec.port.number.unwrap_or_default();
-    Ok((BackendKey { kind: BackendKind::XBackend, object, port: port.into() }, protocol))
+    }
 }
 
 /// WebSocket over TLS, which takes a BackendTLSPolicy. Names without a domain say less: `https` is common on ports that are
@@ -139,7 +143,7 @@ fn has_tls_policy(inputs: &Inputs<'_>, backend: &BackendKey, port: &ServicePort)
 ///
 /// Names without a domain are IANA's and say more than we need (`https` is common on ports for which a policy asks for TLS).
 /// Names with a domain stand for something particular, so one that we do not know cannot be served.
-fn protocol(port: &ServicePort) -> Result<AppProtocol, &str> {
+pub(crate) fn protocol(port: &ServicePort) -> Result<AppProtocol, &str> {
     match port.app_protocol.as_deref().unwrap_or_default() {
         "kubernetes.io/h2c" | "h2c" | "grpc" => Ok(AppProtocol::H2c),
         "kubernetes.io/ws" | WSS | PROXY_V1 | PROXY_V2 => Ok(AppProtocol::Http1),

@@ -50,9 +50,10 @@ impl<'a> ServiceView<'a> {
         self.ports(port.transport).find(|found| found.port == i32::from(port.number))
     }
 
-    /// Returns the names of all ports for TCP.
-    pub(crate) fn port_names(&self) -> Vec<&'a str> {
-        self.ports(Transport::Tcp).map(name_of).collect()
+    /// Returns the names of all ports for TCP, and optionally of those for UDP.
+    pub(crate) fn port_names(&self, with_udp: bool) -> Vec<&'a str> {
+        let udp = self.ports(Transport::Udp).filter(|_| with_udp);
+        self.ports(Transport::Tcp).chain(udp).map(name_of).collect()
     }
 
     /// Returns the family that it prefers, if it says so.

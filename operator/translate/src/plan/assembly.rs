@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{BackendKey, Config, Delta, Filter, ListenerName, Resource, ResourceKey, RouteName};
+use postern_config::{
+    BackendKey, Config, Delta, Filter, ListenerName, Resource, ResourceKey, RouteKind, RouteName, RuleAction,
+};
 
 use crate::gateway::OurGateway;
 use crate::plan::backends::ServedBackends;
@@ -18,6 +20,8 @@ pub(super) struct Assembly {
     base: Arc<Config>,
     /// How many references there are to each backend.
     backends: BTreeMap<BackendKey, usize>,
+    /// How many of those references get the requests of GRPCRoutes.
+    grpc_backends: BTreeMap<BackendKey, usize>,
     /// The routes of each listener that a host has to itself, in order.
     host_listeners: BTreeMap<ListenerName, Vec<RouteName>>,
     /// The certificates and authorities that those listeners and backends bring along.
@@ -37,8 +41,10 @@ impl Assembly {
     pub(super) fn set_base(&mut self, base: Arc<Config>) {
         let before = std::mem::replace(&mut self.base, base.clone());
         self.refer(own_backends(&before), own_backends(&base));
-        let Config { routes, layer4_routes, backends, balancing, .. } = std::mem::take(&mut self.config);
-        self.config = Config { routes, layer4_routes, backends, balancing, ..Config::clone(&base) };
+        let Config { routes, layer4_routes, backends, balancing, backend_settings, .. } =
+            std::mem::take(&mut self.config);
+        self.config =
+            Config { routes, layer4_routes, backends, balancing, backend_settings, ..Config::clone(&base) };
         // Backends depend on the parameters and the client certificate of the Gateway.
         self.outdated.backends.extend(self.backends.keys().cloned());
         self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
@@ -63,6 +69,9 @@ impl Assembly {
         let [old, new] =
             [before.as_ref(), route].map(|route| route.map(ServedRoute::backends).unwrap_or_default());
         self.refer(old, new);
+        if name.kind == RouteKind::Grpc {
+            recount(&mut self.grpc_backends, grpc_backends(before.as_ref()), grpc_backends(route));
+        }
         for (route, is_new) in [(before.as_ref(), false), (route, true)] {
             for listener in
                 route.and_then(ServedRoute::http).into_iter().flat_map(|it| host_listeners::of_route(it))
@@ -81,13 +90,7 @@ impl Assembly {
     /// Counts other references to backends in place of some.
     fn refer(&mut self, old: Vec<&BackendKey>, new: Vec<&BackendKey>) {
         self.outdated.backends.extend(old.iter().chain(&new).copied().cloned());
-        new.into_iter().for_each(|key| *self.backends.entry(key.clone()).or_default() += 1);
-        for key in old {
-            match self.backends.get_mut(key) {
-                Some(count) if *count > 1 => *count -= 1,
-                _ => _ = self.backends.remove(key),
-            }
-        }
+        recount(&mut self.backends, old, new);
     }
 
     /// Returns the backends that may have got their first reference or lost their last one, each with whether it has any.
@@ -109,6 +112,8 @@ impl Assembly {
     ) -> Config {
         for key in std::mem::take(&mut self.outdated.backends) {
             let backend = backends.peek(&key).filter(|_| self.backends.contains_key(&key));
+            let is_only_for_grpc = self.grpc_backends.get(&key) == self.backends.get(&key);
+            self.config.backend_settings.set(&key, backend.and_then(|it| it.settings(is_only_for_grpc)));
             let served = backend.map(|it| it.at_gateway(&key, gateway));
             self.config.balancing.set(&key, served.as_ref().and_then(|it| it.balancing.clone()));
             let (backend, credentials) = served.map(|it| (it.backend, it.credentials)).unzip();
@@ -143,6 +148,29 @@ impl Assembly {
         self.outdated.credentials |= self.credentials.remove(&user) != credentials;
         self.credentials.extend(credentials.map(|all| (user, all)));
     }
+}
+
+/// Counts the `new` references to backends in place of the `old` ones.
+fn recount(counts: &mut BTreeMap<BackendKey, usize>, old: Vec<&BackendKey>, new: Vec<&BackendKey>) {
+    new.into_iter().for_each(|key| *counts.entry(key.clone()).or_default() += 1);
+    for key in old {
+        match counts.get_mut(key) {
+            Some(count) if *count > 1 => *count -= 1,
+            _ => _ = counts.remove(key),
+        }
+    }
+}
+
+/// Returns the references of a GRPCRoute that get its requests or copies of them, unlike those to authorization services.
+fn grpc_backends(route: Option<&ServedRoute>) -> Vec<&BackendKey> {
+    let mut all = Vec::new();
+    for rule in route.and_then(ServedRoute::http).into_iter().flat_map(|route| &route.rules) {
+        let RuleAction::Forward { filters, backends, .. } = &rule.action else { continue };
+        let filters = filters.iter().chain(backends.iter().flat_map(|backend| &backend.filters));
+        all.extend(filters.filter(|it| matches!(it, Filter::RequestMirror(_))).filter_map(Filter::backend));
+        all.extend(backends.iter().filter_map(|backend| backend.target.backend()));
+    }
+    all
 }
 
 /// Returns the backends that a Gateway needs whatever its routes are: those of its listeners' filters, and collectors.

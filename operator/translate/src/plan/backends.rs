@@ -3,14 +3,16 @@
 use std::sync::Arc;
 
 use postern_api::types::{BackendParameters, SendTo, ZoneBalancing};
-use postern_config::{Backend, BackendKey, BackendKind, BackendTls, Balancing, CertificateKey, Resource};
+use postern_config::{
+    Backend, BackendKey, BackendKind, BackendSettings, BackendTls, Balancing, CertificateKey, Resource,
+};
 
 use crate::backend::endpoints::{self, Reach};
 use crate::backend::x_backends::Destinations;
 use crate::gateway::OurGateway;
 use crate::inputs::Memo;
 use crate::policy::backend_tls::TlsSetting;
-use crate::policy::{Scope, backend_tls, backend_traffic};
+use crate::policy::{self, Scope, backend_tls, backend_traffic};
 use crate::stage::Context;
 use crate::tls::authorities::Found;
 use crate::tls::certificates::Pair;
@@ -26,6 +28,8 @@ pub(crate) struct ServedBackend {
     authorities: Vec<Found>,
     /// The certificate that every Gateway presents to it. Without one, each presents its own.
     certificate: Option<(CertificateKey, Pair)>,
+    /// The settings of its BackendPolicies.
+    settings: Option<Arc<BackendSettings>>,
 }
 
 /// A backend as the data planes of one Gateway get it.
@@ -41,6 +45,7 @@ impl ServedBackend {
     /// Resolves a backend that a route or a listener refers to; `None` for an XBackend that is gone.
     pub(crate) fn new(context: &Context<'_>, key: &BackendKey) -> Option<Self> {
         let inputs = &context.inputs;
+        let settings = policy::backend::settings(inputs, key).map(Arc::new);
         if key.kind == BackendKind::XBackend {
             let destination = context.results::<Destinations>().get(inputs, &key.object)?;
             let (authorities, certificate) = destination.references();
@@ -50,6 +55,7 @@ impl ServedBackend {
                 reach,
                 authorities: authorities.to_vec(),
                 certificate: certificate.cloned(),
+                settings,
             });
         }
         let scope = Scope::backend(inputs, key);
@@ -63,7 +69,15 @@ impl ServedBackend {
             backend: Arc::new(backend_traffic::apply(inputs, &scope, backend)),
             authorities: honored.map(|setting| setting.authorities.found.clone()).unwrap_or_default(),
             certificate: None,
+            settings,
         })
+    }
+
+    /// Returns the settings of its BackendPolicies at a Gateway, which may send it nothing but gRPC.
+    pub(crate) fn settings(&self, is_only_for_grpc: bool) -> Option<Arc<BackendSettings>> {
+        let settings = self.settings.as_ref()?;
+        let for_grpc = is_only_for_grpc.then(|| policy::backend::with_http2_check(settings)).flatten();
+        Some(for_grpc.map_or_else(|| settings.clone(), Arc::new))
     }
 
     /// Returns the backend as a Gateway gets it, by its parameters and its certificate for backends. Data planes get the private key

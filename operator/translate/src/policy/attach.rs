@@ -127,7 +127,7 @@ impl<'i, P: Policy> Attached<'i, P> {
     /// Returns the sections of the target. The target is read only if a policy names a section, so that nothing else depends on it.
     fn existing_sections<'a>(&self, inputs: &Inputs<'a>) -> Vec<&'a str> {
         let naming = self.0.iter().find(|policy| policy.section.is_some());
-        naming.and_then(|policy| target::sections(inputs, policy.target)).unwrap_or_default()
+        naming.and_then(|policy| target::sections::<P>(inputs, policy.target)).unwrap_or_default()
     }
 
     fn sort(&mut self) {

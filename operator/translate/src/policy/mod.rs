@@ -5,6 +5,7 @@
 //! whether that can be honored, is in the module of its kind.
 
 mod attach;
+pub(crate) mod backend;
 pub(crate) mod backend_tls;
 pub(crate) mod backend_traffic;
 pub(crate) mod bodies;
@@ -30,6 +31,8 @@ pub(crate) trait Policy: Sized {
     const TARGETS: &[ObjectKind];
     /// Whether its `targetRefs` have a `sectionName`. If not, each is for the whole target.
     const HAS_SECTIONS: bool = true;
+    /// Whether it covers the UDP ports of a Service, too.
+    const COVERS_UDP: bool = false;
     /// How several policies that cover one request combine.
     const MERGE: Merge;
 
@@ -55,7 +58,6 @@ pub(crate) enum Merge {
     /// The first policy decides alone. One that names a missing section has no effect.
     Exclusive,
     /// All policies count, and the kind takes each field from the first that sets it. One that names a missing section has no effect.
-    #[cfg_attr(not(test), expect(dead_code, reason = "only tests define such a kind"))]
     Settings,
     /// All policies have to admit a request. One that names a missing section covers the whole target, so that renaming a rule or a
     /// listener does not remove its protection.

@@ -35,14 +35,21 @@ impl<'s> Scope<'s> {
         self.then(ObjectKind::Route(route.kind), &route.key, rule)
     }
 
-    /// Returns the scope of a backend. No policy covers a Service port that is missing or is for UDP, since all are about connections.
+    /// Returns the scope of a backend for policies about connections, which cover no UDP port.
     pub(crate) fn backend(inputs: &'s Inputs<'_>, key: &BackendKey) -> Self {
+        if key.port.transport == Transport::Tcp { Self::port(inputs, key) } else { Self::default() }
+    }
+
+    /// Returns the scope of a backend of either transport. No policy covers a Service port that is missing.
+    pub(crate) fn port(inputs: &'s Inputs<'_>, key: &BackendKey) -> Self {
         match key.kind {
             BackendKind::XBackend => Self::default().then(ObjectKind::XBackend, &key.object, None),
-            BackendKind::Service | BackendKind::ServiceImport => match tcp_port_name(inputs, key) {
-                Some(port) => Self::default().then(key.kind.into(), &key.object, Some(port)),
-                None => Self::default(),
-            },
+            BackendKind::Service | BackendKind::ServiceImport => {
+                match backend::services::port_name(inputs, key) {
+                    Some(port) => Self::default().then(key.kind.into(), &key.object, Some(port)),
+                    None => Self::default(),
+                }
+            }
         }
     }
 
@@ -55,8 +62,4 @@ impl<'s> Scope<'s> {
         self.0.push((Target { kind, key: key.clone() }, section));
         self
     }
-}
-
-fn tcp_port_name<'a>(inputs: &Inputs<'a>, key: &BackendKey) -> Option<&'a str> {
-    (key.port.transport == Transport::Tcp).then(|| backend::services::port_name(inputs, key))?
 }

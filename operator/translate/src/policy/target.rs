@@ -14,15 +14,17 @@ use crate::inputs::targets::{ObjectKind, Target};
 use crate::refusal::{Reason, Refusal, quoted};
 
 /// Returns the names of the sections of a target; `None` if the target does not exist.
-pub(super) fn sections<'a>(inputs: &Inputs<'a>, target: &Target) -> Option<Vec<&'a str>> {
+pub(super) fn sections<'a, P: Policy>(inputs: &Inputs<'a>, target: &Target) -> Option<Vec<&'a str>> {
     let key = &target.key;
     let names = |listeners: &'a [Listener]| listeners.iter().map(|it| it.name.as_str()).collect();
     let mut sections: Vec<&str> = match target.kind {
         ObjectKind::Gateway => names(&inputs.get::<Gateway>(key)?.listeners),
         ObjectKind::ListenerSet => names(&inputs.get::<ListenerSet>(key)?.listeners),
         ObjectKind::Route(kind) => rule_names(inputs.route(&RouteName { key: key.clone(), kind })?.object),
-        ObjectKind::Service => ServiceView::get(inputs, BackendKind::Service, key)?.port_names(),
-        ObjectKind::ServiceImport => ServiceView::get(inputs, BackendKind::ServiceImport, key)?.port_names(),
+        ObjectKind::Service => ServiceView::get(inputs, BackendKind::Service, key)?.port_names(P::COVERS_UDP),
+        ObjectKind::ServiceImport => {
+            ServiceView::get(inputs, BackendKind::ServiceImport, key)?.port_names(P::COVERS_UDP)
+        }
         ObjectKind::XBackend => inputs.get::<XBackend>(key).map(|_| Vec::new())?,
     };
     sections.retain(|name| !name.is_empty());
@@ -77,7 +79,7 @@ pub(crate) fn unattached<P: Policy>(
         else {
             return Some(unsupported(reference, P::TARGETS));
         };
-        sections(inputs, &target).is_none().then(|| {
+        sections::<P>(inputs, &target).is_none().then(|| {
             let (why, hint) = missing(inputs, &target);
             Unattached::MissingTarget(format!("the target {target} {why}, so it has no effect{hint}"))
         })

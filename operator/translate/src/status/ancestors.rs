@@ -22,7 +22,7 @@ pub(super) fn of_policies<'c, P: Policy>(context: &'c Context<'_>) -> BTreeMap<&
     let targets = context.inputs.policy_targets::<P::Object>();
     for target in targets.into_iter().filter(|target| P::TARGETS.contains(&target.kind)) {
         let attached = Attached::<P>::new(&context.inputs, target);
-        for (section, gateways) in served_sections(context, target, &attached.named_sections()) {
+        for (section, gateways) in served_sections::<P>(context, target, &attached.named_sections()) {
             for (policy, refusal) in attached.verdicts(&context.inputs, section) {
                 let ancestors = all.entry(policy.key).or_default();
                 for gateway in &gateways {
@@ -46,7 +46,11 @@ pub(super) fn of_x_backend<'c>(context: &'c Context<'_>, key: &ObjectKey) -> Anc
 type Served<'c> = (Option<&'c str>, BTreeSet<&'c ObjectKey>);
 
 /// Returns the sections of a target that our Gateways serve. `named` are the sections that its policies name.
-fn served_sections<'c>(context: &'c Context<'_>, target: &'c Target, named: &[&'c str]) -> Vec<Served<'c>> {
+fn served_sections<'c, P: Policy>(
+    context: &'c Context<'_>,
+    target: &'c Target,
+    named: &[&'c str],
+) -> Vec<Served<'c>> {
     let Target { kind, key } = target;
     let gateways: BTreeSet<&ObjectKey> = match *kind {
         ObjectKind::Gateway => {
@@ -57,9 +61,9 @@ fn served_sections<'c>(context: &'c Context<'_>, target: &'c Target, named: &[&'
             listeners.into_iter().flatten().map(|listener| &listener.gateway).collect()
         }
         ObjectKind::Route(kind) => of_route(context, &RouteName { key: key.clone(), kind }),
-        ObjectKind::Service => return served_ports(context, BackendKind::Service, key),
-        ObjectKind::ServiceImport => return served_ports(context, BackendKind::ServiceImport, key),
-        ObjectKind::XBackend => return served_ports(context, BackendKind::XBackend, key),
+        ObjectKind::Service => return served_ports::<P>(context, BackendKind::Service, key),
+        ObjectKind::ServiceImport => return served_ports::<P>(context, BackendKind::ServiceImport, key),
+        ObjectKind::XBackend => return served_ports::<P>(context, BackendKind::XBackend, key),
     };
     if gateways.is_empty() {
         return Vec::new();
@@ -77,9 +81,14 @@ fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> BTreeSet<&'c Obje
     gateways.filter(|gateway| owners.rest(gateway, name, routes).is_some()).collect()
 }
 
-fn served_ports<'c>(context: &'c Context<'_>, kind: BackendKind, key: &ObjectKey) -> Vec<Served<'c>> {
+fn served_ports<'c, P: Policy>(
+    context: &'c Context<'_>,
+    kind: BackendKind,
+    key: &ObjectKey,
+) -> Vec<Served<'c>> {
     let ports = context.results::<Plans>().users(kind, key).into_iter().filter_map(|(port, gateways)| {
-        let &(_, section) = Scope::backend(&context.inputs, port).innermost()?;
+        let scope = if P::COVERS_UDP { Scope::port } else { Scope::backend };
+        let &(_, section) = scope(&context.inputs, port).innermost()?;
         Some((section, gateways.iter().collect()))
     });
     ports.collect()

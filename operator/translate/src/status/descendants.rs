@@ -1,7 +1,7 @@
 //! The stage that writes the statuses of policies and XBackends, with the problems that each kind can have.
 
 use postern_api::types::{
-    BackendTlsPolicy, BackendTrafficPolicy, Kind, TelemetryPolicy, XBackend, XBackendSpec,
+    BackendPolicy, BackendTlsPolicy, BackendTrafficPolicy, Kind, TelemetryPolicy, XBackend, XBackendSpec,
 };
 use postern_config::ObjectKey;
 
@@ -11,7 +11,7 @@ use crate::backend::x_backends::{Destination, Destinations};
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Dependency, Inputs};
 use crate::policy::backend_tls::TlsSettings;
-use crate::policy::backend_traffic;
+use crate::policy::{backend, backend_traffic};
 use crate::refusal::Reason;
 use crate::stage::{Context, Stage};
 
@@ -52,12 +52,17 @@ pub(super) fn used_x_backends<'c>(
 /// Returns the statuses of all kinds.
 fn all(context: &Context<'_>) -> Statuses {
     let kinds = [
+        statuses::<BackendPolicy>(context, backend_policy),
         statuses::<BackendTlsPolicy>(context, backend_tls),
         statuses::<BackendTrafficPolicy>(context, backend_traffic),
         statuses::<TelemetryPolicy>(context, telemetry),
         x_backends(context),
     ];
     kinds.into_iter().flatten().collect()
+}
+
+fn backend_policy(context: &Context<'_>, policy: &ObjectKey, _gateway: &ObjectKey) -> Problems {
+    Problems { refusal: backend::refusal(&context.inputs, policy), unresolved: None }
 }
 
 fn backend_tls(context: &Context<'_>, policy: &ObjectKey, _gateway: &ObjectKey) -> Problems {

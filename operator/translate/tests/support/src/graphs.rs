@@ -24,6 +24,7 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
     let policies = prop_oneof![
         2 => tls_policy().boxed(),
         2 => traffic_policy().boxed(),
+        4 => backend_policy().boxed(),
         1 => x_backend().boxed(),
         1 => telemetry_policy().boxed(),
     ];
@@ -249,6 +250,28 @@ fn tls_policy() -> impl Strategy<Value = Value> {
     (0..4_usize, select(&["", "", "other"][..]), validation).prop_map(|(service, section, validation)| {
         let target = json!({ "group": "", "kind": "Service", "name": format!("s{service}"), "sectionName": section });
         json!({ "apiVersion": GROUP, "kind": "BackendTLSPolicy", "spec": { "targetRefs": [target], "validation": validation } })
+    })
+}
+
+/// Valid and invalid settings for a backend, or for a port that it does not have.
+fn backend_policy() -> impl Strategy<Value = Value> {
+    let target = select(
+        &[
+            ("", "Service", "s"),
+            ("multicluster.x-k8s.io", "ServiceImport", "s"),
+            ("gateway.networking.x-k8s.io", "XBackend", "t"),
+        ][..],
+    );
+    let settings = select(vec![
+        json!({ "loadBalancing": { "algorithm": "RoundRobin" }, "limits": { "requests": 10 } }),
+        json!({ "loadBalancing": { "algorithm": "ConsistentHash" }, "connection": { "maxAge": "1m" } }),
+        json!({ "health": { "active": { "http": {} } }, "limits": { "connections": 0 } }),
+        json!({ "limits": { "requests": 5 }, "enforce": ["limits"], "surprise": 1 }),
+    ]);
+    (target, 0..3_usize, select(&["", "", "", "other"][..]), settings).prop_map(|((group, kind, prefix), number, section, mut spec)| {
+        spec["targetRefs"] = json!([{ "group": group, "kind": kind, "name": format!("{prefix}{number}"), "sectionName": section },
+            { "group": "", "kind": "Service", "name": "s0" }]);
+        json!({ "apiVersion": "postern.dev/v1alpha1", "kind": "BackendPolicy", "spec": spec })
     })
 }
 

@@ -1,0 +1,160 @@
+//! BackendPolicy: which policy decides each setting of a backend, and what is wrong with a policy.
+//!
+//! An invalid setting is left out, so that the backend inherits it or has its default. The policy's other settings hold.
+
+mod balancing;
+mod capacity;
+mod health;
+mod values;
+
+use std::collections::BTreeMap;
+
+use postern_api::types::{BackendPolicy, BackendPolicySpec, BackendSetting, UnverifiedTlsSettings};
+use postern_config::{BackendKey, BackendSettings, Inherited, ObjectKey, Transport, inherit};
+
+use self::health::CheckedBackend;
+pub(crate) use self::health::with_http2_check;
+use super::{AttachedPolicy, Merge, Policy, Scope, effective};
+use crate::inputs::Inputs;
+use crate::inputs::targets::ObjectKind;
+use crate::refusal::{Reason, Refusal, quoted};
+
+impl Policy for BackendPolicy {
+    type Object = Self;
+    const TARGETS: &[ObjectKind] = &[ObjectKind::Service, ObjectKind::ServiceImport, ObjectKind::XBackend];
+    const COVERS_UDP: bool = true;
+    const MERGE: Merge = Merge::Settings;
+
+    fn conflict(earlier: &AttachedPolicy<'_, Self>, later: &AttachedPolicy<'_, Self>) -> Option<Refusal> {
+        let of_earlier = valid_settings(&earlier.object.spec);
+        let mut shared = valid_settings(&later.object.spec);
+        shared.retain(|setting| of_earlier.contains(setting));
+        (!shared.is_empty()).then(|| {
+            let AttachedPolicy { key, target, section, .. } = earlier;
+            let section = section.map_or(String::new(), |name| format!("port `{name}` of "));
+            let fields = quoted(shared.into_iter().map(name_of));
+            Reason::Conflicted.because(format!(
+                "policy `{key}` also sets {fields} for {section}{target}, and takes precedence because it is older or comes \
+                 first by name: remove {fields} from one of the two policies. The other settings of this policy apply"
+            ))
+        })
+    }
+}
+
+/// Returns the settings that BackendPolicies give a backend, except for `tls`; `None` if they give it none. A UDP port gets only
+/// `loadBalancing`, since the others are about connections and requests.
+pub(crate) fn settings(inputs: &Inputs<'_>, key: &BackendKey) -> Option<BackendSettings> {
+    let policies = effective::<BackendPolicy>(inputs, &Scope::port(inputs, key));
+    if policies.is_empty() {
+        return None;
+    }
+    let mut decisions = Decisions { policies: &policies, origins: BTreeMap::new() };
+    let mut settings = BackendSettings {
+        load_balancing: decisions.decide(BackendSetting::LoadBalancing, |spec| {
+            balancing::translate(spec.load_balancing.as_ref()?).ok()
+        }),
+        ..BackendSettings::default()
+    };
+    if key.port.transport == Transport::Tcp {
+        let backend = CheckedBackend::new(inputs, key);
+        settings.health = decisions
+            .decide(BackendSetting::Health, |spec| health::translate(spec.health.as_ref()?, &backend).ok());
+        settings.limits =
+            decisions.decide(BackendSetting::Limits, |spec| capacity::limits(spec.limits.as_ref()?).ok());
+        settings.connection = decisions
+            .decide(BackendSetting::Connection, |spec| capacity::connection(spec.connection.as_ref()?).ok());
+    }
+    settings.origins = decisions.origins;
+    (!settings.origins.is_empty()).then_some(settings)
+}
+
+/// Returns the `tls` setting that a backend inherits, with its policy. It is not validated, because an invalid one must not be left
+/// out: the backend would get cleartext.
+#[expect(dead_code, reason = "the translation of `tls` calls it")]
+pub(crate) fn tls_setting<'i>(
+    inputs: &'i Inputs<'_>,
+    scope: &Scope<'_>,
+) -> Option<(&'i ObjectKey, &'i UnverifiedTlsSettings)> {
+    let policies = effective::<BackendPolicy>(inputs, scope);
+    inherited(&policies, BackendSetting::Tls, |spec| spec.tls.as_ref()).map(|it| (it.policy, it.value))
+}
+
+/// Returns what is wrong with the settings of a policy, except for `tls`.
+pub(crate) fn refusal(inputs: &Inputs<'_>, policy: &ObjectKey) -> Option<Refusal> {
+    let spec = inputs.get::<BackendPolicy>(policy)?;
+    let invalid = checked_settings(spec).filter_map(|(setting, verdict)| {
+        verdict.err().map(|why| format!("`{}` is ignored, because {why}", name_of(setting)))
+    });
+    let unknown =
+        spec.unknown.keys().map(|field| format!("`{field}` is not supported and has no effect: remove it"));
+    let messages: Vec<String> = invalid.chain(unknown).collect();
+    (!messages.is_empty()).then(|| Reason::Invalid.because(messages.join(". ")))
+}
+
+/// The policies that cover a backend, and which of them decided each setting so far.
+struct Decisions<'p, 'i> {
+    policies: &'p [AttachedPolicy<'i, BackendPolicy>],
+    origins: BTreeMap<String, String>,
+}
+
+impl Decisions<'_, '_> {
+    /// Returns the value of a setting and records its origin. `value` returns the valid value that a policy has.
+    fn decide<T>(
+        &mut self,
+        setting: BackendSetting,
+        value: impl Fn(&BackendPolicySpec) -> Option<T>,
+    ) -> Option<T> {
+        let Inherited { policy, value, .. } = inherited(self.policies, setting, value)?;
+        self.origins.insert(name_of(setting).into(), policy.to_string());
+        Some(value)
+    }
+}
+
+/// Inherits one setting from policies in order of precedence. The levels are the whole target, and then its port.
+fn inherited<'i, T>(
+    policies: &[AttachedPolicy<'i, BackendPolicy>],
+    setting: BackendSetting,
+    value: impl Fn(&'i BackendPolicySpec) -> Option<T>,
+) -> Option<Inherited<&'i ObjectKey, T>> {
+    let levels = policies.chunk_by(|one, other| one.section == other.section).rev();
+    let Inherited { policy, value, is_enforced } = inherit(levels, |policy| {
+        let object: &'i BackendPolicy = policy.object;
+        Some((value(&object.spec)?, object.spec.enforce.contains(&setting)))
+    })?;
+    Some(Inherited { policy: policy.key, value, is_enforced })
+}
+
+/// Returns the settings that a policy has, each with why it is invalid. `tls` always counts as valid, since it is never left out.
+fn checked_settings(spec: &BackendPolicySpec) -> impl Iterator<Item = (BackendSetting, Result<(), String>)> {
+    let any_backend = CheckedBackend::default();
+    let verdicts = [
+        (
+            BackendSetting::LoadBalancing,
+            spec.load_balancing.as_ref().map(|it| balancing::translate(it).map(drop)),
+        ),
+        (
+            BackendSetting::Health,
+            spec.health.as_ref().map(|it| health::translate(it, &any_backend).map(drop)),
+        ),
+        (BackendSetting::Limits, spec.limits.as_ref().map(|it| capacity::limits(it).map(drop))),
+        (BackendSetting::Connection, spec.connection.as_ref().map(|it| capacity::connection(it).map(drop))),
+        (BackendSetting::Tls, spec.tls.as_ref().map(|_| Ok(()))),
+    ];
+    verdicts.into_iter().filter_map(|(setting, verdict)| Some((setting, verdict?)))
+}
+
+/// Returns the settings of a policy that take part in inheritance.
+pub(crate) fn valid_settings(spec: &BackendPolicySpec) -> Vec<BackendSetting> {
+    checked_settings(spec).filter(|(_, verdict)| verdict.is_ok()).map(|(setting, _)| setting).collect()
+}
+
+/// Returns the name of a setting in the API, which is also its key in [`BackendSettings::origins`].
+pub(crate) fn name_of(setting: BackendSetting) -> &'static str {
+    match setting {
+        BackendSetting::LoadBalancing => "loadBalancing",
+        BackendSetting::Health => "health",
+        BackendSetting::Limits => "limits",
+        BackendSetting::Connection => "connection",
+        BackendSetting::Tls => "tls",
+    }
+}
