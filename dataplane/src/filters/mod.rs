@@ -3,6 +3,7 @@
 //! A filter is a file in this folder and an arm of [`compile`].
 
 mod callout;
+pub(crate) mod compression;
 mod cors;
 mod external_auth;
 mod fail;
@@ -23,6 +24,7 @@ use futures::future::BoxFuture;
 use http::{Extensions, HeaderMap, StatusCode, header};
 use postern_config::{BackendKey, Filter, Scheme};
 
+use self::compression::Compression;
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub(crate) use self::request_mirror::MirrorCopy;
 use self::traffic::Traffic;
@@ -178,6 +180,8 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) traffic: Option<Arc<Traffic>>,
     /// The call, if the request was translated from gRPC-Web. Its response is translated before any other filter sees it.
     pub(crate) grpc_web: Option<Box<Call>>,
+    /// The compression of the response, which comes after all filters.
+    pub(crate) compression: Option<Box<Compression>>,
     /// See [`FilteredRequest::extensions`].
     pub(crate) extensions: Extensions,
 }

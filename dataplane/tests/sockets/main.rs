@@ -2,6 +2,7 @@
 
 mod auth;
 mod bodies;
+mod compression;
 mod endpoints;
 mod forwarding;
 mod generated;

@@ -1,6 +1,7 @@
 //! Transforms: they change a body while it passes, chunk by chunk.
 
 pub(crate) mod base64;
+pub(crate) mod compress;
 pub(crate) mod grpc_web;
 
 use bytes::Bytes;

@@ -13,6 +13,7 @@ use crate::backend::BackendIndex;
 #[derive(Debug, Default)]
 pub(crate) struct Traffic {
     enforce: Vec<TrafficField>,
+    pub(crate) compression: Option<Arc<config::Compression>>,
     pub(crate) timeouts: Option<DefaultTimeouts>,
     pub(crate) retry: Option<DefaultRetry>,
     pub(crate) request_body: Option<u64>,
@@ -28,6 +29,7 @@ impl Traffic {
     ) -> Self {
         Self {
             enforce: policy.enforce.clone(),
+            compression: policy.compression.clone().map(Arc::new),
             timeouts: policy.timeouts,
             retry: policy.retry.clone(),
             request_body: policy.request_body,
@@ -49,6 +51,7 @@ impl Traffic {
         }
         Self {
             enforce: Vec::new(),
+            compression: of(levels, TrafficField::Compression, |it| &it.compression),
             timeouts: of(levels, TrafficField::Timeouts, |it| &it.timeouts),
             retry: of(levels, TrafficField::Retry, |it| &it.retry),
             request_body: of(levels, TrafficField::RequestBody, |it| &it.request_body),

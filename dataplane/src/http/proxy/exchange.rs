@@ -195,7 +195,11 @@ fn write_head(
     transforms: &mut Transforms,
 ) -> Result<BodyWriter, Fault> {
     let closing = options.connection.should_close();
-    let changed = options.changed(head, transforms);
+    let mut changed = options.changed(head, transforms);
+    if let Some(compression) = &options.filters.compression {
+        let headers = changed.get_or_insert_with(|| head.headers.clone());
+        compression.of_backend(head.status, headers, ended, transforms);
+    }
     // A transform may make something of an empty body.
     let ended = ended && transforms.is_empty();
     let headers = changed.as_ref().unwrap_or(head.headers);

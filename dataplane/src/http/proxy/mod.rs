@@ -40,6 +40,7 @@ use crate::codec::fault::{Fault, invalid};
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
 use crate::codec::{RequestHeader, max_forwards, sanitize};
+use crate::filters::compression::Compression;
 use crate::filters::{FilteredRequest, PassedFilters};
 use crate::net::Step;
 use crate::state::{self, Action, Behavior, NoListener, State};
@@ -85,6 +86,10 @@ pub(super) async fn serve(
     record.progress.is_grpc = is_grpc(&downstream.request().headers);
     let mut filters = PassedFilters::default();
     let routed = route(downstream, context, deadlines, timer.as_mut(), &mut filters, &mut record).await;
+    if let Some(settings) = filters.traffic.as_ref().and_then(|it| it.compression.as_ref()) {
+        filters.compression =
+            Compression::new(settings, downstream.request(), &context.shared.bodies.encoders);
+    }
     let (matched, state) = match routed {
         Ok(ControlFlow::Continue(routed)) => routed,
         ended => {
@@ -390,6 +395,9 @@ async fn conclude(
     let mut transforms = filters.response(reply.status, &mut reply.headers, reply.is_fault);
     // Of a body that a transform cannot read, the client gets nothing.
     reply.body = transforms.whole(reply.body).unwrap_or_default();
+    if let Some(compression) = &filters.compression {
+        compression.of_reply(&mut reply);
+    }
     if downstream.request().method != http::Method::HEAD {
         record.progress.bytes = reply.body.len() as u64;
     }

@@ -3,6 +3,7 @@
 //! Whoever keeps a body holds a [`Claim`] for its bytes. Each purpose has a share of its own, so that optional copies never make a
 //! request wait (decision 53).
 
+mod encoders;
 mod share;
 #[cfg(test)]
 mod tests;
@@ -13,6 +14,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, timeout};
 
+pub(crate) use self::encoders::{EncoderBudget, EncoderClaim};
 pub(crate) use self::share::{Owner, STALL};
 use self::share::{PATIENCE, Share, Signal, Status};
 use crate::settings::Limits;
@@ -24,6 +26,8 @@ pub(crate) struct BodyBudget {
     retries: Arc<Mutex<Share>>,
     mirrors: Arc<Mutex<Share>>,
     wait: Duration,
+    /// The memory for compressing responses, which is counted apart from that for request bodies.
+    pub(crate) encoders: Arc<EncoderBudget>,
 }
 
 /// Bytes of the budget, which are returned when this is dropped.
@@ -57,7 +61,13 @@ impl BodyBudget {
         let share = |divisor| {
             Arc::new(Mutex::new(Share::new(limits.buffered_per_connection / divisor, total / divisor)))
         };
-        Arc::new(Self { filters: share(2), retries: share(4), mirrors: share(4), wait: limits.buffer_wait })
+        Arc::new(Self {
+            filters: share(2),
+            retries: share(4),
+            mirrors: share(4),
+            wait: limits.buffer_wait,
+            encoders: EncoderBudget::new(memory_limit),
+        })
     }
 
     /// Claims `size` bytes for a body that a filter has to see as a whole, and waits for them if necessary. Returns `None` if there

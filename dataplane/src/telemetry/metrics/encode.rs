@@ -101,6 +101,11 @@ impl Metrics {
         let help =
             "Request bodies that were not buffered, or were dropped, because the memory for bodies was full";
         out.numbers(Kind::Counter, "postern_buffered_bodies_refused", help, refused);
+        let encoders = &self.0.bodies.encoders;
+        let help = "Memory that is reserved for compressing responses";
+        out.number(Kind::Gauge, "postern_compression_memory_bytes", help, encoders.used() as f64);
+        let help = "Responses that were sent uncompressed, because the memory for compression was full";
+        out.number(Kind::Counter, "postern_compression_skipped", help, encoders.refused() as f64);
     }
 
     fn encode_process(&self, out: &mut Exposition) {

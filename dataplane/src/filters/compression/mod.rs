@@ -1,0 +1,187 @@
+//! Decides which responses are compressed, and changes their headers as RFC 9110 requires.
+
+mod accepted;
+
+use std::sync::Arc;
+
+use http::{HeaderMap, HeaderValue, StatusCode, header};
+use postern_config::{self as config, Encoding};
+
+use self::accepted::Accepted;
+use crate::codec::RequestHeader;
+use crate::codec::headers::list;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::transform::Transforms;
+use crate::codec::transform::compress::{Compressor, GzipEvents};
+use crate::net::EncoderBudget;
+
+/// The compression of the response to one request.
+#[derive(Debug)]
+pub(crate) struct Compression {
+    settings: Arc<config::Compression>,
+    accepted: Accepted,
+    budget: Arc<EncoderBudget>,
+}
+
+/// Headers that vouch for the bytes of the body. Compression would make them wrong, and removing them would skip a check.
+const DIGESTS: [&str; 4] = ["content-digest", "repr-digest", "digest", "content-md5"];
+
+impl Compression {
+    /// Reads what a request accepts; `None` if the settings turn compression off.
+    pub(crate) fn new(
+        settings: &Arc<config::Compression>,
+        request: &RequestHeader,
+        budget: &Arc<EncoderBudget>,
+    ) -> Option<Box<Self>> {
+        let accepted =
+            (!settings.encodings.is_empty()).then(|| Accepted::new(request, &settings.encodings))?;
+        Some(Box::new(Self { settings: Arc::clone(settings), accepted, budget: Arc::clone(budget) }))
+    }
+
+    /// Changes the headers of a backend's response, and adds the encoder for its body to `transforms`. `is_empty` says that the
+    /// backend has ended the response with its head.
+    pub(crate) fn of_backend(
+        &self,
+        status: StatusCode,
+        headers: &mut HeaderMap,
+        is_empty: bool,
+        transforms: &mut Transforms,
+    ) {
+        let length = if is_empty && !self.accepted.is_head && status != StatusCode::NOT_MODIFIED {
+            Some(0)
+        } else {
+            content_length(headers)
+        };
+        let Some(encoding) = self.choose(status, headers, length) else { return };
+        // The response to HEAD has the headers of the response to GET.
+        if self.accepted.is_head || start(encoding, headers, length, transforms, &self.budget) {
+            mark_encoded(headers, encoding);
+        }
+    }
+
+    /// Compresses a response of the data plane. That to HEAD is compressed as well, because it states the length.
+    pub(crate) fn of_reply(&self, reply: &mut LocalReply) {
+        let (length, mut transforms) = (Some(reply.body.len() as u64), Transforms::default());
+        if let Some(encoding) = self.choose(reply.status, &mut reply.headers, length)
+            && start(encoding, &reply.headers, length, &mut transforms, &self.budget)
+            && let Ok(body) = transforms.whole(reply.body.clone())
+        {
+            reply.body = body;
+            mark_encoded(&mut reply.headers, encoding);
+        }
+    }
+
+    /// Returns the encoding for a response, if it gets one. Adds `Vary` wherever another request could have got an encoding.
+    fn choose(&self, status: StatusCode, headers: &mut HeaderMap, length: Option<u64>) -> Option<Encoding> {
+        if status.is_informational() || matches!(status.as_u16(), 204 | 205) || !is_changeable(headers) {
+            return None;
+        }
+        let has_type = media_type(headers).map(|name| self.covers(name));
+        if matches!(status, StatusCode::NOT_MODIFIED | StatusCode::PARTIAL_CONTENT) {
+            // Sections 15.3.7 and 15.4.5: both have the `Vary` of the whole response, whose type and length they need not state.
+            let is_multipart =
+                media_type(headers).is_some_and(|it| it.eq_ignore_ascii_case("multipart/byteranges"));
+            if has_type != Some(false) || is_multipart {
+                add_vary(headers);
+            }
+            // A cache updates only the response that has this very tag (RFC 9111 section 4.3.4).
+            if status == StatusCode::NOT_MODIFIED
+                && let Some(weak) = weak_tag(headers).filter(|weak| self.accepted.has_stored(weak))
+            {
+                headers.insert(header::ETAG, weak);
+                headers.remove(header::CONTENT_LENGTH);
+            }
+            return None;
+        }
+        let is_small = length.is_some_and(|length| length < self.settings.min_bytes.max(1));
+        if has_type != Some(true) || is_small || headers.contains_key(header::CONTENT_RANGE) {
+            return None;
+        }
+        add_vary(headers);
+        // Only gzip can continue a stream without keeping an encoder for it.
+        if self.accepted.takes_gzip && is_event_stream(headers) {
+            Some(Encoding::Gzip)
+        } else {
+            self.accepted.preferred
+        }
+    }
+
+    /// Returns whether the settings name a media type. gRPC has its own compression, and its clients understand no other.
+    fn covers(&self, media_type: &str) -> bool {
+        let media_type = media_type.to_ascii_lowercase();
+        let matches = |pattern: &String| match pattern.split_once('*') {
+            Some(("", _)) => true,
+            Some((before, after)) => media_type.strip_prefix(before).is_some_and(|it| it.ends_with(after)),
+            None => *pattern == media_type,
+        };
+        !media_type.starts_with("application/grpc") && self.settings.types.iter().any(matches)
+    }
+}
+
+/// Adds an encoder to `transforms`. Returns false if there is no memory for it.
+fn start(
+    encoding: Encoding,
+    headers: &HeaderMap,
+    length: Option<u64>,
+    transforms: &mut Transforms,
+    budget: &Arc<EncoderBudget>,
+) -> bool {
+    if encoding == Encoding::Gzip && is_event_stream(headers) {
+        transforms.push(GzipEvents::default());
+        return true;
+    }
+    let claim = budget.claim(Compressor::memory(encoding), length.is_some());
+    let compressor = claim.and_then(|claim| Compressor::new(encoding, length, claim).ok());
+    compressor.map(|it| transforms.push(it)).is_some()
+}
+
+fn mark_encoded(headers: &mut HeaderMap, encoding: Encoding) {
+    headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static(encoding.as_str()));
+    headers.remove(header::CONTENT_LENGTH);
+    // The backend's ranges are those of the uncompressed body.
+    headers.remove(header::ACCEPT_RANGES);
+    if let Some(weak) = weak_tag(headers) {
+        headers.insert(header::ETAG, weak);
+    }
+}
+
+/// Returns the weak form of a strong entity tag. A strong one promises the same bytes for each encoding (section 8.8.3.3).
+fn weak_tag(headers: &HeaderMap) -> Option<HeaderValue> {
+    let strong = headers.get(header::ETAG)?.as_bytes();
+    if strong.starts_with(b"W/") { None } else { HeaderValue::from_bytes(&[b"W/", strong].concat()).ok() }
+}
+
+fn add_vary(headers: &mut HeaderMap) {
+    let covers = |name: &[u8]| name == b"*" || name.eq_ignore_ascii_case(b"accept-encoding");
+    if !headers.get_all(header::VARY).iter().flat_map(list).any(covers) {
+        headers.append(header::VARY, HeaderValue::from_static("accept-encoding"));
+    }
+}
+
+fn is_changeable(headers: &HeaderMap) -> bool {
+    let mut codings = headers.get_all(header::CONTENT_ENCODING).iter().flat_map(list);
+    codings.all(|it| it.is_empty() || it.eq_ignore_ascii_case(b"identity"))
+        && !forbids_transforms(headers)
+        && !DIGESTS.iter().any(|name| headers.contains_key(*name))
+}
+
+/// Returns whether a request or a response has `Cache-Control: no-transform` (RFC 9111 sections 5.2.1.6 and 5.2.2.6).
+fn forbids_transforms(headers: &HeaderMap) -> bool {
+    headers
+        .get_all(header::CACHE_CONTROL)
+        .iter()
+        .flat_map(list)
+        .any(|it| it.eq_ignore_ascii_case(b"no-transform"))
+}
+
+fn media_type(headers: &HeaderMap) -> Option<&str> {
+    headers.get(header::CONTENT_TYPE)?.to_str().ok()?.split(';').next().map(str::trim)
+}
+
+fn is_event_stream(headers: &HeaderMap) -> bool {
+    media_type(headers).is_some_and(|it| it.eq_ignore_ascii_case("text/event-stream"))
+}
+
+fn content_length(headers: &HeaderMap) -> Option<u64> {
+    headers.get(header::CONTENT_LENGTH)?.to_str().ok()?.split(',').next()?.trim().parse().ok()
+}
