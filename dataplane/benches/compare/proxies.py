@@ -88,10 +88,12 @@ class Started:
     def command(self, name, plain, tls, infrastructure):
         ports = dict(plain=plain, tls=tls, workers=self.args.workers)
         templates = "layer4/" if self.args.only == "layer4" else ""
-        if name in ("nginx", "nginx-log"):
+        if name.startswith("nginx"):
             module = f"load_module {STREAM_MODULE};" if os.path.exists(STREAM_MODULE) else ""
             log = f"include {os.path.join(HERE, 'nginx-log.conf')};" if name == "nginx-log" else "access_log off;"
-            config = self.written(templates + "nginx.conf", module=module, access_log=log, **ports)
+            level = name.partition("-gzip-")[2]
+            gzip = f"gzip on; gzip_types *; gzip_vary on; gzip_comp_level {level};" if level else ""
+            config = self.written(templates + "nginx.conf", module=module, access_log=log, gzip=gzip, **ports)
             return ["nginx", "-p", self.folder, "-c", config]
         if name in ("haproxy", "haproxy-splice"):
             splice = "option splice-auto" if name == "haproxy-splice" else ""

@@ -8,6 +8,7 @@ from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+from browser import open_page
 from stage import HTTPS, expect, route, service, wait_until
 
 PROGRAMS = Path(__file__).parent / "grpc_web_programs"
@@ -49,23 +50,7 @@ def check(stage):
     rule = route("GRPCRoute", "server", filters=[{"type": "ResponseHeaderModifier", "responseHeaderModifier": modifier}])
     gateway = stage.serve([HTTPS], rule, *service("server", port), data_plane={"grpcWeb": True})[443]
 
-    flags = [
-        "--headless",
-        "--disable-gpu",
-        "--disable-quic",
-        "--no-first-run",
-        "--disable-background-networking",
-        "--disable-sync",
-    ]
-    flags += [
-        "--disable-component-update",
-        "--ignore-certificate-errors",
-        "--enable-logging=stderr",
-        f"--user-data-dir={stage.folder}/profile",
-    ]
-    # Chromium does not start as root otherwise.
-    flags += ["--no-sandbox"] if os.geteuid() == 0 else []
-    stage.start("chromium", "chromium", *flags, f"{origin}/?gateway=https://localhost:{gateway}")
+    open_page(stage, f"{origin}/?gateway=https://localhost:{gateway}")
     results = wait_until("the results of the page", lambda: pages.results)
     expect("the formats", sorted(results), ["binary", "text"])
     for form, calls in results.items():
