@@ -10,7 +10,7 @@ use postern_dataplane::Applied;
 use postern_translate::api::GatewayStatusAddress;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{CONTROLLER_NAME, Observed, ObservedGateway, Snapshot};
-use postern_translate::{Plan, Statuses, Translation, listener_set_of};
+use postern_translate::{LastGood, Plan, Statuses, Translation, listener_set_of};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
@@ -35,6 +35,8 @@ pub struct Reloader {
     gateways: Arc<Mutex<DataPlanes>>,
     pages: Option<SharedPages>,
     statuses: Statuses,
+    /// The response bodies that stay in use if their ConfigMaps leave the files.
+    last_good: LastGood,
     listeners: String,
     /// Messages of the last reload, so that a reload prints only new ones.
     last_messages: Vec<String>,
@@ -85,6 +87,7 @@ impl Reloader {
             gateways,
             pages,
             statuses: Statuses::default(),
+            last_good: LastGood::default(),
             listeners: String::new(),
             last_messages: Vec::new(),
         }
@@ -100,6 +103,7 @@ impl Reloader {
         lines.extend(input::load_messages(&loaded));
         let mut snapshot = input::snapshot(loaded, Observed::Assumed);
         snapshot.settings.all_parameters = self.all_parameters;
+        snapshot.last_good = self.last_good.follow(&snapshot.objects);
         lines.extend(self.add_stand_ins(&mut snapshot).await);
         let plans = postern_translate::translate(&snapshot).plans;
         if self.dev.is_none() {
@@ -278,6 +282,8 @@ fn observed(
             requested: None,
             acknowledged_generation: object.and_then(|object| object.metadata.generation),
             acknowledged_listener_sets: generations.clone(),
+            acknowledged_policies: None,
+            refused: BTreeMap::new(),
             failed_listeners: failed.collect(),
             refused_listeners: BTreeMap::new(),
             refused_routes: BTreeMap::new(),

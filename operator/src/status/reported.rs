@@ -40,8 +40,7 @@ pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
     reported.routes.for_each_mut(|_, it| Arc::make_mut(it).parents.retain(|it| it.controller_name == *ours));
     reported
         .descendants
-        .values_mut()
-        .for_each(|it| Arc::make_mut(it).ancestors.retain(|it| it.controller_name == *ours));
+        .for_each_mut(|_, it| Arc::make_mut(it).ancestors.retain(|it| it.controller_name == *ours));
     stamp::pair(wanted, &reported, &mut complete);
     let reported: BTreeMap<String, &[Condition]> =
         reported.conditions().map(|it| (subject(&it), it.conditions)).collect();

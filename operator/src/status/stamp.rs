@@ -68,10 +68,10 @@ pub fn pair(new: &mut Statuses, old: &Statuses, change: Change<'_>) {
         let old = old.routes.get(name).map_or(&[][..], |old| &old.parents);
         pair_entries(&mut Arc::make_mut(status).parents, old, change);
     });
-    for (name, status) in &mut new.descendants {
+    new.descendants.for_each_mut(|name, status| {
         let old = old.descendants.get(name).map_or(&[][..], |old| &old.ancestors);
         pair_entries(&mut Arc::make_mut(status).ancestors, old, change);
-    }
+    });
 }
 
 /// Changes the conditions of an object and of its listeners.

@@ -16,7 +16,11 @@ pub const CONDITION_TYPES: &[&str] = &[
     ConditionType::Programmed.as_str(),
     ConditionType::ResolvedRefs.as_str(),
     ConditionType::SupportedVersion.as_str(),
+    AFFECTED,
 ];
+
+/// The type of the condition on the targets of TrafficPolicies.
+pub const AFFECTED: &str = "postern.dev/TrafficPolicyAffected";
 
 names! {
     /// The types of our conditions.

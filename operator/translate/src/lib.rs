@@ -10,6 +10,7 @@ mod conditions;
 mod filters;
 mod gateway;
 mod inputs;
+mod last_good;
 mod notes;
 mod parameters;
 mod plan;
@@ -26,12 +27,14 @@ mod translator;
 
 pub use postern_api::{kinds, manifest, types as api};
 
-pub use crate::conditions::{CONDITION_TYPES, warning_of};
+pub use crate::conditions::{AFFECTED, CONDITION_TYPES, warning_of};
 pub use crate::ingress::live::ingress_of;
 pub use crate::inputs::parents::listener_set_of;
 pub use crate::inputs::referred::Referred;
+pub use crate::last_good::LastGood;
 pub use crate::notes::{Note, Notes};
 pub use crate::parameters::variables::Variables;
+pub use crate::policy::bodies::MAX_BODY;
 pub use crate::releases::minor_version;
 pub use crate::telemetry::HEADERS_ENTRY;
 pub use crate::tls::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};

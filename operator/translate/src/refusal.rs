@@ -63,19 +63,27 @@ names! {
         NotAssigned,
         NoValidCACertificate,
         OverlappingHostnames,
+        /// Policies at other levels decide all settings of the policy.
+        Overridden,
         ParentNotAccepted,
         ParentNotProgrammed,
         /// Some of the requested addresses were not given.
         PartiallyAssigned,
+        /// Policies at other levels decide some settings of the policy, or for some requests.
+        PartiallyProgrammed,
         /// Another Ingress or a route has the host or the path.
         PathConflict,
         /// It will be right soon, with nothing to do.
         Pending,
+        /// A policy that names the object applies to it.
+        PolicyAffected,
         PortUnavailable,
         Programmed,
         ProtocolConflict,
         /// The namespace has more than is served of it.
         QuotaExceeded,
+        /// Data planes do not apply the current state of the policy yet.
+        Reconciling,
         /// A ConfigMap key that holds a body cannot be used.
         ReferenceUnresolved,
         RefNotPermitted,
@@ -122,6 +130,12 @@ impl From<&Refusal> for Fault {
     fn from(refusal: &Refusal) -> Self {
         Self { reason: refusal.reason.as_str().into(), message: refusal.message.clone() }
     }
+}
+
+/// Returns one refusal with the messages of all, and the reason of the first; `None` if there is none.
+pub(crate) fn joined(refusals: &[Refusal]) -> Option<Refusal> {
+    let messages = Vec::from_iter(refusals.iter().map(|refusal| refusal.message.as_str()));
+    Some(refusals.first()?.reason.because(messages.join(". ")))
 }
 
 /// The longest message, in bytes.

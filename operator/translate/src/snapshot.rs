@@ -6,8 +6,10 @@ use std::sync::Arc;
 
 use postern_api::kinds::ObjectSet;
 use postern_api::types::{Gateway, GatewayClassSpec, GatewayStatusAddress};
-use postern_config::{ObjectKey, RouteName, SharedMap};
+use postern_config::{ObjectKey, ResourceKey, RouteName, SharedMap};
 use serde_json::Value;
+
+use crate::last_good::Contents;
 
 /// The controller name that we go by.
 pub const CONTROLLER_NAME: &str = "postern.dev/gateway-controller";
@@ -25,7 +27,12 @@ pub struct Snapshot {
     pub observed: Observed,
     /// Why the Service that finds the pods of an XBackend cannot be made, by XBackend.
     pub obstacles: BTreeMap<ObjectKey, String>,
+    /// What stands in for the response bodies that ConfigMaps no longer have: see [`LastGood`](crate::LastGood).
+    pub last_good: Contents,
 }
+
+/// The generations of the objects of Postern's own kinds that reach one Gateway, by kind and name.
+pub type PolicyGenerations = SharedMap<(&'static str, ObjectKey), i64>;
 
 /// Why there is no object of a kind.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -280,6 +287,10 @@ pub struct ObservedGateway {
     pub acknowledged_generation: Option<i64>,
     /// The same of its ListenerSets.
     pub acknowledged_listener_sets: Arc<BTreeMap<ObjectKey, i64>>,
+    /// The same of its policies; `None` if data planes are known to get every change at once.
+    pub acknowledged_policies: Option<PolicyGenerations>,
+    /// The resources that data planes refuse, with the reason.
+    pub refused: BTreeMap<ResourceKey, String>,
     /// Listeners that could not be opened, with the reason ("cannot bind 0.0.0.0:443: address in use").
     pub failed_listeners: BTreeMap<String, String>,
     /// Listeners that are not served as they should be, with the reason ("certificate/a/b: not a certificate").

@@ -13,6 +13,7 @@ use postern_config::{Config, ObjectKey, RouteKind, RouteName, SharedMap};
 
 use crate::notes::Notes;
 use crate::parameters::variables::Variables;
+use crate::snapshot::PolicyGenerations;
 use crate::workload::Workload;
 
 /// All that follows from a snapshot.
@@ -20,6 +21,8 @@ use crate::workload::Workload;
 pub struct Translation {
     /// What to run for each Gateway that is ours.
     pub plans: SharedMap<ObjectKey, Plan>,
+    /// The generations of the policies that each plan is made of. Their statuses wait until data planes acknowledge these.
+    pub policy_generations: SharedMap<ObjectKey, PolicyGenerations>,
     /// The Services that find the pods of XBackends, by XBackend. Empty without a cluster.
     pub pod_selectors: BTreeMap<ObjectKey, Arc<Service>>,
     /// The statuses that we want, in full: an object that is not here has no status of ours.
@@ -55,8 +58,8 @@ pub struct Statuses {
     /// Of the routes with a parentRef to one of these; only the entries of those parents.
     pub routes: SharedMap<RouteName, Arc<RouteStatus>>,
     /// Of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of those
-    /// Gateways.
-    pub descendants: BTreeMap<(&'static str, ObjectKey), Arc<PolicyStatus>>,
+    /// Gateways. A policy of our own kinds without any target has one entry, which names the policy itself.
+    pub descendants: SharedMap<(&'static str, ObjectKey), Arc<PolicyStatus>>,
     /// Of Ingresses. Those that are not ours have no address of ours.
     pub ingresses: SharedMap<ObjectKey, Arc<IngressOutcome>>,
 }

@@ -32,6 +32,11 @@ macro_rules! descendants {
                 })))+
             }
 
+            /// The descendants that are different in `newer`, by kind and name.
+            pub fn changed_descendants<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = (&'static str, ObjectKey)> {
+                std::iter::empty()$(.chain(self.$field.changed_keys(&newer.$field).map(|key| ($kind, key.clone()))))+
+            }
+
             /// The descendant of a kind and name.
             pub fn descendant(&self, kind: &str, key: &ObjectKey) -> Option<AnyDescendant<'_>> {
                 $(if kind == $kind {

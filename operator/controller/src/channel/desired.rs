@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use postern_config::wire::{self, Update};
 use postern_config::{Inventory, ObjectKey, VersionedConfig};
+use postern_translate::snapshot::PolicyGenerations;
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::Instant;
@@ -30,6 +31,8 @@ pub struct DesiredConfig {
     pub generation: Option<i64>,
     /// The generations of its ListenerSets that it was translated from.
     pub listener_sets: Generations,
+    /// The same of its policies.
+    pub policies: PolicyGenerations,
     /// When the change that led to it was observed.
     pub since: Option<Instant>,
 }
@@ -111,6 +114,8 @@ impl Changed {
         let edited =
             gateways.filter(|change| change.differs_in(|it| it.metadata.generation)).map(|it| it.key);
         let planned = before.translation.plans.changed_keys(&now.translation.plans);
+        let planned = planned
+            .chain(before.translation.policy_generations.changed_keys(&now.translation.policy_generations));
         let namespaces = old.namespaces.changes(&new.namespaces);
         let deleted = namespaces.filter(|it| it.differs_in(|it| it.metadata.deletion_timestamp.is_some()));
         let of_deleted = deleted.flat_map(|namespace| {
@@ -150,6 +155,7 @@ impl Changed {
                 update: OnceLock::new(),
                 generation: objects.gateways.get(key).and_then(|gateway| gateway.metadata.generation),
                 listener_sets,
+                policies: state.translation.policy_generations.get(key).cloned().unwrap_or_default(),
                 since,
             }))
         };

@@ -9,12 +9,13 @@ use postern_config::{
     BackendKey, Config, Filter, Listener, ListenerName, ObjectKey, ResourceKey, RouteRule, TOO_LARGE,
     Version, VersionedConfig,
 };
+use postern_translate::snapshot::PolicyGenerations;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
 use crate::channel::desired::{DesiredConfig, SomeConfigs};
 use crate::telemetry::Telemetry;
-use crate::translate::observe::{Acknowledged, Acknowledgements, Generations};
+use crate::translate::observe::{Acknowledged, Acknowledgements, Generations, is_of_policies};
 
 /// Tracks the connected data planes and what they have acknowledged.
 #[derive(Debug)]
@@ -60,6 +61,8 @@ struct KnownVersion {
     generation: Option<i64>,
     /// The newest generations of the ListenerSets with this version.
     listener_sets: Generations,
+    /// The same of the policies.
+    policies: PolicyGenerations,
     /// When the change that led to it was observed; taken once all data planes have it.
     since: Option<Instant>,
 }
@@ -164,6 +167,7 @@ impl GatewayTracker {
             version: version.clone(),
             generation: desired.generation,
             listener_sets: desired.listener_sets.clone(),
+            policies: desired.policies.clone(),
             since,
         });
         if self.versions.len() > MAX_VERSIONS {
@@ -202,10 +206,11 @@ impl GatewayTracker {
             // Nobody knows any more when all data planes get this one.
             next.since = None;
             let had_it = |peer: &&mut TrackedPeer| peer.last_known.as_ref() == Some(&oldest.version);
-            self.peers
-                .values_mut()
-                .filter(had_it)
-                .for_each(|peer| peer.last_known = Some(next.version.clone()));
+            for peer in self.peers.values_mut().filter(had_it) {
+                peer.last_known = Some(next.version.clone());
+                // It has not got the policies of that version.
+                next.policies = oldest.policies.clone();
+            }
         }
     }
 
@@ -237,7 +242,8 @@ impl GatewayTracker {
             keys.into_iter().find_map(|key| Some(format!("{key}: {}", refused.get(&key)?)))
         };
         // There may be thousands of routes, and of listeners for hosts of Ingresses, and hardly ever a refusal.
-        let of_listeners = listeners.iter().take_while(|_| !refused.is_empty());
+        let has_refusals = !refused.keys().all(is_of_policies);
+        let of_listeners = listeners.iter().take_while(|_| has_refusals);
         let refused_listeners = of_listeners.filter_map(|(name, listener)| {
             Some((name.clone(), reason(listener_resources(config, name, listener))?))
         });
@@ -248,11 +254,12 @@ impl GatewayTracker {
         let layer4 = layer4_routes.iter().map(|(name, route)| {
             (name, with_backends(config, ResourceKey::Layer4Route(name.clone()), route.backends()))
         });
-        let routes = (!refused.is_empty()).then(|| http.chain(layer4)).into_iter().flatten();
+        let routes = has_refusals.then(|| http.chain(layer4)).into_iter().flatten();
         let refused_routes = routes.filter_map(|(name, keys)| Some((name.clone(), reason(keys)?)));
         Some(Acknowledged {
             generation: oldest.and_then(|oldest| oldest.generation),
             listener_sets: oldest.map(|oldest| oldest.listener_sets.clone()).unwrap_or_default(),
+            policies: oldest.map(|oldest| oldest.policies.clone()).unwrap_or_default(),
             failed_listeners: failed_listeners.collect(),
             refused_listeners: refused_listeners.collect(),
             refused_routes: refused_routes.collect(),

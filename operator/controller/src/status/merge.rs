@@ -2,17 +2,19 @@
 
 use k8s_openapi::api::networking::v1::{IngressLoadBalancerIngress, IngressStatus};
 use k8s_openapi::jiff::Timestamp;
-use postern_translate::CONDITION_TYPES;
 use postern_translate::api::{
     Condition, ConditionStatus, GatewayClassStatus, GatewayStatus, ListenerSetStatus, ListenerStatus,
     MAX_ANCESTORS, PolicyStatus, RouteStatus, StatusEntry,
 };
+use postern_translate::{AFFECTED, CONDITION_TYPES};
 
 use crate::status::conditions::set_transition_times;
 use crate::status::events::{Notice, transitions};
 
 /// Maximum number of parents in the status of a route.
 const MAX_PARENTS: usize = 32;
+/// Maximum number of conditions of a Gateway, a listener or a parent.
+const MAX_CONDITIONS: usize = 8;
 
 /// A status that other controllers may write to as well.
 pub trait Merge: Clone + Default + PartialEq {
@@ -178,6 +180,13 @@ impl Merge for PolicyStatus {
         transitions_of_entries(&self.ancestors, &present.ancestors)
     }
 
+    fn is_premature(&self, present: &Self) -> bool {
+        let has = |status: &Self, holds: fn(&Condition) -> bool| {
+            status.ancestors.iter().filter_map(|entry| programmed(&entry.conditions)).any(holds)
+        };
+        has(self, |it| it.reason == "Reconciling") && has(present, |it| it.status == ConditionStatus::True)
+    }
+
     fn observed_generation(&self, controller: &str) -> Option<i64> {
         newest_generation_of_entries(&self.ancestors, controller)
     }
@@ -244,6 +253,10 @@ fn merge_conditions(desired: &[Condition], present: &[Condition], now: Timestamp
         }
     }
     all.append(&mut ours);
+    // Where other controllers take the room, the API server would refuse the whole status for a condition that only informs.
+    if all.len() > MAX_CONDITIONS {
+        all.retain(|condition| condition.kind != AFFECTED);
+    }
     all
 }
 

@@ -59,14 +59,15 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         ResourceKey::Listener(listener) if let Some(set) = listener_set_of(listener) => {
             (ListenerSetSpec::KIND, &objects.listener_sets.get(&set)?.metadata)
         }
+        // Older data planes refuse them during every upgrade. The statuses of the policies say so, and nobody has anything to mend.
+        ResourceKey::BackendSettings(_)
+        | ResourceKey::TrafficPolicy(_)
+        | ResourceKey::ListenerPolicies(_)
+        | ResourceKey::RoutePolicies(_) => return None,
         ResourceKey::Listener(_)
         | ResourceKey::Backend(_)
         | ResourceKey::Balancing(_)
         | ResourceKey::Zones(_)
-        | ResourceKey::BackendSettings(_)
-        | ResourceKey::TrafficPolicy(_)
-        | ResourceKey::ListenerPolicies(_)
-        | ResourceKey::RoutePolicies(_)
         | ResourceKey::Certificate(_)
         | ResourceKey::Authority(_)
         | ResourceKey::AccessLog(_)

@@ -15,7 +15,7 @@ use postern_config::{ObjectKey, SharedMap};
 use postern_translate::api::{Kind, XBackendSpec};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{Observed, Settings, Snapshot};
-use postern_translate::{Notes, Translation, Translator};
+use postern_translate::{LastGood, Notes, Translation, Translator};
 use tokio::sync::watch;
 use tokio::sync::watch::error::RecvError;
 use tokio::time::{self, timeout};
@@ -55,6 +55,7 @@ pub async fn run(
     telemetry: Telemetry,
 ) {
     let (mut last, mut seen, mut observed) = (Last::default(), Reports::default(), SharedMap::default());
+    let mut last_good = LastGood::default();
     while let Some(namespaces) = inputs.next(&seen, &cpu_share).await {
         let Some(cluster) = inputs.cluster.borrow_and_update().clone() else { continue };
         let reports = Reports {
@@ -74,6 +75,7 @@ pub async fn run(
             },
             observed: Observed::Known(observed.clone()),
             obstacles: obstacles(&seen.workload_errors),
+            last_good: last_good.follow(&cluster.objects),
         };
         // Our own status writes come back as changes; they need no new translation.
         let is_known = last.translation.is_some() && last.revision == cluster.revision;

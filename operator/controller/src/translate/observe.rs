@@ -7,9 +7,11 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::api::DynamicObject;
 use postern_config::{Change, ObjectKey, ResourceKey, RouteName, SharedMap};
-use postern_translate::api::{Condition, ConditionStatus, Gateway, GatewaySpec, Kind, ListenerSet};
+use postern_translate::api::{
+    Condition, ConditionStatus, Gateway, GatewayClassSpec, GatewaySpec, Kind, ListenerSet,
+};
 use postern_translate::kinds::ObjectSet;
-use postern_translate::snapshot::{ObservedGateway, RequestedAddresses};
+use postern_translate::snapshot::{ObservedGateway, PolicyGenerations, RequestedAddresses};
 use postern_translate::workload::{self, CONTROLLER_ANNOTATION};
 
 use super::daemon_sets::{self, OnNodes, POD_KINDS, has_ready_pod};
@@ -25,6 +27,8 @@ pub struct Acknowledged {
     pub generation: Option<i64>,
     /// The generations of its ListenerSets that all of them serve.
     pub listener_sets: Generations,
+    /// The generations of its policies that all of them serve.
+    pub policies: PolicyGenerations,
     /// Listeners that could not be opened, with the reason.
     pub failed_listeners: BTreeMap<String, String>,
     /// Listeners of which a part was refused, with the reason.
@@ -33,6 +37,13 @@ pub struct Acknowledged {
     pub refused_routes: BTreeMap<RouteName, String>,
     /// Refused resources, with the reason.
     pub refused: BTreeMap<ResourceKey, String>,
+}
+
+/// Returns whether a resource carries nothing but Postern's own policies. If data planes refuse it, they serve everything else as before,
+/// and only the statuses of those policies say so.
+pub fn is_of_policies(resource: &ResourceKey) -> bool {
+    use ResourceKey::{BackendSettings, ListenerPolicies, RoutePolicies, TrafficPolicy};
+    matches!(resource, BackendSettings(_) | ListenerPolicies(_) | RoutePolicies(_) | TrafficPolicy(_))
 }
 
 /// Generations of the ListenerSets of a Gateway.
@@ -66,12 +77,18 @@ impl Reports {
         let objects = &self.cluster.objects;
         let programmed = |set: &ListenerSet| last_programmed_generation(&set.status.as_ref()?.conditions);
         let sets = LazyCell::new(|| listener_sets(objects, programmed));
+        let policies = LazyCell::new(|| programmed_policies(objects, controller));
         for key in self.concerned_gateways(before) {
             let now = objects.gateways.get(&key).map(|gateway| {
                 let status = gateway.status.as_ref();
                 let acknowledged = self.acknowledged.get(&key).cloned().unwrap_or_else(|| Acknowledged {
                     generation: status.and_then(|status| last_programmed_generation(&status.conditions)),
                     listener_sets: sets.get(&key).cloned().unwrap_or_default(),
+                    policies: policies
+                        .get(&Some(key.clone()))
+                        .or(policies.get(&None))
+                        .cloned()
+                        .unwrap_or_default(),
                     ..Acknowledged::default()
                 });
                 self.of_gateway(controller, &key, gateway, acknowledged)
@@ -127,6 +144,12 @@ impl Reports {
             requested: Some(RequestedAddresses { further, obstacles }),
             acknowledged_generation: acknowledged.generation.filter(|_| is_ready),
             acknowledged_listener_sets: acknowledged.listener_sets,
+            acknowledged_policies: Some(if is_ready {
+                acknowledged.policies
+            } else {
+                PolicyGenerations::default()
+            }),
+            refused: acknowledged.refused,
             failed_listeners: acknowledged.failed_listeners,
             refused_listeners: acknowledged.refused_listeners,
             refused_routes: acknowledged.refused_routes,
@@ -174,6 +197,34 @@ pub fn listener_sets(
         }
     }
     by_gateway
+}
+
+/// Returns the generations of the policies that their statuses call programmed, by Gateway. `None` is for any other Gateway: the entry
+/// for a GatewayClass stands for all that have no entry of their own.
+fn programmed_policies(
+    objects: &ObjectSet,
+    controller: &str,
+) -> BTreeMap<Option<ObjectKey>, PolicyGenerations> {
+    let (mut of_classes, mut of_gateways) = (PolicyGenerations::default(), Vec::new());
+    for policy in objects.descendants() {
+        let entries = policy.status.into_iter().flat_map(|status| &status.ancestors);
+        for entry in entries.filter(|entry| entry.controller_name == controller) {
+            let (name, ancestor) = ((policy.kind, policy.key.clone()), &entry.ancestor_ref);
+            let generation = last_programmed_generation(&entry.conditions);
+            match &ancestor.namespace {
+                _ if ancestor.kind == GatewayClassSpec::KIND => of_classes.set(&name, generation),
+                Some(namespace) => {
+                    of_gateways.push((ObjectKey::new(namespace, &ancestor.name), name, generation))
+                }
+                None => {}
+            }
+        }
+    }
+    let mut all = BTreeMap::from([(None, of_classes.clone())]);
+    for (gateway, name, generation) in of_gateways {
+        all.entry(Some(gateway)).or_insert_with(|| of_classes.clone()).set(&name, generation);
+    }
+    all
 }
 
 /// Returns the generation that was programmed when the status was written. It holds while no data plane is connected:

@@ -9,7 +9,7 @@ use postern_translate::api::{Kind, ListenerSetSpec};
 use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
 use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION, GATEWAY_LABEL};
 use postern_translate::{
-    AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_CERTIFICATE_ENTRY,
+    AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_BODY, MAX_CERTIFICATE_ENTRY,
 };
 use serde_json::{Map, Value};
 
@@ -20,6 +20,18 @@ use crate::object::gateway_api_owner;
 const MAX_ANNOTATION: usize = 1024;
 /// The annotation in which `kubectl apply` keeps the whole object.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+/// The kinds whose labels are read. Those after the first two can be selected by the `targetSelectors` of policies.
+const LABELED: [&str; 9] = [
+    "EndpointSlice",
+    "Namespace",
+    "GRPCRoute",
+    "Gateway",
+    "HTTPRoute",
+    "ListenerSet",
+    "Service",
+    "ServiceImport",
+    "XBackend",
+];
 
 /// Removes what neither translation nor the comparison with the desired state reads.
 pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
@@ -63,7 +75,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
                 annotations => *annotations = None,
             }
             // Those of all others are for people and their tools, and may be longer than the rest.
-            if !["EndpointSlice", "Namespace"].contains(&kind) {
+            if !LABELED.contains(&kind) {
                 metadata.labels = None;
             }
             match kind {
@@ -143,7 +155,7 @@ fn trim_input(kind: &str, data: &mut Value) {
         "ConfigMap" => {
             keep(data, &["data"]);
             if let Some(entries) = data.get_mut("data") {
-                keep(entries, &[AUTHORITY_ENTRY]);
+                shorten_bodies(entries, &[AUTHORITY_ENTRY]);
                 truncate(entries, MAX_AUTHORITY_ENTRY + 4);
             }
         }
@@ -163,6 +175,15 @@ fn truncate(entries: &mut Value, max: usize) {
     for (_, entry) in entries.as_object_mut().into_iter().flatten() {
         if let Value::String(text) = entry {
             shorten(text, max);
+        }
+    }
+}
+
+/// Shortens all entries of a ConfigMap but these to what a response body may have and a little more: a policy can name any of them.
+fn shorten_bodies(entries: &mut Value, except: &[&str]) {
+    for (name, entry) in entries.as_object_mut().into_iter().flatten() {
+        if let (Value::String(text), false) = (entry, except.contains(&name.as_str())) {
+            shorten(text, MAX_BODY + 4);
         }
     }
 }
@@ -230,9 +251,14 @@ mod tests {
 
     #[test]
     fn labels_are_kept_where_they_mean_something() {
-        for (kind, is_kept) in
-            [("HTTPRoute", false), ("Service", false), ("EndpointSlice", true), ("Namespace", true)]
-        {
+        for (kind, is_kept) in [
+            ("Secret", false),
+            ("TrafficPolicy", false),
+            ("HTTPRoute", true),
+            ("Service", true),
+            ("EndpointSlice", true),
+            ("Namespace", true),
+        ] {
             let object =
                 json!({ "metadata": { "name": "a", "labels": { "a": "b" }, "annotations": { "a": "b" } } });
             let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
@@ -293,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn config_maps_keep_their_authorities_alone() {
+    fn config_maps_keep_their_authorities_and_what_may_be_a_body() {
         let long = "\u{e4}".repeat(400_000);
         let mut map: DynamicObject = serde_json::from_value(json!({
             "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "a", "labels": { "a": "b" } },
@@ -304,6 +330,7 @@ mod tests {
         assert_eq!(map.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
         let kept = map.data["data"]["ca.crt"].as_str().expect("the authorities").len();
         assert!(kept > MAX_AUTHORITY_ENTRY && kept < 2 * MAX_AUTHORITY_ENTRY, "{kept}");
-        assert_eq!((&map.data["data"]["settings"], &map.data["binaryData"]), (&Value::Null, &Value::Null));
+        assert_eq!(map.data["data"]["settings"].as_str().map(str::len), Some(MAX_BODY + 4));
+        assert_eq!(map.data["binaryData"], Value::Null);
     }
 }

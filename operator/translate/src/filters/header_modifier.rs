@@ -28,7 +28,7 @@ pub(crate) fn is_framing(name: &str) -> bool {
     FRAMING.contains(&name)
 }
 
-pub(super) fn translate(wanted: &HeaderModifierFilter) -> Result<HeaderModifier, Refusal> {
+pub(crate) fn translate(wanted: &HeaderModifierFilter) -> Result<HeaderModifier, Refusal> {
     known(&wanted.unknown)?;
     let names = wanted.remove.iter().map(|name| header_name(name)).collect::<Result<BTreeSet<_>, _>>()?;
     Ok(HeaderModifier {

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 pub(crate) use external_auth::{lacks_response_headers, response_headers_warning};
 pub(crate) use header_modifier::is_framing;
+pub(crate) use header_modifier::translate as translate_header_modifier;
 pub(crate) use listener::{PreRoutingFilters, of_listener};
 use postern_api::types::{
     CorsFilter, FilterType, Fraction, HttpFilter, HttpPathModifier, ObjectReference, PathModifierType,

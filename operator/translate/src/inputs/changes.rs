@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::{KindInfo, ObjectSet, Role};
-use postern_api::types::{GatewaySpec, Ingress, Kind, ListenerSetSpec};
+use postern_api::types::{ConfigMap, GatewaySpec, Ingress, Kind, ListenerSetSpec};
 use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 
@@ -12,8 +12,9 @@ use super::parents::Parents;
 use super::parsed::Parsed;
 use super::quotas::Usage;
 use super::slices::Slices;
-use super::targets::Targets;
+use super::targets::{Target, Targets};
 use super::{Dependency, Input, Inputs, Refreshed};
+use crate::last_good::Contents;
 use crate::snapshot::{Absence, Observed, ObservedGateway, Settings, Snapshot};
 
 /// The previous snapshot with its indexes, and the changes that are still to be translated.
@@ -22,6 +23,7 @@ pub(crate) struct Previous {
     settings: Option<(Settings, BTreeMap<&'static str, Absence>)>,
     objects: ObjectSet,
     observed: SharedMap<ObjectKey, ObservedGateway>,
+    last_good: Contents,
     pub(super) parents: Parents,
     parsed: Parsed,
     usage: Usage,
@@ -45,6 +47,10 @@ impl Previous {
         }
         let previous = std::mem::replace(&mut self.objects, snapshot.objects.clone());
         changes.compare([&previous, &self.objects]);
+        let remembered = std::mem::replace(&mut self.last_good, snapshot.last_good.clone());
+        remembered
+            .changed_keys(&self.last_good)
+            .for_each(|(map, _)| changes.add(<ConfigMap as Input>::KIND, map));
         let services = self.slices.refresh([&previous.endpoint_slices, &self.objects.endpoint_slices]);
         changes.note(services.iter().map(Subject::EndpointSlices));
         changes.follow_policies(&mut self.targets, [&previous, &self.objects]);
@@ -94,6 +100,8 @@ pub(crate) struct Changes {
     pub(super) all: bool,
     /// Objects that came, went or changed, by kind.
     objects: BTreeMap<&'static str, BTreeSet<ObjectKey>>,
+    /// The targets that have other policies than before, or changed ones, by the kind of those policies.
+    targets: BTreeSet<(&'static str, Target)>,
     /// Everything that changed, these objects included.
     pub(super) topics: BTreeSet<Topic>,
 }
@@ -113,14 +121,30 @@ impl Changes {
         self.note(gateways.iter().map(Subject::ListenerSets).chain([Subject::Workloads]));
     }
 
-    /// Updates the index for the policies that changed, and adds their old and new targets.
+    /// Updates the index for the policies and the labels that changed, and adds the old and new targets.
     fn follow_policies(&mut self, index: &mut Targets, states: [&ObjectSet; 2]) {
+        let mut targets = Vec::new();
+        for ((kind, policy), target) in index.follow_labels(states) {
+            self.note([Subject::Selected(kind, &policy)]);
+            targets.push((kind, target));
+        }
         let is_policy = |kind: &str| KindInfo::find(kind).is_some_and(|info| info.role == Role::Descendant);
         for (kind, keys) in self.objects.iter().filter(|(kind, _)| is_policy(kind)) {
-            for target in keys.iter().flat_map(|key| index.refresh(kind, key, states)) {
-                self.topics.insert(Subject::Policies(kind, &target).topic());
-            }
+            let of_kind = keys.iter().flat_map(|key| index.refresh(&(*kind, key.clone()), states[1]));
+            targets.extend(of_kind.map(|target| (*kind, target)));
         }
+        self.note(targets.iter().map(|(kind, target)| Subject::Policies(kind, target)));
+        self.targets.extend(targets);
+    }
+
+    /// Adds a target that Gateways may serve otherwise than before.
+    pub(crate) fn add_served(&mut self, target: &Target) {
+        self.note([Subject::Served(target)]);
+    }
+
+    /// Returns the targets whose policies of a kind came, went or changed.
+    pub(crate) fn policy_targets<K: Input>(&self) -> impl Iterator<Item = &Target> {
+        self.targets.iter().filter(|(kind, _)| *kind == K::KIND).map(|(_, target)| target)
     }
 
     pub(super) fn note<'a>(&mut self, subjects: impl IntoIterator<Item = Subject<'a>>) {
@@ -165,7 +189,7 @@ impl Changes {
     /// Returns whether an object changed that matters by itself, or the settings. All others are read where something refers to them.
     pub(crate) fn matter_by_themselves(&self) -> bool {
         let is_support = |kind: &str| KindInfo::find(kind).is_some_and(|info| info.role == Role::Support);
-        self.all || self.objects.keys().any(|kind| !is_support(kind))
+        self.all || !self.targets.is_empty() || self.objects.keys().any(|kind| !is_support(kind))
     }
 
     /// Returns the objects of a kind that came, went or changed.

@@ -24,6 +24,10 @@ pub(super) enum Subject<'a> {
     EndpointSlices(&'a ObjectKey),
     /// The policies of a kind that name a target.
     Policies(&'static str, &'a Target),
+    /// The objects that the selectors of a policy select, by its kind and name.
+    Selected(&'static str, &'a ObjectKey),
+    /// Which Gateways serve a target, and how.
+    Served(&'a Target),
     /// The listeners of a parent.
     Parent(&'a ParentKey),
     /// What follows from an Ingress. Its routes do not copy its dependencies: it may have thousands of hosts.

@@ -10,6 +10,7 @@ pub(crate) mod parents;
 mod parsed;
 mod quotas;
 pub(crate) mod referred;
+pub(crate) mod selectors;
 mod slices;
 pub(crate) mod targets;
 
@@ -25,9 +26,9 @@ use k8s_openapi::api::networking::v1::{IngressClassSpec, IngressSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 pub(crate) use memo::{Memo, Refreshed};
 use parsed::Parsed;
-use postern_api::kinds::{AnyRoute, ObjectSet, Objects};
+use postern_api::kinds::{AnyDescendant, AnyRoute, ObjectSet, Objects};
 use postern_api::nearest::nearest;
-use postern_api::types::{EndpointSlice, Kind, ListenerSet, Object};
+use postern_api::types::{ConfigMap, EndpointSlice, Kind, ListenerSet, Object};
 use postern_api::{kinds, types};
 use postern_config::{BackendKind, ObjectKey, RouteName};
 use quotas::Usage;
@@ -37,6 +38,7 @@ use targets::{Target, TargetEntry, Targets};
 
 use self::grants::{Grants, Reference, Referrer, TargetKind};
 use self::parents::{ParentKey, ParentListener, Parents};
+use crate::last_good::Contents;
 use crate::refusal::Refusal;
 use crate::snapshot::{Absence, Observed, Settings, Snapshot};
 
@@ -49,6 +51,7 @@ pub(crate) struct Inputs<'a> {
     pub(crate) absent_kinds: &'a BTreeMap<&'static str, Absence>,
     objects: &'a ObjectSet,
     observed: &'a Observed,
+    last_good: &'a Contents,
     /// Empty until the stage of Gateways has run.
     parents: Parents,
     previous_parents: Parents,
@@ -70,6 +73,7 @@ impl<'a> Inputs<'a> {
             absent_kinds: &snapshot.absent_kinds,
             objects: &snapshot.objects,
             observed: &snapshot.observed,
+            last_good: &snapshot.last_good,
             parents: Parents::default(),
             previous_parents: std::mem::take(&mut previous.parents),
             grants: OnceCell::new(),
@@ -164,6 +168,30 @@ impl<'a> Inputs<'a> {
     pub(crate) fn policy_targets<K: Input>(&self) -> Vec<&Target> {
         self.read(Subject::Kind(K::KIND));
         self.targets.all(K::KIND)
+    }
+
+    /// Returns what all kinds of policies have of one. Its status is not to be read.
+    pub(crate) fn descendant<K: Input>(&self, key: &ObjectKey) -> Option<AnyDescendant<'a>> {
+        self.read(Subject::Object(K::KIND, key));
+        self.objects.descendant(K::KIND, key)
+    }
+
+    /// Returns the objects that a policy names or selects.
+    pub(crate) fn targets_of<K: Input>(&self, policy: &ObjectKey) -> Vec<&Target> {
+        self.read(Subject::Object(K::KIND, policy));
+        self.read(Subject::Selected(K::KIND, policy));
+        self.targets.places(&(K::KIND, policy.clone())).map(|(target, _)| target).collect()
+    }
+
+    /// Records that a result depends on how Gateways serve a target: see [`Changes::add_served`].
+    pub(crate) fn depend_on_serving(&self, target: &Target) {
+        self.read(Subject::Served(target));
+    }
+
+    /// Returns the last usable content of a key of a ConfigMap, if any is remembered.
+    pub(crate) fn last_good(&self, map: &ObjectKey, key: &str) -> Option<&'a Arc<str>> {
+        self.read(Subject::Object(<ConfigMap as Input>::KIND, map));
+        self.last_good.get(&(map.clone(), key.to_owned()))
     }
 
     /// Refuses a listener of a Gateway or ListenerSet, by its `place` there, or a route, whose place is 0, that is beyond a quota of its

@@ -34,13 +34,14 @@ pub struct Referred {
 
 impl Referred {
     /// The kinds whose objects decide what is referred to.
-    pub const KINDS: [&str; 7] = [
+    pub const KINDS: [&str; 8] = [
         "BackendTLSPolicy",
         "Gateway",
         "Ingress",
         "ListenerSet",
         "PosternParameters",
         "ReferenceGrant",
+        "TrafficPolicy",
         "XBackend",
     ];
 
@@ -150,6 +151,7 @@ fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {
     add("Ingress", &mut old.ingresses.changed_keys(&new.ingresses));
     add("ListenerSet", &mut old.listener_sets.changed_keys(&new.listener_sets));
     add("PosternParameters", &mut old.parameters.changed_keys(&new.parameters));
+    add("TrafficPolicy", &mut old.traffic_policies.changed_keys(&new.traffic_policies));
     add("XBackend", &mut old.x_backends.changed_keys(&new.x_backends));
     changed
 }
@@ -181,6 +183,11 @@ fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)
             objects.listener_sets.get(key).iter().for_each(|it| found.listeners(&it.spec.listeners))
         }
         "PosternParameters" => objects.parameters.get(key).iter().for_each(|it| found.headers(&it.spec)),
+        "TrafficPolicy" => {
+            let rules = objects.traffic_policies.get(key).and_then(|it| it.spec.error_responses.as_ref());
+            let bodies = rules.into_iter().flatten().flat_map(|rule| &rule.bodies);
+            bodies.flat_map(|it| &it.config_map_ref).for_each(|it| found.add(CONFIG_MAP, None, &it.name));
+        }
         "XBackend" => {
             if let Some(tls) = objects.x_backends.get(key).and_then(|it| it.spec.tls.as_ref()) {
                 found.certificates(&tls.client_certificate_ref);

@@ -1,12 +1,15 @@
 //! The targets of policies, and an index of the policies of all kinds by their targets.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
-use postern_api::kinds::ObjectSet;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::kinds::{AnyDescendant, ObjectSet};
 use postern_api::types::{GROUP, GatewaySpec, Kind, ListenerSetSpec, PolicyTargetReference, XBackendSpec};
 use postern_config::{BackendKind, ObjectKey, RouteKind, SharedMap};
 
 use super::grants::{SERVICE, SERVICE_IMPORT};
+use super::selectors::{self, Selectable};
 
 /// A kind of object that policies can target.
 #[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
@@ -36,6 +39,12 @@ impl From<BackendKind> for ObjectKind {
 }
 
 impl ObjectKind {
+    /// Returns all kinds.
+    pub(super) fn all() -> impl Iterator<Item = Self> {
+        let others = [Self::Gateway, Self::ListenerSet, Self::Service, Self::ServiceImport, Self::XBackend];
+        others.into_iter().chain(RouteKind::ALL.iter().copied().map(Self::Route))
+    }
+
     /// Returns the API group, which is empty for the core group.
     pub(crate) fn group(self) -> &'static str {
         match self {
@@ -79,15 +88,8 @@ pub(crate) struct Target {
 impl Target {
     /// Returns the object that a reference of a policy in `namespace` names; `None` if no policy can target its kind.
     pub(crate) fn named(reference: &PolicyTargetReference, namespace: &str) -> Option<Self> {
-        let others = [
-            ObjectKind::Gateway,
-            ObjectKind::ListenerSet,
-            ObjectKind::Service,
-            ObjectKind::ServiceImport,
-            ObjectKind::XBackend,
-        ];
-        let mut kinds = others.into_iter().chain(RouteKind::ALL.iter().copied().map(ObjectKind::Route));
-        let kind = kinds.find(|kind| reference.group == kind.group() && reference.kind == kind.as_str())?;
+        let kind = ObjectKind::all()
+            .find(|kind| reference.group == kind.group() && reference.kind == kind.as_str())?;
         Some(Self { kind, key: ObjectKey::new(namespace, &*reference.name) })
     }
 }
@@ -98,7 +100,7 @@ impl fmt::Display for Target {
     }
 }
 
-/// One `targetRef` of one policy. The order of the fields is that of the index.
+/// One `targetRef` of one policy, or one object that it selects. The order of the fields is that of the index.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct TargetEntry {
     /// The kind of the policy, as in `kind:`.
@@ -109,44 +111,108 @@ pub(crate) struct TargetEntry {
     pub(crate) section: Option<String>,
 }
 
-/// The `targetRefs` of all policies. It is updated only for the policies that change.
+/// A policy by kind and name.
+pub(super) type PolicyKey = (&'static str, ObjectKey);
+
+/// A target and the section of it that a policy names.
+type Place = (Target, Option<String>);
+
+/// The targets of all policies. It is updated only for the policies that change, and for the objects whose labels do.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Targets(SharedMap<TargetEntry, ()>);
+pub(super) struct Targets {
+    entries: SharedMap<TargetEntry, ()>,
+    /// The same by policy. No entry has `None`, which is where those of a policy begin.
+    by_policy: SharedMap<(PolicyKey, Option<Place>), ()>,
+    /// The policies that have selectors, by the kind that they select and by namespace.
+    selecting: SharedMap<(ObjectKind, ObjectKey, &'static str), ()>,
+}
 
 impl Targets {
-    /// Follows the change of one policy between two states of all objects. Returns the targets that it has, or had before.
-    pub(super) fn refresh(
-        &mut self,
-        kind: &str,
-        key: &ObjectKey,
-        [old, new]: [&ObjectSet; 2],
-    ) -> Vec<Target> {
-        let mut targets = Vec::new();
-        for (objects, value) in [(old, None), (new, Some(()))] {
-            let Some(policy) = objects.descendant(kind, key) else { continue };
-            for reference in policy.target_refs {
-                let Some(target) = Target::named(reference, &key.namespace) else { continue };
-                let section = reference.section().map(str::to_owned);
-                let entry = TargetEntry { kind: policy.kind, target, policy: key.clone(), section };
-                self.0.set(&entry, value);
-                targets.push(entry.target);
+    /// Follows the change of one policy. Returns the targets that it has, or had before.
+    pub(super) fn refresh(&mut self, name: &PolicyKey, objects: &ObjectSet) -> Vec<Target> {
+        let (namespace, policy) = (&name.1.namespace, objects.descendant(name.0, &name.1));
+        let mut now = BTreeSet::from_iter(policy.iter().flat_map(named));
+        for kind in ObjectKind::all() {
+            let has_kind = |it: &AnyDescendant<'_>| {
+                it.target_selectors.iter().any(|it| selectors::kind(it) == Some(kind))
+            };
+            let policy = policy.filter(has_kind);
+            self.selecting.set(&(kind, name.1.clone(), name.0), policy.map(drop));
+            let Some(policy) = policy else { continue };
+            let all = (Selectable::new(kind).in_namespace)(objects, namespace).into_iter();
+            let selected = all.filter(|(_, object)| selects(&policy, kind, *object));
+            now.extend(selected.map(|(key, _)| (Target { kind, key: key.clone() }, None)));
+        }
+        let before = BTreeSet::from_iter(self.places(name).cloned());
+        before.symmetric_difference(&now).for_each(|place| self.set(name, place, now.contains(place)));
+        before.union(&now).map(|(target, _)| target.clone()).collect()
+    }
+
+    /// Follows the objects that came, went or got other labels. Each is compared only with the selectors of its own namespace. Returns the
+    /// policies that have gained or lost a target, each with that target.
+    pub(super) fn follow_labels(&mut self, states: [&ObjectSet; 2]) -> Vec<(PolicyKey, Target)> {
+        let (selecting, mut changed) = (self.selecting.clone(), Vec::new());
+        let from = |kind, namespace: &str| {
+            let rest = selecting.range((kind, ObjectKey::new(namespace, ""), "")..).map(|(entry, ())| entry);
+            rest.take_while(move |(other, ..)| *other == kind)
+        };
+        for kind in ObjectKind::all().filter(|kind| from(*kind, "").next().is_some()) {
+            for (key, object) in (Selectable::new(kind).relabeled)(states) {
+                let place = (Target { kind, key: key.clone() }, None);
+                let policies =
+                    from(kind, &key.namespace).take_while(|(_, it, _)| it.namespace == key.namespace);
+                for policy in policies.filter_map(|(_, key, kind)| states[1].descendant(kind, key)) {
+                    let is_target = selects(&policy, kind, object) || named(&policy).any(|it| it == place);
+                    let name = (policy.kind, policy.key.clone());
+                    if is_target != self.by_policy.contains_key(&(name.clone(), Some(place.clone()))) {
+                        self.set(&name, &place, is_target);
+                        changed.push((name, place.0.clone()));
+                    }
+                }
             }
         }
-        targets
+        changed
+    }
+
+    fn set(&mut self, name: &PolicyKey, place: &Place, is_target: bool) {
+        let ((kind, policy), (target, section)) = (name.clone(), place.clone());
+        self.entries.set(&TargetEntry { kind, target, policy, section }, is_target.then_some(()));
+        self.by_policy.set(&(name.clone(), Some(place.clone())), is_target.then_some(()));
+    }
+
+    /// Returns the targets of a policy, each with the section that it names.
+    pub(super) fn places(&self, name: &PolicyKey) -> impl Iterator<Item = &Place> + use<'_> {
+        let (rest, name) = (self.by_policy.range((name.clone(), None)..), name.clone());
+        rest.take_while(move |((other, _), ())| *other == name).filter_map(|((_, place), ())| place.as_ref())
     }
 
     /// Returns the entries of the policies of a kind that name a target.
     pub(super) fn of(&self, kind: &'static str, target: &Target) -> Vec<&TargetEntry> {
         let first =
             TargetEntry { kind, target: target.clone(), policy: ObjectKey::new("", ""), section: None };
-        let rest = self.0.range(first..).map(|(entry, ())| entry);
+        let rest = self.entries.range(first..).map(|(entry, ())| entry);
         rest.take_while(|entry| entry.kind == kind && entry.target == *target).collect()
     }
 
     /// Returns the targets of the policies of a kind, in order and each once.
     pub(super) fn all(&self, kind: &str) -> Vec<&Target> {
-        let mut targets = Vec::from_iter(self.0.keys().filter(|it| it.kind == kind).map(|it| &it.target));
+        let mut targets =
+            Vec::from_iter(self.entries.keys().filter(|it| it.kind == kind).map(|it| &it.target));
         targets.dedup();
         targets
     }
+}
+
+/// Returns what the `targetRefs` of a policy name.
+fn named<'a>(policy: &AnyDescendant<'a>) -> impl Iterator<Item = Place> + use<'a> {
+    let key = policy.key;
+    policy.target_refs.iter().filter_map(move |reference| {
+        Some((Target::named(reference, &key.namespace)?, reference.section().map(str::to_owned)))
+    })
+}
+
+/// Returns whether a policy selects an object of its namespace; `None` is one that is gone.
+fn selects(policy: &AnyDescendant<'_>, kind: ObjectKind, object: Option<&ObjectMeta>) -> bool {
+    let mut of_kind = policy.target_selectors.iter().filter(|it| selectors::kind(it) == Some(kind));
+    object.is_some_and(|object| of_kind.any(|selector| selectors::matches(selector, object)))
 }

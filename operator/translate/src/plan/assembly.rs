@@ -9,6 +9,7 @@ use postern_config::{
 
 use crate::gateway::OurGateway;
 use crate::plan::backends::ServedBackends;
+use crate::plan::traffic::TrafficConfig;
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, host_listeners};
 
@@ -26,6 +27,8 @@ pub(super) struct Assembly {
     host_listeners: BTreeMap<ListenerName, Vec<RouteName>>,
     /// The certificates and authorities that those listeners and backends bring along.
     credentials: BTreeMap<ResourceKey, Vec<Resource>>,
+    /// Its TrafficPolicies.
+    traffic: TrafficConfig,
     outdated: Outdated,
 }
 
@@ -33,6 +36,7 @@ pub(super) struct Assembly {
 struct Outdated {
     backends: BTreeSet<BackendKey>,
     host_listeners: BTreeSet<ListenerName>,
+    listener_policies: bool,
     credentials: bool,
 }
 
@@ -48,7 +52,21 @@ impl Assembly {
         // Backends depend on the parameters and the client certificate of the Gateway.
         self.outdated.backends.extend(self.backends.keys().cloned());
         self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
-        self.outdated.credentials = true;
+        (self.outdated.credentials, self.outdated.listener_policies) = (true, true);
+    }
+
+    /// Replaces the TrafficPolicies, and the references to the backends of their error pages.
+    pub(super) fn set_traffic(&mut self, traffic: TrafficConfig) {
+        let before = std::mem::replace(&mut self.traffic, traffic.clone());
+        for change in before.policies.changes(&traffic.policies) {
+            let [old, new] =
+                [change.old, change.new].map(|it| it.into_iter().flat_map(|it| it.backends()).collect());
+            self.refer(old, new);
+        }
+        if before.listeners != traffic.listeners {
+            self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
+            self.outdated.listener_policies = true;
+        }
     }
 
     /// Replaces a route, or removes it.
@@ -120,6 +138,11 @@ impl Assembly {
             self.config.backends.set(&key, backend);
             self.set_credentials(ResourceKey::Backend(key), credentials);
         }
+        self.config.traffic_policies = self.traffic.policies.clone();
+        self.config.route_policies = self.traffic.routes.clone();
+        if std::mem::take(&mut self.outdated.listener_policies) {
+            self.config.listener_policies = self.traffic.listeners.clone();
+        }
         for name in std::mem::take(&mut self.outdated.host_listeners) {
             if self.host_listeners.get(&name).is_some_and(Vec::is_empty) {
                 self.host_listeners.remove(&name);
@@ -129,6 +152,9 @@ impl Assembly {
                 host_listeners::listener(&self.base, &name, offered)
             });
             let (listener, credentials) = listener.unzip();
+            let policies =
+                listener.as_ref().and_then(|_| self.traffic.listeners.get(host_listeners::origin(&name)));
+            self.config.listener_policies.set(&name, policies.cloned());
             self.config.listeners.set(&name, listener);
             self.set_credentials(ResourceKey::Listener(name), credentials);
         }

@@ -2,6 +2,7 @@
 
 mod assembly;
 mod backends;
+mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,6 +10,7 @@ use std::sync::Arc;
 use postern_config::{BackendKey, BackendKind, ObjectKey, SharedMap};
 
 use self::assembly::Assembly;
+pub(crate) use self::traffic::{TrafficPlans, http_listeners};
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Inputs};
 use crate::plan::backends::{ServedBackend, ServedBackends};
@@ -28,11 +30,13 @@ pub(crate) struct Plans {
 }
 
 impl Stage for Plans {
-    type Changed = ();
+    /// The backends that other Gateways than before may forward to.
+    type Changed = Vec<BackendKey>;
 
-    fn run(&mut self, context: &mut Context<'_>) {
-        self.refresh(context);
+    fn run(&mut self, context: &mut Context<'_>) -> Vec<BackendKey> {
+        let changed = self.refresh(context);
         context.translation.plans = self.of_gateways.clone();
+        changed
     }
 
     fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
@@ -42,7 +46,7 @@ impl Stage for Plans {
 
 impl Plans {
     /// Follows the Gateways, the routes and the backends that have changed.
-    fn refresh(&mut self, context: &Context<'_>) {
+    fn refresh(&mut self, context: &Context<'_>) -> Vec<BackendKey> {
         let (gateways, of_gateways) = (context.results::<Gateways>(), context.changed::<Gateways>());
         let (owners, touched) = (context.results::<Owners>(), context.changed::<Owners>());
         let routes = context.results::<RouteResults>();
@@ -60,6 +64,12 @@ impl Plans {
         }
         let mut outdated: BTreeSet<ObjectKey> =
             changed.iter().copied().chain(touched.keys()).cloned().collect();
+        for key in context.changed::<TrafficPlans>().iter() {
+            self.assembly(key).set_traffic(context.results::<TrafficPlans>().config(key));
+            outdated.insert(key.clone());
+        }
+        let referred = outdated.iter().flat_map(|key| self.assemblies[key].outdated_backends());
+        let referred = referred.map(|(backend, _)| backend.clone()).collect();
         let needed = Vec::from_iter(outdated.iter().flat_map(|key| self.update_users(key))).into_iter();
         let refreshed = self
             .backends
@@ -85,6 +95,7 @@ impl Plans {
             let variables = gateway.plan.variables.clone();
             self.of_gateways.insert(key, Plan { config, workload, variables });
         }
+        referred
     }
 
     /// Returns the ports of a Service or an XBackend that our Gateways forward to, each with those Gateways.

@@ -1,5 +1,6 @@
 //! Finds the policies of a kind that cover a scope, in order of precedence, and those that are refused at a target.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
@@ -55,6 +56,25 @@ pub(crate) fn effective<'i, P: Policy>(
     all
 }
 
+/// Returns the same as [`effective`] in the form that [`inherit`](postern_config::inherit) takes: the levels from the highest to the
+/// lowest, each with its policies in order of precedence. No level is empty.
+pub(crate) fn levels<'i, P: Policy>(
+    inputs: &'i Inputs<'_>,
+    scope: &Scope<'_>,
+) -> Vec<Vec<AttachedPolicy<'i, P>>> {
+    let mut levels: Vec<Vec<AttachedPolicy<'i, P>>> = Vec::new();
+    for policy in effective::<P>(inputs, scope) {
+        match levels.last_mut() {
+            Some(level) if (level[0].target, level[0].section) == (policy.target, policy.section) => {
+                level.push(policy)
+            }
+            _ => levels.push(vec![policy]),
+        }
+    }
+    levels.reverse();
+    levels
+}
+
 /// The policies of one kind that name one target or a section of it, in order of precedence.
 pub(crate) struct Attached<'i, P: Policy>(Vec<AttachedPolicy<'i, P>>);
 
@@ -72,6 +92,20 @@ impl<'i, P: Policy> Attached<'i, P> {
         let mut attached = Self(entries.into_iter().map(policy).collect());
         attached.sort();
         attached
+    }
+
+    /// Returns the policies in order of precedence.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &AttachedPolicy<'i, P>> {
+        self.0.iter()
+    }
+
+    /// Returns the sections that policies name and the target does not have, each with the refusal of those policies.
+    pub(crate) fn missing_sections(&self, inputs: &Inputs<'_>) -> BTreeMap<&'i str, Refusal> {
+        let sections = self.existing_sections(inputs);
+        let missing = |it: &AttachedPolicy<'i, P>| {
+            Some((it.section?, target::missing_section(it.target, &sections, it.section?)?))
+        };
+        self.0.iter().filter_map(missing).collect()
     }
 
     /// Returns the sections that the policies name, each once. They need not exist.

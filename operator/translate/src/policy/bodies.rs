@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use postern_api::types::{BodyVariant, ConfigMap, KeyReference};
+use postern_api::kinds::ObjectSet;
+use postern_api::types::{BodyVariant, ConfigMap, KeyReference, Kind, OwnFilterSpec, TrafficPolicySpec};
 use postern_config::{Body, ObjectKey};
 
 use crate::inputs::Inputs;
-use crate::refusal::{Reason, Refusal};
+use crate::refusal::{Reason, Refusal, joined};
 
 /// The longest body, in bytes.
 pub const MAX_BODY: usize = 64 * 1024;
@@ -36,6 +37,7 @@ pub(crate) fn translate(
         let message = format!("`{field}` has {} entries: use at most {MAX_VARIANTS}", variants.len());
         return Bodies { bodies: Err(Reason::Invalid.because(message)), stale: None };
     }
+    let mut stale = Vec::new();
     let body = |(index, variant): (usize, &BodyVariant)| {
         let field = format!("{field}[{index}]");
         let invalid = |problem: String| Err(Reason::Invalid.because(problem));
@@ -50,24 +52,56 @@ pub(crate) fn translate(
             (Some(_), None) => {
                 return invalid(format!("`{field}.text` is longer than {} KiB: shorten it", MAX_BODY / 1024));
             }
-            (None, Some(reference)) => of_config_map(inputs, namespace, reference).map_err(|why| {
-                Reason::ReferenceUnresolved.because(format!("`{field}.configMapRef`: {why}"))
-            })?,
+            (None, Some(KeyReference { name, key })) => {
+                let map = ObjectKey::new(namespace, name.as_str());
+                let unresolved =
+                    |why: &str| Reason::ReferenceUnresolved.because(format!("`{field}.configMapRef`: {why}"));
+                match (of_config_map(inputs, &map, key), inputs.last_good(&map, key)) {
+                    // All references to a key share one copy of it.
+                    (Ok(text), Some(same)) if text == &**same => Arc::clone(same),
+                    (Ok(text), _) => text.into(),
+                    (Err(why), Some(last)) => {
+                        stale.push(unresolved(&format!("{why}. Its last content stays in use for now")));
+                        Arc::clone(last)
+                    }
+                    (Err(why), None) => return Err(unresolved(&why)),
+                }
+            }
             _ => return invalid(format!("`{field}` needs exactly one of `text` and `configMapRef`")),
         };
         Ok(Body { content_type: variant.content_type.clone(), text })
     };
-    Bodies { bodies: variants.iter().enumerate().map(body).collect(), stale: None }
+    let bodies = variants.iter().enumerate().map(body).collect();
+    Bodies { bodies, stale: joined(&stale) }
+}
+
+/// Returns the objects that can have bodies and differ between two sets, by kind and name.
+pub(crate) fn changed_referrers<'a>(
+    old: &'a ObjectSet,
+    new: &'a ObjectSet,
+) -> impl Iterator<Item = (&'static str, &'a ObjectKey)> {
+    let policies =
+        old.traffic_policies.changed_keys(&new.traffic_policies).map(|key| (TrafficPolicySpec::KIND, key));
+    policies.chain(old.own_filters.changed_keys(&new.own_filters).map(|key| (OwnFilterSpec::KIND, key)))
+}
+
+/// Returns the ConfigMap keys that an object takes bodies from.
+pub(crate) fn named_by<'a>(objects: &'a ObjectSet, kind: &str, key: &ObjectKey) -> Vec<&'a KeyReference> {
+    let policy = objects.traffic_policies.get(key).filter(|_| kind == TrafficPolicySpec::KIND);
+    let of_policy =
+        policy.into_iter().flat_map(|it| it.spec.error_responses.iter().flatten()).flat_map(|it| &it.bodies);
+    let filter = objects.own_filters.get(key).filter(|_| kind == OwnFilterSpec::KIND);
+    let of_filter = filter.into_iter().flat_map(|it| &it.spec.direct_response).flat_map(|it| &it.bodies);
+    of_policy.chain(of_filter).flat_map(|body| &body.config_map_ref).collect()
 }
 
 /// Returns the present content of a ConfigMap key, or why it cannot be used.
-fn of_config_map(inputs: &Inputs<'_>, namespace: &str, reference: &KeyReference) -> Result<Arc<str>, String> {
-    let (name, key) = (ObjectKey::new(namespace, reference.name.as_str()), &reference.key);
-    let problem = match inputs.get::<ConfigMap>(&name).map(|data| data.as_ref()?.get(key)) {
-        Some(Some(text)) if text.len() <= MAX_BODY => return Ok(text.as_str().into()),
+fn of_config_map<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str, String> {
+    let problem = match inputs.get::<ConfigMap>(name).map(|data| data.as_ref()?.get(key)) {
+        Some(Some(text)) if text.len() <= MAX_BODY => return Ok(text),
         Some(Some(_)) => format!("holds more than {} KiB in `{key}`: shorten it", MAX_BODY / 1024),
         Some(None) => format!("has no key `{key}` in `data`: add it as UTF-8 text"),
-        None => inputs.why_missing::<ConfigMap>(&name, "does not exist: create it"),
+        None => inputs.why_missing::<ConfigMap>(name, "does not exist: create it"),
     };
     Err(format!("ConfigMap `{name}` {problem}"))
 }

@@ -1,8 +1,8 @@
 //! Policy attachment (GEP-713), which all kinds of policies share.
 //!
 //! A kind implements [`Policy`], which says what it may target and how several policies combine. The stage that applies it calls
-//! [`effective`] with the [`Scope`] of a listener, rule or backend. `status::policies` writes its status. What a policy asks for, and
-//! whether that can be honored, is in the module of its kind.
+//! [`effective`] with the [`Scope`] of a listener, rule or backend. `status::policies` writes its status, or `status::own` for
+//! Postern's own kinds. What a policy asks for, and whether that can be honored, is in the module of its kind.
 
 mod attach;
 pub(crate) mod backend;
@@ -11,10 +11,11 @@ pub(crate) mod backend_traffic;
 pub(crate) mod bodies;
 mod scope;
 mod target;
+pub(crate) mod traffic;
 
-pub(crate) use attach::{Attached, AttachedPolicy, effective};
+pub(crate) use attach::{Attached, AttachedPolicy, effective, levels};
 pub(crate) use scope::Scope;
-pub(crate) use target::{Unattached, unattached};
+pub(crate) use target::{Unattached, exists, unattached, unselected};
 
 use crate::inputs::Input;
 use crate::inputs::targets::ObjectKind;
@@ -38,7 +39,7 @@ pub(crate) trait Policy: Sized {
 
     /// Returns why `later` is not accepted because of `earlier`, which has the same target and section and takes precedence.
     ///
-    /// By default only exclusive policies conflict. A kind with settings overrides this to name the fields that both set.
+    /// By default only exclusive policies conflict. `status::own` does not ask: it finds conflicts setting by setting.
     fn conflict(earlier: &AttachedPolicy<'_, Self>, _later: &AttachedPolicy<'_, Self>) -> Option<Refusal> {
         (Self::MERGE == Merge::Exclusive).then(|| {
             let AttachedPolicy { key, target, section, .. } = earlier;

@@ -1,11 +1,10 @@
 //! The targets and sections that a request passes, for looking up the policies that cover it.
 
-use postern_api::types::{GatewaySpec, Kind};
-use postern_config::{BackendKey, BackendKind, ObjectKey, RouteName, Transport};
+use postern_config::{BackendKey, BackendKind, ListenerName, ObjectKey, RouteName, Transport};
 
 use crate::backend;
 use crate::inputs::Inputs;
-use crate::inputs::parents::ParentListener;
+use crate::inputs::parents::listener_set_of;
 use crate::inputs::targets::{ObjectKind, Target};
 
 /// The objects that a request passes, from the most general one on, each with the name of the section that it passes there.
@@ -18,19 +17,16 @@ impl<'s> Scope<'s> {
         Self::default().then(ObjectKind::Gateway, key, None)
     }
 
-    /// Returns the scope of a listener. A `sectionName` on a Gateway names one of its own listeners, never one of a ListenerSet.
-    #[cfg_attr(not(test), expect(dead_code, reason = "only tests define a kind that targets listeners"))]
-    pub(crate) fn listener(listener: &'s ParentListener) -> Self {
-        let (parent, name) = (&listener.key.parent, Some(listener.key.name.as_str()));
-        if parent.kind == GatewaySpec::KIND {
-            Self::default().then(ObjectKind::Gateway, &parent.key, name)
-        } else {
-            Self::gateway(&listener.gateway).then(ObjectKind::ListenerSet, &parent.key, name)
+    /// Returns the scope of a listener, by its name in the configuration of its Gateway. A `sectionName` on a Gateway names one of its
+    /// own listeners, never one of a ListenerSet.
+    pub(crate) fn listener(gateway: &ObjectKey, name: &'s ListenerName) -> Self {
+        match listener_set_of(name) {
+            Some(set) => Self::gateway(gateway).then(ObjectKind::ListenerSet, &set, name.rsplit('/').next()),
+            None => Self::default().then(ObjectKind::Gateway, gateway, Some(name)),
         }
     }
 
     /// Narrows the scope to a rule of a route. `rule` is `None` for a rule without a name, and for the route as a whole.
-    #[cfg_attr(not(test), expect(dead_code, reason = "only tests define a kind that targets routes"))]
     pub(crate) fn rule(self, route: &RouteName, rule: Option<&'s str>) -> Self {
         self.then(ObjectKind::Route(route.kind), &route.key, rule)
     }

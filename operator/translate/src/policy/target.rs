@@ -3,14 +3,14 @@
 use postern_api::kinds::RouteObject;
 use postern_api::types::{
     Gateway, GrpcRoute, HttpRoute, Listener, ListenerSet, PolicyTargetReference, Service, ServiceImport,
-    TcpRoute, TlsRoute, UdpRoute, XBackend,
+    TargetSelector, TcpRoute, TlsRoute, UdpRoute, XBackend,
 };
 use postern_config::{BackendKind, RouteKind, RouteName};
 
 use super::Policy;
 use crate::backend::services::ServiceView;
-use crate::inputs::Inputs;
 use crate::inputs::targets::{ObjectKind, Target};
+use crate::inputs::{Inputs, selectors};
 use crate::refusal::{Reason, Refusal, quoted};
 
 /// Returns the names of the sections of a target; `None` if the target does not exist.
@@ -53,8 +53,8 @@ pub(super) fn missing_section(target: &Target, sections: &[&str], wanted: &str) 
 /// A `targetRef` that leads nowhere. It has no ancestor in whose status to report it, so the kind makes a note of it.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) enum Unattached {
-    /// The policy cannot target the kind. The text is a message for the author.
-    UnsupportedKind(String),
+    /// The policy cannot target the kind, or a selector is invalid. The text is a message for the author.
+    Unsupported(String),
     /// The object does not exist. The text is a message for the author.
     MissingTarget(String),
 }
@@ -62,7 +62,7 @@ pub(crate) enum Unattached {
 impl Unattached {
     /// Returns the message for the author.
     pub(crate) fn into_message(self) -> String {
-        let (Self::UnsupportedKind(message) | Self::MissingTarget(message)) = self;
+        let (Self::Unsupported(message) | Self::MissingTarget(message)) = self;
         message
     }
 }
@@ -77,7 +77,7 @@ pub(crate) fn unattached<P: Policy>(
     let unattached = |reference: &PolicyTargetReference| {
         let Some(target) = Target::named(reference, namespace).filter(|it| P::TARGETS.contains(&it.kind))
         else {
-            return Some(unsupported(reference, P::TARGETS));
+            return Some(unsupported(Some(reference.group.as_str()), &reference.kind, P::TARGETS));
         };
         sections::<P>(inputs, &target).is_none().then(|| {
             let (why, hint) = missing(inputs, &target);
@@ -87,18 +87,38 @@ pub(crate) fn unattached<P: Policy>(
     references.iter().filter_map(unattached).collect()
 }
 
-fn unsupported(reference: &PolicyTargetReference, supported: &[ObjectKind]) -> Unattached {
+/// Returns the `targetSelectors` that can select nothing, whatever objects there are.
+pub(crate) fn unselected<P: Policy>(all: &[TargetSelector]) -> Vec<Unattached> {
+    let unusable = |(index, selector): (usize, &TargetSelector)| {
+        if !selectors::kind(selector).is_some_and(|kind| P::TARGETS.contains(&kind)) {
+            return Some(unsupported(selector.group.as_deref(), &selector.kind, P::TARGETS));
+        }
+        let wrong = selector.match_expressions.iter().position(|it| !selectors::is_valid(it))?;
+        Some(Unattached::Unsupported(format!(
+            "`targetSelectors[{index}]` selects nothing because of `matchExpressions[{wrong}]`: use In or NotIn with values, or \
+             Exists or DoesNotExist without values"
+        )))
+    };
+    all.iter().enumerate().filter_map(unusable).collect()
+}
+
+/// Returns whether a target exists, and is of a kind that the policy can target.
+pub(crate) fn exists<P: Policy>(inputs: &Inputs<'_>, target: &Target) -> bool {
+    P::TARGETS.contains(&target.kind) && sections::<P>(inputs, target).is_some()
+}
+
+fn unsupported(group: Option<&str>, kind: &str, supported: &[ObjectKind]) -> Unattached {
     let plural = |kind: &ObjectKind| {
         let core = if kind.group().is_empty() { "core " } else { "" };
         format!("{core}{}s", kind.as_str())
     };
-    let (group, kind) = (&reference.group, &reference.kind);
+    let group = group.map(|group| format!(" of group `{group}`")).unwrap_or_default();
     let supported = match Vec::from_iter(supported.iter().map(plural)).as_slice() {
         [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
         one => one.concat(),
     };
-    Unattached::UnsupportedKind(format!(
-        "the target {kind} of group `{group}` has no effect: only {supported} are supported as targets"
+    Unattached::Unsupported(format!(
+        "the target {kind}{group} has no effect: only {supported} are supported as targets"
     ))
 }
 

@@ -76,6 +76,11 @@ pub(crate) fn name(listener: &str, host: &Hostname) -> ListenerName {
     format!("{listener}:{host}")
 }
 
+/// Returns the listener of the Gateway that the listener of a host is made from.
+pub(crate) fn origin(name: &str) -> &str {
+    split(name).0
+}
+
 /// Splits the name of a listener that a host has to itself.
 fn split(name: &str) -> (&str, Option<Hostname>) {
     name.split_once(':').map_or((name, None), |(listener, host)| (listener, host.parse().ok()))

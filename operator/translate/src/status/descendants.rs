@@ -1,7 +1,7 @@
-//! The stage that writes the statuses of policies and XBackends, with the problems that each kind can have.
+//! The stage that writes the statuses of the Gateway API's policies and of XBackends, with the problems that each kind can have.
 
 use postern_api::types::{
-    BackendPolicy, BackendTlsPolicy, BackendTrafficPolicy, Kind, TelemetryPolicy, XBackend, XBackendSpec,
+    BackendTlsPolicy, BackendTrafficPolicy, Kind, TelemetryPolicy, XBackend, XBackendSpec,
 };
 use postern_config::ObjectKey;
 
@@ -11,7 +11,7 @@ use crate::backend::x_backends::{Destination, Destinations};
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Dependency, Inputs};
 use crate::policy::backend_tls::TlsSettings;
-use crate::policy::{backend, backend_traffic};
+use crate::policy::backend_traffic;
 use crate::refusal::Reason;
 use crate::stage::{Context, Stage};
 
@@ -19,6 +19,7 @@ use crate::stage::{Context, Stage};
 #[derive(Debug, Default)]
 pub(crate) struct DescendantStatuses {
     dependencies: Vec<Dependency>,
+    statuses: Statuses,
 }
 
 impl Stage for DescendantStatuses {
@@ -27,7 +28,13 @@ impl Stage for DescendantStatuses {
     fn run(&mut self, context: &mut Context<'_>) {
         let (statuses, dependencies) = context.inputs.record(|| all(context));
         self.dependencies = dependencies;
-        context.translation.statuses.descendants = statuses;
+        let descendants = &mut context.translation.statuses.descendants;
+        self.statuses
+            .keys()
+            .filter(|name| !statuses.contains_key(name))
+            .for_each(|name| _ = descendants.remove(name));
+        statuses.iter().for_each(|(name, status)| descendants.set(name, Some(status.clone())));
+        self.statuses = statuses;
         if context.inputs.settings.infrastructure.is_some() {
             let used = used_x_backends(context);
             context.translation.pod_selectors =
@@ -52,17 +59,12 @@ pub(super) fn used_x_backends<'c>(
 /// Returns the statuses of all kinds.
 fn all(context: &Context<'_>) -> Statuses {
     let kinds = [
-        statuses::<BackendPolicy>(context, backend_policy),
         statuses::<BackendTlsPolicy>(context, backend_tls),
         statuses::<BackendTrafficPolicy>(context, backend_traffic),
         statuses::<TelemetryPolicy>(context, telemetry),
         x_backends(context),
     ];
     kinds.into_iter().flatten().collect()
-}
-
-fn backend_policy(context: &Context<'_>, policy: &ObjectKey, _gateway: &ObjectKey) -> Problems {
-    Problems { refusal: backend::refusal(&context.inputs, policy), unresolved: None }
 }
 
 fn backend_tls(context: &Context<'_>, policy: &ObjectKey, _gateway: &ObjectKey) -> Problems {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{
-    AncestorStatus, GROUP, GatewaySpec, Kind, ParentReference, PolicyStatus, UnknownFields,
+    AncestorStatus, Condition, GROUP, GatewaySpec, Kind, ParentReference, PolicyStatus, UnknownFields,
 };
 use postern_config::ObjectKey;
 
@@ -50,22 +50,28 @@ pub(super) fn status(
     problems: impl Fn(&ObjectKey) -> Problems,
     accepted: &str,
 ) -> Arc<PolicyStatus> {
-    let entry = |(gateway, not_attached): (&ObjectKey, Option<Refusal>)| {
+    let of_gateway = |(gateway, not_attached): (&ObjectKey, Option<Refusal>)| {
         let Problems { refusal, unresolved } = problems(gateway);
         let resolved = "all references are resolved";
         let conditions = Conditions::new(metadata)
             .unless(not_attached.or(refusal).as_ref(), ConditionType::Accepted, Reason::Accepted, accepted)
             .unless(unresolved.as_ref(), ConditionType::ResolvedRefs, Reason::ResolvedRefs, resolved);
-        AncestorStatus {
-            ancestor_ref: gateway_reference(gateway),
-            controller_name: inputs.settings.controller_name.clone(),
-            conditions: conditions.sorted(),
-        }
+        entry(inputs, gateway_reference(gateway), conditions.sorted())
     };
-    Arc::new(PolicyStatus { ancestors: ancestors.into_iter().map(entry).collect() })
+    Arc::new(PolicyStatus { ancestors: ancestors.into_iter().map(of_gateway).collect() })
 }
 
-fn gateway_reference(key: &ObjectKey) -> ParentReference {
+/// Returns our entry for an ancestor.
+pub(super) fn entry(
+    inputs: &Inputs<'_>,
+    ancestor_ref: ParentReference,
+    conditions: Vec<Condition>,
+) -> AncestorStatus {
+    AncestorStatus { ancestor_ref, controller_name: inputs.settings.controller_name.clone(), conditions }
+}
+
+/// Returns the reference to a Gateway as an ancestor.
+pub(super) fn gateway_reference(key: &ObjectKey) -> ParentReference {
     ParentReference {
         group: GROUP.into(),
         kind: GatewaySpec::KIND.into(),

@@ -3,20 +3,23 @@
 #[cfg(test)]
 mod policy_tests;
 
+use postern_api::types::{BackendPolicy, TrafficPolicy};
+
 use crate::backend::x_backends::Destinations;
 use crate::gateway::listener_sets::ListenerSets;
 use crate::gateway::{GatewayListeners, Gateways};
 use crate::ingress::live::Ingresses;
 use crate::inputs::{Inputs, Previous};
-use crate::notes::Notes;
-use crate::plan::Plans;
+use crate::plan::{Plans, TrafficPlans};
 use crate::policy::backend_tls::TlsSettings;
+use crate::policy::traffic::TrafficPolicies;
 use crate::route::RouteResults;
 use crate::route::owners::Owners;
 use crate::snapshot::Snapshot;
 use crate::stage::{AnyStage, Context, Stage};
 use crate::status::{
-    ClassStatuses, DescendantStatuses, Expiries, GrantNotes, IngressOutcomes, ParentStatuses, RouteTotals,
+    AffectedTargets, ClassStatuses, DescendantStatuses, Expiries, GrantNotes, IngressOutcomes, OwnStatuses,
+    ParentStatuses, RouteTotals,
 };
 use crate::translation::Translation;
 
@@ -34,6 +37,8 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<RouteResults>,
     stage::<Owners>,
     // The configuration and the workload of each Gateway.
+    stage::<TrafficPolicies>,
+    stage::<TrafficPlans>,
     stage::<Plans>,
     // Statuses and other reports.
     stage::<ClassStatuses>,
@@ -41,6 +46,9 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<ParentStatuses>,
     stage::<IngressOutcomes>,
     stage::<DescendantStatuses>,
+    stage::<OwnStatuses<BackendPolicy>>,
+    stage::<OwnStatuses<TrafficPolicy>>,
+    stage::<AffectedTargets>,
     stage::<Expiries>,
     stage::<GrantNotes>,
 ];
@@ -62,14 +70,14 @@ pub fn translate(snapshot: &Snapshot) -> Translation {
 pub struct Translator {
     previous: Previous,
     stages: Vec<Box<dyn AnyStage>>,
-    /// The notes of the last translation.
-    notes: Notes,
+    /// The parts of the last translation that several stages update in place.
+    carried: Translation,
 }
 
 impl Default for Translator {
     fn default() -> Self {
         let stages = STAGES.iter().map(|stage| stage()).collect();
-        Self { previous: Previous::default(), stages, notes: Notes::default() }
+        Self { previous: Previous::default(), stages, carried: Translation::default() }
     }
 }
 
@@ -100,12 +108,14 @@ impl Translator {
     fn run_stages(&mut self, snapshot: &Snapshot) -> Translation {
         let changes = self.previous.compare(snapshot);
         let mut context = Context::new(snapshot, Inputs::new(snapshot, &mut self.previous), changes);
-        context.translation.notes = std::mem::take(&mut self.notes);
+        context.translation = std::mem::take(&mut self.carried);
         for stage in &mut self.stages {
             stage.run_in(&mut context);
         }
         self.previous.take_over(context.inputs);
-        self.notes = context.translation.notes.clone();
+        self.carried.notes = context.translation.notes.clone();
+        self.carried.statuses.descendants = context.translation.statuses.descendants.clone();
+        self.carried.policy_generations = context.translation.policy_generations.clone();
         context.translation
     }
 }

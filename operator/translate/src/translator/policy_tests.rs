@@ -92,7 +92,8 @@ impl<P: TestKind> Stage for Applied<P> {
         let policies = inputs.all::<BackendTrafficPolicy>().values();
         self.unattached =
             policies.flat_map(|it| unattached::<P>(inputs, "shop", &it.spec.target_refs)).collect();
-        context.translation.statuses.descendants = statuses::<P>(context, |_, _, _| Problems::default());
+        context.translation.statuses.descendants =
+            statuses::<P>(context, |_, _, _| Problems::default()).into_iter().collect();
     }
 
     fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
@@ -103,8 +104,9 @@ impl<P: TestKind> Stage for Applied<P> {
 fn apply<P: Policy>(context: &Context<'_>, name: &RouteName) -> Option<BTreeMap<String, String>> {
     let inputs = &context.inputs;
     let result = context.results::<RouteResults>().get(inputs, name)?;
-    let names =
-        |scope| Vec::from_iter(effective::<P>(inputs, &scope).iter().map(|it| &*it.key.name)).join(" ");
+    let names = |scope: Scope<'_>| {
+        Vec::from_iter(effective::<P>(inputs, &scope).iter().map(|it| &*it.key.name)).join(" ")
+    };
     let mut all = BTreeMap::new();
     let (_, route) = result.served.first()?;
     let rules =
@@ -112,7 +114,8 @@ fn apply<P: Policy>(context: &Context<'_>, name: &RouteName) -> Option<BTreeMap<
     for listener in &result.attached_listeners {
         for rule in &rules {
             let place = format!("{} {}", listener.key.name, rule.unwrap_or("-"));
-            all.insert(place, names(Scope::listener(listener).rule(name, *rule)));
+            let served = listener.key.config_name();
+            all.insert(place, names(Scope::listener(&listener.gateway, &served).rule(name, *rule)));
         }
     }
     for backend in route.backends() {

@@ -15,8 +15,8 @@ use fetch::Fetches;
 use futures::stream::{self, BoxStream, StreamExt};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
-use postern_translate::Referred;
 use postern_translate::kinds::{AnyObject, Invalid};
+use postern_translate::{AUTHORITY_ENTRY, Referred};
 use publish::Publisher;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
@@ -26,7 +26,7 @@ use super::{ClusterState, WatchTarget};
 use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
 
-/// Maximum number of events in the store's queue when another Secret or ConfigMap is added to it. Each may have 256 KiB.
+/// Maximum number of events in the store's queue when another Secret or ConfigMap is added to it. Each may have 1 MiB.
 const MAX_QUEUED: usize = 32;
 
 /// Decides which Secrets and ConfigMaps are in the cluster's state.
@@ -275,7 +275,12 @@ fn size(object: &AnyObject) -> usize {
             let entries: usize = secret.data.iter().flatten().map(|(_, entry)| entry.0.len()).sum();
             entries + secret.type_.as_ref().map_or(0, String::len)
         }
-        AnyObject::ConfigMap(map) => map.data.iter().flatten().map(|(_, entry)| entry.len()).sum(),
+        AnyObject::ConfigMap(map) => {
+            // Whoever writes a ConfigMap chooses how many other entries it has, and how long their names are.
+            let overhead =
+                |name: &str| if name == AUTHORITY_ENTRY { 0 } else { name.len() + size_of::<[String; 2]>() };
+            map.data.iter().flatten().map(|(name, entry)| overhead(name) + entry.len()).sum()
+        }
         _ => 0,
     }
 }

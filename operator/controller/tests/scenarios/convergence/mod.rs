@@ -233,6 +233,7 @@ fn acknowledge(running: &Running) {
     let of_gateway = |key: &ObjectKey| Acknowledged {
         generation: objects.gateways.get(key).and_then(|gateway| gateway.metadata.generation),
         listener_sets: sets.get(key).cloned().unwrap_or_default(),
+        policies: desired.translation.policy_generations.get(key).cloned().unwrap_or_default(),
         ..Acknowledged::default()
     };
     let gateways = desired.translation.plans.keys();

@@ -17,28 +17,13 @@ pub(crate) use self::health::with_http2_check;
 use super::{AttachedPolicy, Merge, Policy, Scope, effective};
 use crate::inputs::Inputs;
 use crate::inputs::targets::ObjectKind;
-use crate::refusal::{Reason, Refusal, quoted};
+use crate::refusal::{Reason, Refusal};
 
 impl Policy for BackendPolicy {
     type Object = Self;
     const TARGETS: &[ObjectKind] = &[ObjectKind::Service, ObjectKind::ServiceImport, ObjectKind::XBackend];
     const COVERS_UDP: bool = true;
     const MERGE: Merge = Merge::Settings;
-
-    fn conflict(earlier: &AttachedPolicy<'_, Self>, later: &AttachedPolicy<'_, Self>) -> Option<Refusal> {
-        let of_earlier = valid_settings(&earlier.object.spec);
-        let mut shared = valid_settings(&later.object.spec);
-        shared.retain(|setting| of_earlier.contains(setting));
-        (!shared.is_empty()).then(|| {
-            let AttachedPolicy { key, target, section, .. } = earlier;
-            let section = section.map_or(String::new(), |name| format!("port `{name}` of "));
-            let fields = quoted(shared.into_iter().map(name_of));
-            Reason::Conflicted.because(format!(
-                "policy `{key}` also sets {fields} for {section}{target}, and takes precedence because it is older or comes \
-                 first by name: remove {fields} from one of the two policies. The other settings of this policy apply"
-            ))
-        })
-    }
 }
 
 /// Returns the settings that BackendPolicies give a backend, except for `tls`; `None` if they give it none. A UDP port gets only

@@ -11,7 +11,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::core::discovery::ApiResource;
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec, Object};
-use postern_translate::kinds::AnyRoute;
+use postern_translate::kinds::{AnyDescendant, AnyRoute};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
@@ -139,18 +139,17 @@ impl StatusWriter {
 
     fn descendants(&mut self, last: &DesiredState, desired: &DesiredState) {
         let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
-        for descendant in objects.descendants() {
-            let (kind, key) = (descendant.kind, descendant.key);
-            let name = (kind, key.clone());
-            let status = statuses.descendants.get(&name);
-            let before = last.cluster.objects.descendant(kind, key);
-            let is_settled = before.is_some_and(|before| std::ptr::eq(before.metadata, descendant.metadata))
-                && last.translation.statuses.descendants.get(&name) == status;
-            if !is_settled || self.is_due(kind, key) {
-                let target = Target { kind, key, metadata: descendant.metadata, status: descendant.status };
-                // One without an effect on our Gateways loses our entries.
-                self.add(desired, target, Some(status.cloned().unwrap_or_default()));
-            }
+        let mut names = BTreeSet::from_iter(last.cluster.objects.changed_descendants(objects));
+        names.extend(last.translation.statuses.descendants.changed_keys(&statuses.descendants).cloned());
+        names.extend(self.due().cloned());
+        for name in names {
+            let Some(AnyDescendant { kind, key, metadata, status, .. }) = objects.descendant(name.0, &name.1)
+            else {
+                continue;
+            };
+            // One without an effect on our Gateways loses our entries.
+            let wanted = statuses.descendants.get(&name).cloned().unwrap_or_default();
+            self.add(desired, Target { kind, key, metadata, status }, Some(wanted));
         }
     }
 

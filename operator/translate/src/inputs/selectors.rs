@@ -1,0 +1,84 @@
+//! The `targetSelectors` of policies: which objects they select, and which objects have other labels than before.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::kinds::ObjectSet;
+use postern_api::types::{
+    Gateway, GrpcRoute, HttpRoute, LabelOperator, LabelRequirement, ListenerSet, Service, ServiceImport,
+    TargetSelector, TcpRoute, TlsRoute, UdpRoute, XBackend,
+};
+use postern_config::{ObjectKey, RouteKind};
+
+use super::Input;
+use super::targets::ObjectKind;
+
+/// Returns the kind that a selector is for; `None` if no policy can target it.
+pub(crate) fn kind(selector: &TargetSelector) -> Option<ObjectKind> {
+    let is_of_group = |kind: &ObjectKind| selector.group.as_ref().is_none_or(|group| group == kind.group());
+    ObjectKind::all().find(|kind| selector.kind == kind.as_str() && is_of_group(kind))
+}
+
+/// Returns whether an expression has values exactly if its operator needs them. A selector with any other selects nothing.
+pub(crate) fn is_valid(expression: &LabelRequirement) -> bool {
+    matches!(expression.operator, LabelOperator::In | LabelOperator::NotIn) != expression.values.is_empty()
+}
+
+/// Returns whether the labels of an object fulfill a selector.
+pub(super) fn matches(selector: &TargetSelector, object: &ObjectMeta) -> bool {
+    let label = |name: &String| object.labels.as_ref()?.get(name);
+    let holds = |expression: &LabelRequirement| {
+        let value = label(&expression.key);
+        match expression.operator {
+            LabelOperator::In => value.is_some_and(|value| expression.values.contains(value)),
+            LabelOperator::NotIn => value.is_none_or(|value| !expression.values.contains(value)),
+            LabelOperator::Exists => value.is_some(),
+            LabelOperator::DoesNotExist => value.is_none(),
+        }
+    };
+    selector.match_labels.iter().flatten().all(|(name, value)| label(name) == Some(value))
+        && selector.match_expressions.iter().all(|it| is_valid(it) && holds(it))
+}
+
+/// Objects by name, each with its metadata unless it is gone.
+type Found<'a> = Vec<(&'a ObjectKey, Option<&'a ObjectMeta>)>;
+
+/// The objects of a kind that is known only at run time.
+pub(super) struct Selectable {
+    /// Returns those of a namespace.
+    pub(super) in_namespace: for<'a> fn(&'a ObjectSet, &str) -> Found<'a>,
+    /// Returns those that came, went or got other labels between two states of all objects.
+    pub(super) relabeled: for<'a> fn([&'a ObjectSet; 2]) -> Found<'a>,
+}
+
+impl Selectable {
+    /// Returns the functions for a kind.
+    pub(super) fn new(kind: ObjectKind) -> Self {
+        match kind {
+            ObjectKind::Gateway => Self::of::<Gateway>(),
+            ObjectKind::ListenerSet => Self::of::<ListenerSet>(),
+            ObjectKind::Route(RouteKind::Grpc) => Self::of::<GrpcRoute>(),
+            ObjectKind::Route(RouteKind::Http) => Self::of::<HttpRoute>(),
+            ObjectKind::Route(RouteKind::Tcp) => Self::of::<TcpRoute>(),
+            ObjectKind::Route(RouteKind::Tls) => Self::of::<TlsRoute>(),
+            ObjectKind::Route(RouteKind::Udp) => Self::of::<UdpRoute>(),
+            ObjectKind::Service => Self::of::<Service>(),
+            ObjectKind::ServiceImport => Self::of::<ServiceImport>(),
+            ObjectKind::XBackend => Self::of::<XBackend>(),
+        }
+    }
+
+    fn of<K: Input>() -> Self {
+        Self { in_namespace: in_namespace::<K>, relabeled: relabeled::<K> }
+    }
+}
+
+fn in_namespace<'a, K: Input>(objects: &'a ObjectSet, namespace: &str) -> Found<'a> {
+    let rest = K::objects(objects).range(ObjectKey::new(namespace, "")..);
+    let own = rest.take_while(|(key, _)| key.namespace == namespace);
+    own.map(|(key, object)| (key, Some(object.metadata()))).collect()
+}
+
+fn relabeled<K: Input>([old, new]: [&ObjectSet; 2]) -> Found<'_> {
+    let changes = K::objects(old).changes(K::objects(new));
+    let relabeled = changes.filter(|change| change.differs_in(|object| &object.metadata().labels));
+    relabeled.map(|change| (change.key, change.new.map(|object| object.metadata()))).collect()
+}

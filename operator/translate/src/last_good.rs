@@ -1,0 +1,91 @@
+//! Remembers the content of the ConfigMap keys that hold response bodies, so that a page outlives the loss of its ConfigMap.
+//!
+//! Translation itself remembers nothing. Whoever translates repeatedly keeps a [`LastGood`], and puts its contents into each snapshot.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_api::kinds::{ObjectSet, Objects};
+use postern_api::types::ConfigMap;
+use postern_config::{ObjectKey, SharedMap};
+
+use crate::policy::bodies::{self, MAX_BODY};
+
+/// The most bytes that are remembered for one namespace of keys that are gone. No quota covers them any more.
+const MAX_REMEMBERED: usize = 8 << 20;
+
+/// A ConfigMap and a key in its data.
+type Entry = (ObjectKey, String);
+
+/// The last usable content of ConfigMap keys.
+pub type Contents = SharedMap<Entry, Arc<str>>;
+
+/// Follows a changing set of objects, and keeps the last usable content of each ConfigMap key for as long as something refers to it.
+#[derive(Debug, Default)]
+pub struct LastGood {
+    /// The referrers and the ConfigMaps as of the last call.
+    objects: ObjectSet,
+    /// How many references there are to each key.
+    references: BTreeMap<Entry, usize>,
+    contents: Contents,
+    /// The sizes of the contents that their ConfigMaps no longer have.
+    stale: BTreeMap<Entry, usize>,
+}
+
+impl LastGood {
+    /// Follows the changes since the last call, and returns the contents for [`Snapshot::last_good`](crate::snapshot::Snapshot).
+    pub fn follow(&mut self, objects: &ObjectSet) -> Contents {
+        let now = ObjectSet {
+            traffic_policies: objects.traffic_policies.clone(),
+            own_filters: objects.own_filters.clone(),
+            config_maps: objects.config_maps.clone(),
+            ..ObjectSet::default()
+        };
+        let before = std::mem::replace(&mut self.objects, now);
+        let mut outdated = BTreeSet::new();
+        for (kind, key) in bodies::changed_referrers(&before, objects) {
+            let entries = |objects| {
+                let named = bodies::named_by(objects, kind, key).into_iter();
+                named.map(|it| (ObjectKey::new(key.namespace.as_str(), it.name.as_str()), it.key.clone()))
+            };
+            for entry in entries(objects) {
+                *self.references.entry(entry.clone()).or_default() += 1;
+                outdated.insert(entry);
+            }
+            for entry in entries(&before) {
+                self.references.entry(entry.clone()).and_modify(|count| *count -= 1);
+                outdated.insert(entry);
+            }
+        }
+        for map in before.config_maps.changed_keys(&objects.config_maps) {
+            let rest = self.references.range((map.clone(), String::new())..).map(|(entry, _)| entry);
+            outdated.extend(rest.take_while(|(other, _)| other == map).cloned());
+        }
+        outdated.into_iter().for_each(|entry| self.update(entry, &objects.config_maps));
+        self.contents.clone()
+    }
+
+    fn update(&mut self, entry: Entry, maps: &Objects<ConfigMap>) {
+        self.stale.remove(&entry);
+        if self.references.get(&entry) == Some(&0) {
+            self.references.remove(&entry);
+            self.contents.remove(&entry);
+            return;
+        }
+        let present = maps.get(&entry.0).and_then(|map| map.data.as_ref()?.get(&entry.1));
+        if let Some(text) = present.filter(|text| text.len() <= MAX_BODY) {
+            self.contents.set(&entry, Some(text.as_str().into()));
+        } else if let Some(size) = self.contents.get(&entry).map(|text| text.len()) {
+            if self.stale_bytes(&entry.0.namespace) + size <= MAX_REMEMBERED {
+                self.stale.insert(entry, size);
+            } else {
+                self.contents.remove(&entry);
+            }
+        }
+    }
+
+    fn stale_bytes(&self, namespace: &str) -> usize {
+        let rest = self.stale.range((ObjectKey::new(namespace, ""), String::new())..);
+        rest.take_while(|((map, _), _)| map.namespace == namespace).map(|(_, size)| size).sum()
+    }
+}

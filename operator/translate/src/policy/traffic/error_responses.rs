@@ -1,0 +1,147 @@
+//! Translates the `errorResponses` of a TrafficPolicy, and follows their references.
+
+use http::uri::{PathAndQuery, Uri};
+use postern_api::types::{
+    ErrorOrigin, ErrorPageService, ErrorRedirect, ErrorResponseRule, Kind, ObjectReference, StatusCodes,
+    TrafficPolicySpec,
+};
+use postern_config::{ErrorAction, ErrorResponse, ErrorSource, StatusRange};
+
+use super::bounded;
+use crate::backend;
+use crate::inputs::Inputs;
+use crate::inputs::grants::{Referrer, SERVICE};
+use crate::policy::bodies::{self, Bodies};
+use crate::refusal::{Reason, Refusal};
+
+/// The most bytes in all bodies of one policy. The limit is not one of the Gateway, so that no policy takes room from another.
+const MAX_POLICY_BODIES: usize = 512 * 1024;
+
+/// Translates the entries of a policy in `namespace`. Fails if one of them is invalid.
+///
+/// An entry whose reference cannot be followed is left out, and `unresolved` gets the reason. If that leaves none, the result is
+/// `None`, so that the pages of higher levels apply.
+pub(super) fn translate(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    rules: &[ErrorResponseRule],
+    unresolved: &mut Vec<Refusal>,
+) -> Result<Option<Vec<ErrorResponse>>, String> {
+    let (mut responses, mut size) = (Vec::new(), 0);
+    for (index, rule) in bounded("errorResponses", rules)?.iter().enumerate() {
+        let field = format!("errorResponses[{index}]");
+        let statuses = statuses(&field, &rule.statuses)?;
+        let mut status_code = rule.status_code.map(|code| status_with_body(&field, code)).transpose()?;
+        let action = match (rule.bodies.as_slice(), &rule.backend_ref, &rule.redirect) {
+            ([_, ..], None, None) => {
+                let Bodies { bodies, stale } =
+                    bodies::translate(inputs, namespace, &format!("{field}.bodies"), &rule.bodies);
+                unresolved.extend(stale);
+                size += bodies.iter().flatten().map(|body| body.text.len()).sum::<usize>();
+                bodies.map(ErrorAction::Bodies)
+            }
+            ([], Some(wanted), None) => service(inputs, namespace, &field, wanted),
+            ([], None, Some(_)) if status_code.is_some() => {
+                return Err(format!("`{field}.statusCode` is not for redirects: use `redirect.statusCode`"));
+            }
+            ([], None, Some(wanted)) => {
+                status_code = Some(redirect_status(&field, wanted)?);
+                Ok(ErrorAction::Redirect(location(&field, wanted)?))
+            }
+            _ => return Err(format!("`{field}` needs exactly one of `bodies`, `backendRef` and `redirect`")),
+        };
+        if size > MAX_POLICY_BODIES {
+            return Err(format!(
+                "Its bodies have more than {} KiB in all: shorten them, or serve the pages with `backendRef`",
+                MAX_POLICY_BODIES / 1024
+            ));
+        }
+        match action {
+            Ok(action) => responses.push(ErrorResponse { statuses, from: source(rule), action, status_code }),
+            Err(Refusal { reason: Reason::Invalid, message }) => return Err(message),
+            Err(Refusal { reason, message }) => {
+                unresolved.push(reason.because(format!("`{field}` is ignored. {message}")));
+            }
+        }
+    }
+    Ok((rules.is_empty() || !responses.is_empty()).then_some(responses))
+}
+
+fn source(rule: &ErrorResponseRule) -> ErrorSource {
+    match rule.from {
+        None | Some(ErrorOrigin::Gateway) => ErrorSource::Gateway,
+        Some(ErrorOrigin::Backend) => ErrorSource::Backend,
+        Some(ErrorOrigin::Any) => ErrorSource::Any,
+    }
+}
+
+fn statuses(field: &str, wanted: &[StatusCodes]) -> Result<Vec<StatusRange>, String> {
+    const FIX: &str = "use status codes from 400 to 599, such as 404 or 500-599";
+    let field = format!("{field}.statuses");
+    if wanted.is_empty() {
+        return Err(format!("`{field}` is empty: {FIX}"));
+    }
+    let range = |codes: &StatusCodes| {
+        codes.range().filter(|range| range.first >= 400).ok_or_else(|| match codes {
+            StatusCodes::Number(code) => format!("`{field}` has `{code}`: {FIX}"),
+            StatusCodes::Text(text) => format!("`{field}` has `{text}`: {FIX}"),
+        })
+    };
+    bounded(&field, wanted)?.iter().map(range).collect()
+}
+
+fn status_with_body(field: &str, code: u16) -> Result<u16, String> {
+    if !(200..600).contains(&code) || [204, 205, 304].contains(&code) {
+        return Err(format!(
+            "`{field}.statusCode` is {code}: use a status code from 200 to 599 that allows a body"
+        ));
+    }
+    Ok(code)
+}
+
+fn service(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    field: &str,
+    wanted: &ErrorPageService,
+) -> Result<ErrorAction, Refusal> {
+    let path = wanted.path.as_deref().unwrap_or("/");
+    if !path.starts_with('/') || !is_visible(path) || !path.parse::<PathAndQuery>().is_ok_and(|it| it == path)
+    {
+        return Err(Reason::Invalid.because(format!(
+            "`{field}.backendRef.path` is `{path}`: use a percent-encoded path that begins with `/`"
+        )));
+    }
+    let reference = ObjectReference {
+        group: SERVICE.group.into(),
+        kind: SERVICE.kind.into(),
+        name: wanted.name.clone(),
+        namespace: wanted.namespace.clone(),
+        port: Some(wanted.port),
+    };
+    let from = Referrer { kind: TrafficPolicySpec::KIND, namespace };
+    let (backend, protocol) = backend::resolve(inputs, from, &reference)?;
+    Ok(ErrorAction::Service { backend, protocol, path: path.into() })
+}
+
+fn redirect_status(field: &str, wanted: &ErrorRedirect) -> Result<u16, String> {
+    match wanted.status_code.unwrap_or(302) {
+        code @ (301..=303 | 307 | 308) => Ok(code),
+        code => Err(format!("`{field}.redirect.statusCode` is {code}: use 301, 302, 303, 307 or 308")),
+    }
+}
+
+fn location(field: &str, ErrorRedirect { location, .. }: &ErrorRedirect) -> Result<String, String> {
+    let is_url =
+        || location.parse::<Uri>().is_ok_and(|url| matches!(url.scheme_str(), Some("http" | "https")));
+    if !is_visible(location) || !(location.starts_with('/') || is_url()) {
+        return Err(format!(
+            "`{field}.redirect.location` is `{location}`: use a percent-encoded http or https URL, or a path that begins with `/`"
+        ));
+    }
+    Ok(location.clone())
+}
+
+fn is_visible(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_graphic())
+}

@@ -1,0 +1,150 @@
+//! TrafficPolicy: what each one asks for, wherever it is attached.
+
+mod error_responses;
+mod settings;
+
+use std::sync::Arc;
+
+use postern_api::types::{TrafficPolicy, TrafficPolicySpec, TrafficSetting};
+use postern_config::{self as config, ObjectKey, RouteKind, TrafficField};
+
+use super::{Merge, Policy};
+use crate::inputs::targets::ObjectKind;
+use crate::inputs::{Changes, Inputs, Memo, Refreshed};
+use crate::refusal::{Reason, Refusal, joined};
+use crate::stage::{Context, Stage};
+
+/// The most entries of any list in a policy. Data planes walk through them for each response.
+const MAX_ENTRIES: usize = 64;
+
+impl Policy for TrafficPolicy {
+    type Object = Self;
+    const TARGETS: &[ObjectKind] = &[
+        ObjectKind::Gateway,
+        ObjectKind::ListenerSet,
+        ObjectKind::Route(RouteKind::Http),
+        ObjectKind::Route(RouteKind::Grpc),
+    ];
+    const MERGE: Merge = Merge::Settings;
+}
+
+/// What all TrafficPolicies ask for.
+pub(crate) type TrafficPolicies = Memo<ObjectKey, TranslatedPolicy>;
+
+impl Stage for TrafficPolicies {
+    type Changed = Refreshed<ObjectKey, TranslatedPolicy>;
+
+    fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
+        let Context { inputs, changes, .. } = &*context;
+        self.refresh(inputs, changes, changes.objects::<TrafficPolicy>(), |key| {
+            inputs.get::<TrafficPolicy>(key).map(|spec| translate(inputs, &key.namespace, spec))
+        })
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
+
+/// What a TrafficPolicy asks for.
+#[derive(Debug)]
+pub(crate) struct TranslatedPolicy {
+    /// Its valid settings.
+    pub(crate) settings: Arc<config::TrafficPolicy>,
+    /// Why other settings are left out.
+    pub(crate) invalid: Option<Refusal>,
+    /// Why references cannot be followed.
+    pub(crate) unresolved: Option<Refusal>,
+}
+
+fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> TranslatedPolicy {
+    let (mut invalid, mut unresolved) = (Mistakes::default(), Vec::new());
+    let responses = |rules: &Vec<_>| error_responses::translate(inputs, namespace, rules, &mut unresolved);
+    let mut settings = config::TrafficPolicy {
+        enforce: Vec::new(),
+        timeouts: invalid.check(TrafficField::Timeouts, &spec.timeouts, settings::timeouts),
+        retry: invalid.check(TrafficField::Retry, &spec.retry, settings::retry),
+        request_body: invalid.check(TrafficField::RequestBody, &spec.request_body, |it| {
+            settings::size("requestBody.max", &it.max)
+        }),
+        request_buffer: invalid.check(TrafficField::RequestBuffer, &spec.request_buffer, |it| {
+            settings::size("requestBuffer.size", &it.size)
+        }),
+        compression: invalid.check(TrafficField::Compression, &spec.compression, settings::compression),
+        response_headers: invalid.check(
+            TrafficField::ResponseHeaders,
+            &spec.response_headers,
+            settings::headers,
+        ),
+        error_responses: invalid
+            .check(TrafficField::ErrorResponses, &spec.error_responses, responses)
+            .flatten(),
+    };
+    let is_enforced = |it: &TrafficField| spec.enforce.iter().any(|setting| field(*setting) == *it);
+    for enforced in TrafficField::ALL.into_iter().filter(is_enforced) {
+        if settings.sets(enforced) {
+            settings.enforce.push(enforced);
+        } else if invalid.absent.contains(&enforced) {
+            let name = enforced.as_str();
+            invalid.add(format!(
+                "`enforce` lists `{name}`, which the policy does not set: set it, or remove it there"
+            ));
+        }
+    }
+    for name in spec.unknown.keys().take(MAX_ENTRIES) {
+        invalid.add(format!("the field `{name}` is not known and has no effect: remove it"));
+    }
+    TranslatedPolicy {
+        settings: Arc::new(settings),
+        invalid: joined(&invalid.all),
+        unresolved: joined(&unresolved),
+    }
+}
+
+/// What is wrong with the settings of a policy.
+#[derive(Default)]
+struct Mistakes {
+    all: Vec<Refusal>,
+    /// The settings that the policy does not have.
+    absent: Vec<TrafficField>,
+}
+
+impl Mistakes {
+    /// Translates a setting. Returns `None` if it is absent or invalid.
+    fn check<W, T>(
+        &mut self,
+        field: TrafficField,
+        wanted: &Option<W>,
+        translate: impl FnOnce(&W) -> Result<T, String>,
+    ) -> Option<T> {
+        let Some(wanted) = wanted else {
+            self.absent.push(field);
+            return None;
+        };
+        translate(wanted).map_err(|why| self.add(format!("`{}` is ignored. {why}", field.as_str()))).ok()
+    }
+
+    fn add(&mut self, message: String) {
+        self.all.push(Reason::Invalid.because(message));
+    }
+}
+
+fn field(setting: TrafficSetting) -> TrafficField {
+    match setting {
+        TrafficSetting::Timeouts => TrafficField::Timeouts,
+        TrafficSetting::Retry => TrafficField::Retry,
+        TrafficSetting::RequestBody => TrafficField::RequestBody,
+        TrafficSetting::RequestBuffer => TrafficField::RequestBuffer,
+        TrafficSetting::Compression => TrafficField::Compression,
+        TrafficSetting::ResponseHeaders => TrafficField::ResponseHeaders,
+        TrafficSetting::ErrorResponses => TrafficField::ErrorResponses,
+    }
+}
+
+/// Refuses a list that is too long.
+fn bounded<'l, T>(field: &str, list: &'l [T]) -> Result<&'l [T], String> {
+    if list.len() > MAX_ENTRIES {
+        return Err(format!("`{field}` has {} entries: use at most {MAX_ENTRIES}", list.len()));
+    }
+    Ok(list)
+}

@@ -1,0 +1,111 @@
+//! Checks the settings of a TrafficPolicy that refer to nothing, and applies their defaults. An error names the field and the fix.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use postern_api::durations;
+use postern_api::types::{
+    CompressionSettings, ContentEncoding, HeaderModifierFilter, HttpHeader, NamedValue, PolicyRetry,
+    PolicyTimeouts, Quantity, ResponseHeaderSettings,
+};
+use postern_config::{Compression, DefaultRetry, DefaultTimeouts, Encoding, HeaderModifier, Retry, Timeouts};
+
+use super::bounded;
+use crate::filters::translate_header_modifier;
+use crate::policy::bodies::is_media_name;
+
+pub(super) fn timeouts(wanted: &PolicyTimeouts) -> Result<DefaultTimeouts, String> {
+    let timeout = |field: &str, text: &Option<String>| {
+        let or_unlimited = |timeout: Duration| if timeout.is_zero() { Timeouts::UNLIMITED } else { timeout };
+        duration(field, text).map(|timeout| timeout.map(or_unlimited))
+    };
+    let request = timeout("timeouts.request", &wanted.request)?;
+    let backend_request = timeout("timeouts.backendRequest", &wanted.backend_request)?;
+    if request.zip(backend_request).is_some_and(|(all, one)| one > all && one != Timeouts::UNLIMITED) {
+        return Err("`timeouts.backendRequest` cannot be longer than `timeouts.request`: shorten it".into());
+    }
+    let idle = timeout("timeouts.idle", &wanted.idle)?;
+    Ok(DefaultTimeouts { of_rule: Timeouts { request, backend_request }, idle })
+}
+
+/// As in a rule, a `backoff` of zero is the default one.
+pub(super) fn retry(wanted: &PolicyRetry) -> Result<DefaultRetry, String> {
+    let backoff = duration("retry.backoff", &wanted.backoff)?.filter(|pause| !pause.is_zero());
+    let codes: BTreeSet<u16> = wanted.codes.iter().copied().collect();
+    if let Some(code) = codes.iter().find(|code| !(400..600).contains(*code)) {
+        return Err(format!("`retry.codes` has {code}, which cannot be retried: use 400 to 599"));
+    }
+    Ok(match wanted.attempts.unwrap_or(1) {
+        0 => DefaultRetry::Off,
+        attempts => DefaultRetry::On(Retry { attempts, codes: codes.into_iter().collect(), backoff }),
+    })
+}
+
+fn duration(field: &str, text: &Option<String>) -> Result<Option<Duration>, String> {
+    let parse = |text: &String| {
+        durations::parse(text)
+            .ok_or_else(|| format!("`{field}` is `{text}`: use a duration such as 500ms, 10s or 1m30s"))
+    };
+    text.as_ref().map(parse).transpose()
+}
+
+/// Returns a size in bytes. The suffix `m` is refused: Kubernetes reads nginx's `10m` as a hundredth of a byte.
+pub(super) fn size(field: &str, quantity: &Quantity) -> Result<u64, String> {
+    let bytes = quantity.rounded_up().filter(|_| !quantity.to_string().ends_with(['m', 'u', 'n']));
+    bytes.and_then(|bytes| bytes.try_into().ok()).ok_or_else(|| {
+        format!("`{field}` is `{quantity}`: use a number of bytes such as 65536, 64Ki or 10Mi")
+    })
+}
+
+pub(super) fn compression(wanted: &CompressionSettings) -> Result<Compression, String> {
+    let mut encodings = if wanted.encodings.is_some() { Vec::new() } else { Encoding::ALL.to_vec() };
+    for encoding in wanted.encodings.iter().flatten() {
+        let encoding = match encoding {
+            ContentEncoding::Zstd => Encoding::Zstd,
+            ContentEncoding::Brotli => Encoding::Brotli,
+            ContentEncoding::Gzip => Encoding::Gzip,
+        };
+        if !encodings.contains(&encoding) {
+            encodings.push(encoding);
+        }
+    }
+    let min_bytes = wanted.min_bytes.as_ref().map(|it| size("compression.minBytes", it)).transpose()?;
+    let types = match &wanted.types {
+        Some(types) => {
+            bounded("compression.types", types)?.iter().map(|it| media_range(it)).collect::<Result<_, _>>()?
+        }
+        None => Compression::DEFAULT_TYPES.map(String::from).to_vec(),
+    };
+    Ok(Compression { encodings, min_bytes: min_bytes.unwrap_or(Compression::DEFAULT_MIN_BYTES), types })
+}
+
+fn media_range(text: &str) -> Result<String, String> {
+    let is_valid = match text.split_once('/') {
+        Some(("*", "*")) => true,
+        Some((kind, "*")) => is_media_name(kind),
+        Some((kind, subtype)) => {
+            is_media_name(kind) && is_media_name(subtype.strip_prefix("*+").unwrap_or(subtype))
+        }
+        None => false,
+    };
+    is_valid.then(|| text.to_ascii_lowercase()).ok_or_else(|| {
+        format!(
+            "`compression.types` has `{text}`: use a media type without parameters, such as `application/json`, `text/*` or \
+             `application/*+json`"
+        )
+    })
+}
+
+pub(super) fn headers(wanted: &ResponseHeaderSettings) -> Result<HeaderModifier, String> {
+    let list = |field: &str, headers: &[NamedValue]| {
+        let header = |it: &NamedValue| HttpHeader { name: it.name.clone(), value: it.value.clone() };
+        bounded(field, headers).map(|headers| Vec::from_iter(headers.iter().map(header)))
+    };
+    let filter = HeaderModifierFilter {
+        set: list("responseHeaders.set", &wanted.set)?,
+        add: list("responseHeaders.add", &wanted.add)?,
+        remove: bounded("responseHeaders.remove", &wanted.remove)?.to_vec(),
+        ..HeaderModifierFilter::default()
+    };
+    translate_header_modifier(&filter).map_err(|refusal| refusal.message)
+}

@@ -1,0 +1,158 @@
+//! The stage that marks the direct targets of TrafficPolicies with the condition `postern.dev/TrafficPolicyAffected` (GEP-713).
+//!
+//! What only inherits a policy is not marked: one edit of a Gateway's policy would write the statuses of all of its routes.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use postern_api::types::{
+    Condition, ConditionStatus, GatewayStatus, ListenerSetStatus, ListenerStatus, RouteStatus, TrafficPolicy,
+};
+use postern_config::{ObjectKey, RouteName, SharedMap};
+
+use super::OwnStatuses;
+use super::findings::Findings;
+use crate::conditions::{AFFECTED, ConditionType};
+use crate::inputs::parents::ParentKey;
+use crate::inputs::targets::{ObjectKind, Target};
+use crate::inputs::{Changes, Inputs};
+use crate::refusal::{Reason, quoted};
+use crate::stage::{Context, Stage};
+
+/// The most policies that the condition names.
+const FEW: usize = 8;
+
+/// The statuses of all targets, with and without the condition.
+#[derive(Debug, Default)]
+pub(crate) struct AffectedTargets {
+    gateways: Marked<ObjectKey, GatewayStatus>,
+    listener_sets: Marked<ObjectKey, ListenerSetStatus>,
+    routes: Marked<RouteName, RouteStatus>,
+}
+
+impl Stage for AffectedTargets {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        let targets = &context.results::<OwnStatuses<TrafficPolicy>>().targets;
+        if targets.iter().next().is_none() {
+            *self = Self::default();
+            return;
+        }
+        let examined = context.changed::<OwnStatuses<TrafficPolicy>>();
+        let of_kind = |kind| examined.iter().filter(move |it| it.kind == kind).map(|it| it.key.clone());
+        let findings = |kind, key: &ObjectKey| targets.peek(&Target { kind, key: key.clone() });
+        let (inputs, statuses) = (&context.inputs, &mut context.translation.statuses);
+        self.gateways.refresh(&mut statuses.gateways, of_kind(ObjectKind::Gateway), |key, status| {
+            let (findings, mut status) = (findings(ObjectKind::Gateway, key)?, status.clone());
+            mark_parent(findings, &mut status.conditions, &mut status.listeners);
+            Some(status)
+        });
+        self.listener_sets.refresh(
+            &mut statuses.listener_sets,
+            of_kind(ObjectKind::ListenerSet),
+            |key, status| {
+                let (findings, mut status) = (findings(ObjectKind::ListenerSet, key)?, status.clone());
+                mark_parent(findings, &mut status.conditions, &mut status.listeners);
+                Some(status)
+            },
+        );
+        let routes = examined.iter().filter_map(|target| match target.kind {
+            ObjectKind::Route(kind) => Some(RouteName { key: target.key.clone(), kind }),
+            _ => None,
+        });
+        self.routes.refresh(&mut statuses.routes, routes, |name, status| {
+            Some(marked_route(
+                inputs,
+                name,
+                findings(ObjectKind::Route(name.kind), &name.key)?,
+                status.clone(),
+            ))
+        });
+    }
+
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // The conditions follow from earlier stages.
+        false
+    }
+}
+
+/// The statuses of one kind.
+#[derive(Debug)]
+struct Marked<K: Ord, S> {
+    /// As the earlier stages made them.
+    plain: SharedMap<K, Arc<S>>,
+    marked: SharedMap<K, Arc<S>>,
+}
+
+impl<K: Ord, S> Default for Marked<K, S> {
+    fn default() -> Self {
+        Self { plain: SharedMap::default(), marked: SharedMap::default() }
+    }
+}
+
+impl<K: Clone + Ord, S: PartialEq> Marked<K, S> {
+    /// Replaces plain statuses by marked ones. `mark` is called for those that have changed and those that are `outdated`, and returns
+    /// `None` for an object without policies.
+    fn refresh(
+        &mut self,
+        statuses: &mut SharedMap<K, Arc<S>>,
+        outdated: impl Iterator<Item = K>,
+        mark: impl Fn(&K, &S) -> Option<S>,
+    ) {
+        let before = std::mem::replace(&mut self.plain, statuses.clone());
+        for key in before.changed_keys(&self.plain).cloned().chain(outdated) {
+            let status =
+                self.plain.get(&key).map(|plain| mark(&key, plain).map_or_else(|| plain.clone(), Arc::new));
+            self.marked.set(&key, status);
+        }
+        *statuses = self.marked.clone();
+    }
+}
+
+fn mark_parent(findings: &Findings, conditions: &mut Vec<Condition>, listeners: &mut [ListenerStatus]) {
+    let naming = |wanted: Option<&str>| -> BTreeSet<&ObjectKey> {
+        let naming = findings.affecting.iter().filter(|(_, section, _)| section.as_deref() == wanted);
+        naming.map(|(.., policy)| policy).collect()
+    };
+    mark(conditions, &naming(None));
+    for listener in listeners {
+        mark(&mut listener.conditions, &naming(Some(&listener.name)));
+    }
+}
+
+fn marked_route(
+    inputs: &Inputs<'_>,
+    name: &RouteName,
+    findings: &Findings,
+    mut status: RouteStatus,
+) -> RouteStatus {
+    let is_accepted =
+        |it: &Condition| it.kind == ConditionType::Accepted.as_str() && it.status == ConditionStatus::True;
+    for parent in status.parents.iter_mut().filter(|parent| parent.conditions.iter().any(is_accepted)) {
+        let key = ParentKey::named(&parent.parent_ref, &name.key.namespace);
+        let gateway = key.and_then(|key| Some(&inputs.parent(&key)?.first()?.gateway));
+        let there = findings.affecting.iter().filter(|(other, ..)| Some(other) == gateway);
+        mark(&mut parent.conditions, &there.map(|(.., policy)| policy).collect());
+    }
+    status
+}
+
+/// Adds the condition if there are policies. Its type sorts after all others.
+fn mark(conditions: &mut Vec<Condition>, policies: &BTreeSet<&ObjectKey>) {
+    let names = quoted(policies.iter().take(FEW));
+    let message = match policies.len() {
+        0 => return,
+        1 => format!("TrafficPolicy {names} applies"),
+        2..=FEW => format!("TrafficPolicies {names} apply"),
+        _ => format!("TrafficPolicies {names} and others apply"),
+    };
+    conditions.push(Condition {
+        kind: AFFECTED.into(),
+        status: ConditionStatus::True,
+        reason: Reason::PolicyAffected.as_str().into(),
+        message,
+        observed_generation: conditions.first().and_then(|it| it.observed_generation),
+        last_transition_time: None,
+    });
+}

@@ -1,0 +1,213 @@
+//! Puts the findings about a policy into words: one entry of its status for each Gateway.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_api::types::{Condition, OWN_GROUP, ParentReference, PolicyStatus};
+use postern_config::{BackendKind, ObjectKey, ResourceKey, RouteName};
+
+use super::findings::Finding;
+use super::{OwnPolicy, Reported, Tally, programmed};
+use crate::conditions::{ConditionType, Conditions, with_warning};
+use crate::inputs::Input;
+use crate::inputs::targets::{ObjectKind, Target};
+use crate::plan::Plans;
+use crate::policy::{Unattached, exists, unattached, unselected};
+use crate::refusal::{Reason, Refusal, joined, quoted};
+use crate::stage::Context;
+use crate::status::policies::{Problems, entry, gateway_reference};
+
+/// The most other policies, or missing sections, that a message names.
+const FEW: usize = 8;
+
+/// Returns what is reported of a policy; `None` if it is gone.
+pub(super) fn report<P: OwnPolicy>(
+    context: &Context<'_>,
+    key: &ObjectKey,
+    tally: Option<&Tally>,
+) -> Option<Reported> {
+    let inputs = &context.inputs;
+    let object = inputs.descendant::<P::Object>(key)?;
+    let targets = inputs.targets_of::<P::Object>(key);
+    let mut nowhere = unattached::<P>(inputs, &key.namespace, object.target_refs);
+    nowhere.extend(unselected::<P>(object.target_selectors));
+    let (mut unsupported, mut missing) = (Vec::new(), Vec::new());
+    for it in nowhere {
+        match it {
+            Unattached::Unsupported(message) => unsupported.push(Reason::Invalid.because(message)),
+            Unattached::MissingTarget(message) => missing.push(message),
+        }
+    }
+    let policy =
+        Subject { context, key, conditions: || Conditions::new(object.metadata), unsupported, missing };
+    let mut by_gateway: BTreeMap<&ObjectKey, Vec<&Finding>> = BTreeMap::new();
+    tally
+        .into_iter()
+        .flatten()
+        .for_each(|((gateway, it), _)| by_gateway.entry(gateway).or_default().push(it));
+    let generation = object.metadata.generation.unwrap_or(1);
+    let entries = by_gateway.iter().map(|(gateway, findings)| {
+        let name = (P::Object::KIND, key.clone());
+        let carriers = || resources(context, &name, &targets);
+        let waiting = programmed::reconciling(context.observed, gateway, &name, generation, carriers);
+        entry(inputs, gateway_reference(gateway), policy.at_gateway::<P>(gateway, findings, waiting))
+    });
+    let mut ancestors = programmed::within_bounds(inputs, entries.collect());
+    let has_target = || targets.iter().any(|it| exists::<P>(inputs, it));
+    if ancestors.is_empty() && !has_target() {
+        // No Gateway leads to it, so the policy stands in for its ancestor.
+        let itself = ParentReference {
+            group: OWN_GROUP.into(),
+            kind: P::Object::KIND.into(),
+            ..gateway_reference(key)
+        };
+        ancestors.push(entry(
+            inputs,
+            itself,
+            policy.without_target::<P>(!object.target_selectors.is_empty()),
+        ));
+    }
+    Some(Reported {
+        status: (!ancestors.is_empty()).then(|| Arc::new(PolicyStatus { ancestors })),
+        generation,
+        gateways: by_gateway.into_keys().cloned().collect(),
+    })
+}
+
+/// A policy, with what is the same at all of its Gateways.
+struct Subject<'s, 'c, C> {
+    context: &'s Context<'c>,
+    key: &'s ObjectKey,
+    /// Begins its conditions.
+    conditions: C,
+    /// Why some of its targets cannot be any.
+    unsupported: Vec<Refusal>,
+    /// A message for each of its targets that does not exist.
+    missing: Vec<String>,
+}
+
+impl<C: Fn() -> Conditions> Subject<'_, '_, C> {
+    /// `waiting` is why the data planes of the Gateway do not have the policy yet.
+    fn at_gateway<P: OwnPolicy>(
+        &self,
+        gateway: &ObjectKey,
+        findings: &[&Finding],
+        waiting: Option<Refusal>,
+    ) -> Vec<Condition> {
+        let Problems { refusal, unresolved } = P::problems(self.context, self.key, Some(gateway));
+        let conditions = self.resolved(unresolved.as_ref());
+        let decides = findings.contains(&&Finding::Decides);
+        let mut refusals = Vec::from_iter(refusal.into_iter().chain(self.unsupported.iter().cloned()));
+        refusals.extend(not_attached(findings));
+        // GEP-713: a policy that is not accepted has no condition Programmed.
+        if let Some(Refusal { reason, message }) = joined(&refusals) {
+            let rest = if decides { ". The rest of the policy applies" } else { "" };
+            return conditions.no(ConditionType::Accepted, &reason.because(message + rest)).sorted();
+        }
+        let warning = (!self.missing.is_empty()).then(|| self.missing.join("; "));
+        let accepted = with_warning("the policy is valid", warning.as_deref());
+        let conditions = conditions.yes(ConditionType::Accepted, Reason::Accepted, accepted);
+        let kind = ConditionType::Programmed;
+        let conditions = match (overridden(findings), waiting) {
+            (Some(by), _) if !decides => conditions
+                .no(kind, &Reason::Overridden.because(format!("no setting of the policy applies: {by}"))),
+            (_, Some(waiting)) => conditions.no(kind, &waiting),
+            (Some(by), None) => {
+                conditions.yes(kind, Reason::PartiallyProgrammed, format!("the policy applies in part: {by}"))
+            }
+            (None, None) => conditions.yes(kind, Reason::Programmed, "the data plane applies the policy"),
+        };
+        conditions.sorted()
+    }
+
+    fn without_target<P: OwnPolicy>(&self, has_selectors: bool) -> Vec<Condition> {
+        let Problems { refusal, unresolved } = P::problems(self.context, self.key, None);
+        let mut refusals = self.unsupported.clone();
+        refusals.extend(self.missing.iter().map(|message| Reason::TargetNotFound.because(message)));
+        if refusals.is_empty() {
+            refusals.push(match has_selectors {
+                true => Reason::TargetNotFound.because(format!(
+                    "`targetSelectors` match no object in namespace `{}`: check the labels of the targets",
+                    self.key.namespace
+                )),
+                false => {
+                    Reason::Invalid.because("the policy has no target: add `targetRefs` or `targetSelectors`")
+                }
+            });
+        }
+        refusals.extend(refusal);
+        let conditions = self.resolved(unresolved.as_ref());
+        joined(&refusals).iter().fold(conditions, |all, it| all.no(ConditionType::Accepted, it)).sorted()
+    }
+
+    fn resolved(&self, unresolved: Option<&Refusal>) -> Conditions {
+        let (kind, reason) = (ConditionType::ResolvedRefs, Reason::ResolvedRefs);
+        (self.conditions)().unless(unresolved, kind, reason, "all references are resolved")
+    }
+}
+
+/// Returns the missing sections and the conflicts.
+fn not_attached(findings: &[&Finding]) -> Vec<Refusal> {
+    let (mut sections, mut rivals) = (Vec::new(), BTreeMap::<_, BTreeSet<_>>::new());
+    for finding in findings {
+        match finding {
+            Finding::NoSection(message) => sections.push(message),
+            Finding::Conflict { rival, setting } => _ = rivals.entry(rival).or_default().insert(*setting),
+            _ => {}
+        }
+    }
+    let sections = sections.into_iter().take(FEW).map(|message| Reason::TargetNotFound.because(message));
+    let conflicts = rivals.into_iter().take(FEW).map(|(rival, settings)| {
+        Reason::Conflicted.because(format!(
+            "policy `{rival}` also sets {} for the same target, and takes precedence because it is older or comes first by \
+             name: keep each setting in only one of the two",
+            quoted(settings)
+        ))
+    });
+    sections.chain(conflicts).collect()
+}
+
+/// Returns which policies at other levels decide which settings, if any do.
+fn overridden(findings: &[&Finding]) -> Option<String> {
+    let mut rivals = BTreeMap::<_, BTreeSet<_>>::new();
+    for finding in findings {
+        if let Finding::Overridden { rival, is_above, setting } = finding {
+            rivals.entry((rival, *is_above)).or_default().insert(*setting);
+        }
+    }
+    let parts = rivals.iter().take(FEW).map(|((rival, is_above), settings)| match is_above {
+        true => format!("policy `{rival}` enforces {} at a higher level", quoted(settings)),
+        false => format!("policy `{rival}` sets {} at a lower level", quoted(settings)),
+    });
+    // A count would change the status whenever any team adds a policy.
+    let more = (rivals.len() > FEW).then(|| "further policies override settings too".to_owned());
+    (!rivals.is_empty()).then(|| Vec::from_iter(parts.chain(more)).join("; "))
+}
+
+/// Returns the resources that may carry a policy to data planes.
+fn resources(
+    context: &Context<'_>,
+    (kind, policy): &(&str, ObjectKey),
+    targets: &[&Target],
+) -> Vec<ResourceKey> {
+    let is_traffic = *kind == <postern_api::types::TrafficPolicy as Input>::KIND;
+    let mut all = Vec::from_iter(is_traffic.then(|| ResourceKey::TrafficPolicy(policy.to_string())));
+    for target in targets {
+        let key = &target.key;
+        let backend = match target.kind {
+            ObjectKind::Gateway | ObjectKind::ListenerSet => continue,
+            ObjectKind::Route(kind) => {
+                all.push(ResourceKey::RoutePolicies(RouteName { key: key.clone(), kind }));
+                continue;
+            }
+            ObjectKind::Service => BackendKind::Service,
+            ObjectKind::ServiceImport => BackendKind::ServiceImport,
+            ObjectKind::XBackend => BackendKind::XBackend,
+        };
+        context.inputs.depend_on_serving(target);
+        for (port, _) in context.results::<Plans>().users(backend, key) {
+            all.extend([ResourceKey::BackendSettings(port.clone()), ResourceKey::Backend(port.clone())]);
+        }
+    }
+    all
+}

@@ -1,0 +1,176 @@
+//! Finds out what becomes of the policies of one target: where their settings decide, and to which policies they give way.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::{BackendKind, ObjectKey, RouteName, inherit};
+
+use super::OwnPolicy;
+use crate::gateway::Gateways;
+use crate::inputs::parents::ParentKey;
+use crate::inputs::targets::{ObjectKind, Target};
+use crate::plan::{Plans, http_listeners};
+use crate::policy::{Attached, AttachedPolicy, Scope, levels};
+use crate::refusal::sentence;
+use crate::route::RouteResults;
+use crate::route::owners::Owners;
+use crate::stage::Context;
+
+/// Something that holds for a policy at a Gateway, for at least some of its requests.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(super) enum Finding {
+    /// The Gateway serves a target of the policy.
+    Attached,
+    /// The Gateway serves the target, but not the part that the policy is for. The text is a message for the author.
+    NoSection(String),
+    /// A policy with the same target and section takes precedence for a setting.
+    Conflict { rival: ObjectKey, setting: &'static str },
+    /// A policy at another level decides a setting: a higher one that enforces it, or else a lower one.
+    Overridden { rival: ObjectKey, is_above: bool, setting: &'static str },
+    /// The policy decides a setting.
+    Decides,
+}
+
+/// What follows from the policies that cover the requests of one target. These include the policies of the levels above it.
+#[derive(Debug, Default)]
+pub(super) struct Findings {
+    /// Each with the policy and the Gateway.
+    pub(super) all: BTreeSet<(ObjectKey, ObjectKey, Finding)>,
+    /// The policies that name the target and decide a setting there, each with the Gateway and the section that it names.
+    pub(super) affecting: BTreeSet<(ObjectKey, Option<String>, ObjectKey)>,
+}
+
+/// The Gateways that serve a target, each with the different ways that its requests take through the target.
+type Places<'c> = BTreeMap<&'c ObjectKey, Vec<Scope<'c>>>;
+
+impl Findings {
+    /// Examines a target; `None` if it has no policy.
+    pub(super) fn new<P: OwnPolicy>(context: &Context<'_>, target: &Target) -> Option<Self> {
+        let inputs = &context.inputs;
+        let attached = Attached::<P>::new(inputs, target);
+        attached.iter().next()?;
+        let (mut findings, missing) = (Self::default(), attached.missing_sections(inputs));
+        for (gateway, scopes) in places::<P>(context, target) {
+            let (mut seen, mut served) = (BTreeSet::new(), BTreeSet::new());
+            for scope in scopes {
+                let levels = levels::<P>(inputs, &scope);
+                let chain = Vec::from_iter(
+                    levels.iter().flatten().map(|it| (it.key, it.target == target, it.section)),
+                );
+                let shape = Vec::from_iter(levels.iter().map(Vec::len));
+                served.extend(chain.iter().filter(|(_, is_own, _)| *is_own).map(|(.., section)| *section));
+                if seen.insert((chain, shape)) {
+                    findings.add(context, target, gateway, &levels);
+                }
+            }
+            for policy in attached.iter().filter(|it| !served.contains(&it.section)) {
+                let missing = policy.section.and_then(|name| missing.get(name)).map(|it| it.message.clone());
+                let finding =
+                    missing.or_else(|| without_http(target, policy.section)).map(Finding::NoSection);
+                findings.all.extend(finding.map(|it| (policy.key.clone(), gateway.clone(), it)));
+            }
+        }
+        Some(findings)
+    }
+
+    /// Adds what follows from the levels of policies that some requests pass.
+    fn add<P: OwnPolicy>(
+        &mut self,
+        context: &Context<'_>,
+        target: &Target,
+        gateway: &ObjectKey,
+        levels: &[Vec<AttachedPolicy<'_, P>>],
+    ) {
+        let levels = Vec::from_iter(levels.iter().enumerate().map(|(depth, level)| {
+            Vec::from_iter(level.iter().map(|policy| (depth, policy, P::settings(context, policy.key))))
+        }));
+        let mut found =
+            |policy: &ObjectKey, finding| self.all.insert((policy.clone(), gateway.clone(), finding));
+        for (_, policy, _) in levels.iter().flatten().filter(|(_, policy, _)| policy.target == target) {
+            found(policy.key, Finding::Attached);
+        }
+        let settings = levels.iter().flatten().flat_map(|(.., settings)| settings.keys().copied());
+        for setting in BTreeSet::from_iter(settings) {
+            let Some(decided) = inherit(&levels, |it| Some(((), *it.2.get(setting)?))) else { continue };
+            let (winning_depth, winner, _) = decided.policy;
+            found(winner.key, Finding::Decides);
+            if winner.target == target {
+                self.affecting.insert((gateway.clone(), winner.section.map(Into::into), winner.key.clone()));
+            }
+            for level in &levels {
+                let mut rivals = level.iter().filter(|(.., settings)| settings.contains_key(setting));
+                let Some((depth, first, _)) = rivals.next() else { continue };
+                if first.key != winner.key {
+                    let (rival, is_above) = (winner.key.clone(), winning_depth < depth);
+                    found(first.key, Finding::Overridden { rival, is_above, setting });
+                }
+                for (_, later, _) in rivals.filter(|(_, later, _)| later.target == target) {
+                    found(later.key, Finding::Conflict { rival: first.key.clone(), setting });
+                }
+            }
+        }
+    }
+}
+
+/// Returns why a policy for listeners has no effect. One for a port or a rule that a Gateway does not use is no concern of it.
+fn without_http(target: &Target, section: Option<&str>) -> Option<String> {
+    let named = section.map(|name| format!(" named `{name}`")).unwrap_or_default();
+    matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet).then(|| {
+        sentence(format!(
+            "{target} has no valid HTTP or HTTPS listener{named}, and the policy applies only to those"
+        ))
+    })
+}
+
+fn places<'c, P: OwnPolicy>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> {
+    let Target { kind, key } = target;
+    context.inputs.depend_on_serving(target);
+    match *kind {
+        ObjectKind::Gateway => of_listeners(context, key, None),
+        ObjectKind::ListenerSet => {
+            let listeners = context.inputs.parent(&ParentKey::listener_set(key.clone()));
+            let Some(listener) = listeners.and_then(<[_]>::first) else { return Places::new() };
+            context
+                .inputs
+                .depend_on_serving(&Target { kind: ObjectKind::Gateway, key: listener.gateway.clone() });
+            of_listeners(context, &listener.gateway, Some(key))
+        }
+        ObjectKind::Route(kind) => of_route(context, &RouteName { key: key.clone(), kind }),
+        ObjectKind::Service => of_ports::<P>(context, BackendKind::Service, key),
+        ObjectKind::ServiceImport => of_ports::<P>(context, BackendKind::ServiceImport, key),
+        ObjectKind::XBackend => of_ports::<P>(context, BackendKind::XBackend, key),
+    }
+}
+
+/// Returns the listeners of a Gateway: all of them, or those that come from one ListenerSet.
+fn of_listeners<'c>(context: &'c Context<'_>, gateway: &'c ObjectKey, set: Option<&ObjectKey>) -> Places<'c> {
+    let Some(Some(ours)) = context.results::<Gateways>().peek(gateway) else { return Places::new() };
+    let prefix = set.map(|set| format!("{set}/")).unwrap_or_default();
+    let names = http_listeners(&ours.plan.config, &prefix);
+    Places::from([(gateway, names.map(|name| Scope::listener(gateway, name)).collect())])
+}
+
+fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> Places<'c> {
+    let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
+    // The routes that are made of Ingresses are no objects, and so no targets.
+    let result = context.inputs.route(name).and_then(|_| routes.peek(name));
+    let places = result.into_iter().flat_map(|result| &result.served).filter_map(|(gateway, _)| {
+        let route = owners.rest(gateway, name, routes)?.http()?;
+        let mut scopes = Vec::new();
+        for rule in BTreeSet::from_iter(route.rules.iter().map(|rule| rule.name.as_deref())) {
+            let listeners = route.attachments.iter().map(|it| Scope::listener(gateway, &it.listener));
+            scopes.extend(listeners.map(|scope| scope.rule(name, rule)));
+        }
+        Some((gateway, scopes))
+    });
+    places.collect()
+}
+
+fn of_ports<'c, P: OwnPolicy>(context: &'c Context<'_>, kind: BackendKind, key: &ObjectKey) -> Places<'c> {
+    let (mut places, scope) = (Places::new(), if P::COVERS_UDP { Scope::port } else { Scope::backend });
+    for (port, gateways) in context.results::<Plans>().users(kind, key) {
+        for gateway in gateways {
+            places.entry(gateway).or_default().push(scope(&context.inputs, port));
+        }
+    }
+    places
+}

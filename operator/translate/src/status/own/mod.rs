@@ -1,0 +1,175 @@
+//! The statuses of Postern's own policies (GEP-713). There may be thousands, so only those are made again that a change concerns.
+//!
+//! Each target yields findings about the policies that cover it. The status of a policy follows from the findings of all targets, from
+//! its own content, and from what data planes have acknowledged.
+
+mod affected;
+mod entries;
+mod findings;
+pub(super) mod programmed;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+use postern_api::types::{BackendPolicy, PolicyStatus, TrafficPolicy};
+use postern_config::{ObjectKey, TrafficField};
+
+pub(crate) use self::affected::AffectedTargets;
+use self::findings::{Finding, Findings};
+use super::policies::Problems;
+use crate::gateway::Gateways;
+use crate::inputs::targets::{ObjectKind, Target};
+use crate::inputs::{Changes, Input, Inputs, Memo, Refreshed};
+use crate::plan::Plans;
+use crate::policy::traffic::TrafficPolicies;
+use crate::policy::{Policy, backend};
+use crate::route::owners::Owners;
+use crate::snapshot::Observed;
+use crate::stage::{Context, Stage};
+
+/// A kind of Postern's own policies, whose settings are inherited.
+pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
+    /// Returns the names of the valid settings of a policy, each with whether the policy enforces it.
+    fn settings(context: &Context<'_>, policy: &ObjectKey) -> BTreeMap<&'static str, bool>;
+
+    /// Returns what is wrong with the content of a policy at a Gateway.
+    fn problems(context: &Context<'_>, policy: &ObjectKey, gateway: Option<&ObjectKey>) -> Problems;
+}
+
+impl OwnPolicy for TrafficPolicy {
+    fn settings(context: &Context<'_>, policy: &ObjectKey) -> BTreeMap<&'static str, bool> {
+        let Some(policy) = context.results::<TrafficPolicies>().get(&context.inputs, policy) else {
+            return BTreeMap::new();
+        };
+        let set = TrafficField::ALL.into_iter().filter(|field| policy.settings.sets(*field));
+        set.map(|field| (field.as_str(), policy.settings.enforce.contains(&field))).collect()
+    }
+
+    fn problems(context: &Context<'_>, policy: &ObjectKey, _: Option<&ObjectKey>) -> Problems {
+        let policy = context.results::<TrafficPolicies>().get(&context.inputs, policy);
+        Problems {
+            refusal: policy.and_then(|it| it.invalid.clone()),
+            unresolved: policy.and_then(|it| it.unresolved.clone()),
+        }
+    }
+}
+
+impl OwnPolicy for BackendPolicy {
+    fn settings(context: &Context<'_>, policy: &ObjectKey) -> BTreeMap<&'static str, bool> {
+        let Some(spec) = context.inputs.get::<Self>(policy) else { return BTreeMap::new() };
+        let valid = backend::valid_settings(spec).into_iter();
+        valid.map(|setting| (backend::name_of(setting), spec.enforce.contains(&setting))).collect()
+    }
+
+    fn problems(context: &Context<'_>, policy: &ObjectKey, _: Option<&ObjectKey>) -> Problems {
+        Problems { refusal: backend::refusal(&context.inputs, policy), unresolved: None }
+    }
+}
+
+/// The findings about one policy, each with the Gateway, and with the number of targets that yield it.
+type Tally = BTreeMap<(ObjectKey, Finding), i32>;
+
+/// The statuses of the policies of one kind.
+#[derive(Debug)]
+pub(crate) struct OwnStatuses<P> {
+    targets: Memo<Target, Findings>,
+    tallies: BTreeMap<ObjectKey, Tally>,
+    policies: Memo<ObjectKey, Reported>,
+    /// What was observed at the last run.
+    observed: Observed,
+    kind: PhantomData<fn() -> P>,
+}
+
+/// What is reported of a policy.
+#[derive(Debug)]
+struct Reported {
+    /// `None` if its targets exist, and no Gateway of ours serves them.
+    status: Option<Arc<PolicyStatus>>,
+    generation: i64,
+    /// All Gateways that it reaches, of which a status has room for only some.
+    gateways: Vec<ObjectKey>,
+}
+
+impl<P> Default for OwnStatuses<P> {
+    fn default() -> Self {
+        let (targets, tallies, policies, observed, kind) = Default::default();
+        Self { targets, tallies, policies, observed, kind }
+    }
+}
+
+impl<P: OwnPolicy> Stage for OwnStatuses<P> {
+    /// The targets that were examined again.
+    type Changed = Vec<Target>;
+
+    fn run(&mut self, context: &mut Context<'_>) -> Vec<Target> {
+        if self.targets.iter().next().is_some() {
+            note_served(context);
+        }
+        let Context { inputs, changes, .. } = &*context;
+        let changed = changes.policy_targets::<P::Object>().cloned();
+        let examined = self.targets.refresh(inputs, changes, changed, |it| Findings::new::<P>(context, it));
+        let mut outdated = self.count(&examined);
+        let before = std::mem::replace(&mut self.observed, context.observed.clone());
+        outdated.extend(programmed::concerned(context, P::Object::KIND, &before));
+        let removed = outdated.iter().filter_map(|key| Some((key.clone(), self.policies.remove(key)?)));
+        let removed = Vec::from_iter(removed);
+        let changed = outdated.into_iter().chain(changes.objects::<P::Object>());
+        let tallies = &self.tallies;
+        let refreshed = self
+            .policies
+            .refresh(inputs, changes, changed, |key| entries::report::<P>(context, key, tallies.get(key)));
+        let translation = &mut context.translation;
+        for (key, reported) in removed.iter().chain(&refreshed.outdated) {
+            let name = (P::Object::KIND, key.clone());
+            translation.statuses.descendants.remove(&name);
+            programmed::set_generation(translation, &name, &reported.gateways, None);
+        }
+        for (key, reported) in refreshed.results(&self.policies) {
+            let name = (P::Object::KIND, key.clone());
+            translation.statuses.descendants.set(&name, reported.status.clone());
+            programmed::set_generation(translation, &name, &reported.gateways, Some(reported.generation));
+        }
+        examined.keys().cloned().collect()
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.targets.is_outdated(inputs, changes) || self.policies.is_outdated(inputs, changes)
+    }
+}
+
+impl<P> OwnStatuses<P> {
+    /// Follows a refresh of the targets. Returns the policies that have gained or lost a finding.
+    fn count(&mut self, examined: &Refreshed<Target, Findings>) -> BTreeSet<ObjectKey> {
+        let mut balance = BTreeMap::new();
+        for (findings, more) in examined.balance(&self.targets) {
+            findings.all.iter().for_each(|finding| *balance.entry(finding).or_insert(0) += more);
+        }
+        let mut outdated = BTreeSet::new();
+        for ((policy, gateway, finding), more) in balance.into_iter().filter(|(_, more)| *more != 0) {
+            let (tally, key) =
+                (self.tallies.entry(policy.clone()).or_default(), (gateway.clone(), finding.clone()));
+            let before = tally.remove(&key).unwrap_or(0);
+            tally.extend((before + more > 0).then_some((key, before + more)));
+            if tally.is_empty() {
+                self.tallies.remove(policy);
+            }
+            if before == 0 || before + more == 0 {
+                outdated.insert(policy.clone());
+            }
+        }
+        outdated
+    }
+}
+
+/// Adds the targets that Gateways may serve otherwise than before to the changes.
+fn note_served(context: &mut Context<'_>) {
+    let (gateways, routes, backends) =
+        (context.changed::<Gateways>(), context.changed::<Owners>(), context.changed::<Plans>());
+    let gateways = gateways.keys().map(|key| (ObjectKind::Gateway, key));
+    let routes = routes.values().flatten().map(|name| (ObjectKind::Route(name.kind), &name.key));
+    let backends = backends.iter().map(|key| (ObjectKind::from(key.kind), &key.object));
+    for (kind, key) in gateways.chain(routes).chain(backends) {
+        context.changes.add_served(&Target { kind, key: key.clone() });
+    }
+}

@@ -1,0 +1,135 @@
+//! What the statuses of all of Postern's own kinds have in common: they wait for data planes, and have room for sixteen ancestors.
+
+use std::collections::BTreeSet;
+
+use postern_api::types::{
+    AncestorStatus, Condition, ConditionStatus, Gateway, GatewayClassSpec, Kind, MAX_ANCESTORS,
+    ParentReference,
+};
+use postern_config::{ObjectKey, ResourceKey};
+
+use crate::conditions::ConditionType;
+use crate::inputs::Inputs;
+use crate::refusal::{Reason, Refusal, sentence};
+use crate::snapshot::{Observed, ObservedGateway};
+use crate::stage::Context;
+use crate::translation::Translation;
+
+/// An object by kind and name.
+type Name = (&'static str, ObjectKey);
+
+/// Returns why the data planes of a Gateway do not apply this generation of an object yet. `carriers` returns the resources that bring it
+/// to them.
+pub(in crate::status) fn reconciling(
+    observed: &Observed,
+    gateway: &ObjectKey,
+    name: &Name,
+    generation: i64,
+    carriers: impl FnOnce() -> Vec<ResourceKey>,
+) -> Option<Refusal> {
+    let ObservedGateway { acknowledged_policies, refused, .. } = of_gateway(observed, gateway)?;
+    let carriers = if refused.is_empty() { Vec::new() } else { carriers() };
+    if let Some(why) = carriers.iter().find_map(|key| refused.get(key)) {
+        return Some(Reason::Reconciling.because(format!(
+            "data plane pods of the Gateway cannot apply the {} until they run the operator's release: {why}",
+            name.0
+        )));
+    }
+    (acknowledged_policies.as_ref()?.get(name) != Some(&generation)).then(|| {
+        Reason::Reconciling
+            .because(format!("waiting for the data plane pods to load the current {} spec", name.0))
+    })
+}
+
+fn of_gateway<'o>(observed: &'o Observed, gateway: &ObjectKey) -> Option<&'o ObservedGateway> {
+    match observed {
+        Observed::Known(gateways) => gateways.get(gateway),
+        Observed::Assumed => None,
+    }
+}
+
+/// Returns the objects of a kind for which [`reconciling`] may return something else than it did with the observations `before`.
+pub(super) fn concerned(context: &Context<'_>, kind: &str, before: &Observed) -> BTreeSet<ObjectKey> {
+    let reached = &context.translation.policy_generations;
+    let gateways = match (before, context.observed) {
+        (Observed::Assumed, Observed::Assumed) => Vec::new(),
+        (Observed::Known(before), Observed::Known(now)) => before.changed_keys(now).collect(),
+        _ => reached.keys().collect(),
+    };
+    let mut names: Vec<&Name> = Vec::new();
+    for (gateway, all) in gateways.into_iter().filter_map(|key| reached.get_key_value(key)) {
+        let [old, new] = [before, context.observed]
+            .map(|it| of_gateway(it, gateway).map(|it| (&it.refused, it.acknowledged_policies.as_ref())));
+        match (old, new) {
+            (Some((old_refused, Some(old))), Some((refused, Some(new)))) if old_refused == refused => {
+                names.extend(old.changed_keys(new));
+            }
+            _ if old == new => {}
+            _ => names.extend(all.keys()),
+        }
+    }
+    names.into_iter().filter(|name| name.0 == kind).map(|name| name.1.clone()).collect()
+}
+
+/// Records which generation of an object the configurations of some Gateways are made of; `None` if it does not reach them any more.
+pub(in crate::status) fn set_generation(
+    translation: &mut Translation,
+    name: &Name,
+    gateways: &[ObjectKey],
+    generation: Option<i64>,
+) {
+    for gateway in gateways {
+        let mut all = translation.policy_generations.get(gateway).cloned().unwrap_or_default();
+        all.set(name, generation);
+        translation.policy_generations.set(gateway, (!all.is_empty()).then_some(all));
+    }
+}
+
+/// Returns the entries for Gateways as far as a status has room. If it has not, the last entry is for the GatewayClass, and sums up all
+/// Gateways that have none: each of its conditions is the worst of theirs.
+pub(in crate::status) fn within_bounds(
+    inputs: &Inputs<'_>,
+    mut entries: Vec<AncestorStatus>,
+) -> Vec<AncestorStatus> {
+    if entries.len() <= MAX_ANCESTORS {
+        return entries;
+    }
+    let rest = entries.split_off(MAX_ANCESTORS - 1);
+    let gateway = |entry: &AncestorStatus| {
+        let ParentReference { namespace, name, .. } = &entry.ancestor_ref;
+        ObjectKey::new(namespace.clone().unwrap_or_default(), name.as_str())
+    };
+    let worst = |kind: ConditionType| {
+        let all = rest.iter().flat_map(|entry| entry.conditions.iter().map(move |it| (entry, it)));
+        let of_kind = all.filter(|(_, it)| it.kind == kind.as_str());
+        // A condition that is as it should be has its type as its reason.
+        let (entry, worst) =
+            of_kind.min_by_key(|(_, it)| (it.status == ConditionStatus::True, it.reason == it.kind))?;
+        let place = if worst.reason == worst.kind {
+            String::new()
+        } else {
+            format!(", such as `{}`", gateway(entry))
+        };
+        let message = sentence(format!(
+            "this entry stands for {} further Gateways{place}. {}",
+            rest.len(),
+            worst.message
+        ));
+        Some(Condition { message, ..worst.clone() })
+    };
+    let accepted = worst(ConditionType::Accepted);
+    let programmed = worst(ConditionType::Programmed)
+        .filter(|_| accepted.as_ref().is_some_and(|it| it.status == ConditionStatus::True));
+    let conditions =
+        [accepted, programmed, worst(ConditionType::ResolvedRefs)].into_iter().flatten().collect();
+    let first = rest[0].clone();
+    let class = inputs.get::<Gateway>(&gateway(&first)).map(|spec| spec.gateway_class_name.clone());
+    let ancestor_ref = ParentReference {
+        kind: GatewayClassSpec::KIND.into(),
+        namespace: None,
+        name: class.unwrap_or_default(),
+        ..first.ancestor_ref
+    };
+    entries.push(AncestorStatus { ancestor_ref, controller_name: first.controller_name, conditions });
+    entries
+}
