@@ -1,4 +1,987 @@
 ---
+# Source: postern-crds/templates/backendpolicies.yaml
+# Made of operator/api/src/types/own: change it there, and run `UPDATE=1 cargo t --test translation crds`.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  labels:
+    gateway.networking.k8s.io/policy: Direct
+  name: backendpolicies.postern.dev
+spec:
+  group: postern.dev
+  names:
+    categories:
+    - gateway-api
+    - postern
+    kind: BackendPolicy
+    plural: backendpolicies
+    singular: backendpolicy
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.targetRefs[*].name
+      name: Target
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Accepted")].status
+      name: Accepted
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Programmed")].status
+      name: Programmed
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.status=="False")].reason
+      name: Reason
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, and TLS without a CA."
+        properties:
+          spec:
+            description: >-
+              Settings for a backend. Each setting is inherited as a whole, and a policy for
+              a port takes precedence over one for the Service.
+            properties:
+              connection:
+                description: "The timeouts and the lifetime of connections to the backend. Default: inherited, or else the data plane's."
+                properties:
+                  connectTimeout:
+                    description: "The time to establish a connection, including TLS. Default: `dataPlane.timeouts.connect` of the PosternParameters."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: this duration must be longer than 0s
+                      rule: self.matches('[1-9]')
+                  idleTimeout:
+                    description: "How long an unused connection is kept. `0s` keeps none. Default: `60s`."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                  maxAge:
+                    description: "The age after which a connection is no longer reused. Default: no limit."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: this duration must be longer than 0s
+                      rule: self.matches('[1-9]')
+                  maxRequests:
+                    description: "The requests after which a connection is no longer reused. Default: no limit."
+                    format: int32
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                type: object
+              enforce:
+                description: "The settings of this policy that policies for single ports cannot change. Default: none."
+                items:
+                  description: A setting of a BackendPolicy.
+                  enum:
+                  - loadBalancing
+                  - health
+                  - limits
+                  - connection
+                  - tls
+                  type: string
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: set
+              health:
+                description: "When an endpoint is taken out of service. Default: inherited, or else failing endpoints are ejected."
+                properties:
+                  active:
+                    description: "Checks each endpoint periodically. Default: off."
+                    properties:
+                      failures:
+                        description: "The consecutive failed checks that take an endpoint out of service. Default: `3`."
+                        format: int32
+                        maximum: 1000
+                        minimum: 1
+                        type: integer
+                      http:
+                        description: "Sends a GET request. Default: the check only opens a TCP connection."
+                        properties:
+                          host:
+                            description: "The `Host` header. Default: the DNS name of the backend."
+                            maxLength: 259
+                            pattern: ^[-._:\[\]A-Za-z0-9]+$
+                            type: string
+                          path:
+                            description: "The path. Default: `/`."
+                            maxLength: 1024
+                            pattern: ^/[!-~]*$
+                            type: string
+                          statuses:
+                            description: "The status codes that pass. Default: `200-399`."
+                            items:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              maximum: 599
+                              minimum: 100
+                              pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
+                              x-kubernetes-int-or-string: true
+                            maxItems: 32
+                            type: array
+                        type: object
+                      interval:
+                        description: "The time between checks, at least `1s`. Default: `5s`."
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: interval must be at least 1s
+                          rule: duration(self) >= duration('1s')
+                      port:
+                        description: "The port of the endpoint that is checked. Default: the port that gets the traffic."
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      successes:
+                        description: "The consecutive passed checks that bring it back. Default: `2`."
+                        format: int32
+                        maximum: 1000
+                        minimum: 1
+                        type: integer
+                      timeout:
+                        description: "The time for one check. Default: `1s`."
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this duration must be longer than 0s
+                          rule: self.matches('[1-9]')
+                    type: object
+                  minHealthy:
+                    description: "If a smaller share of the endpoints is healthy, such as `30%`, all endpoints get traffic. Default: only if none is healthy."
+                    maxLength: 4
+                    pattern: ^(100|[0-9]{1,2})%$
+                    type: string
+                  passive:
+                    description: "Tunes the ejection of endpoints whose requests fail. Default: on."
+                    properties:
+                      count:
+                        description: "What counts as a failure. `GatewayError` is a response with 502, 503 or 504, and `ServerError` one with any 5xx status. `Reset` is a broken connection or stream, or an invalid response. Default: failed and broken connections, timeouts, gRPC server errors, and 5xx responses other than 501 and 505."
+                        items:
+                          description: A kind of failure of a request.
+                          enum:
+                          - ConnectFailure
+                          - Reset
+                          - Timeout
+                          - GatewayError
+                          - ServerError
+                          type: string
+                        maxItems: 5
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                      eject:
+                        description: "How long an endpoint stays ejected before it gets a trial request. Default: from `2s`, growing to `30s`."
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this duration must be longer than 0s
+                          rule: self.matches('[1-9]')
+                      enabled:
+                        description: "`false` never ejects an endpoint for its failed requests. Default: `true`."
+                        type: boolean
+                      failures:
+                        description: "The recent failures that eject an endpoint while the others have none. Default: `8`."
+                        format: int32
+                        maximum: 1000
+                        minimum: 1
+                        type: integer
+                      maxEjected:
+                        description: "The largest share of the endpoints that is ejected. Default: `50%`."
+                        maxLength: 4
+                        pattern: ^(100|[0-9]{1,2})%$
+                        type: string
+                    type: object
+                type: object
+              limits:
+                description: "Limits what each data plane sends to the backend at the same time. A request beyond the limits waits if `pending` has room, and otherwise gets 503. Default: inherited, or else no limits."
+                properties:
+                  connections:
+                    description: "The most open connections. Default: no limit."
+                    format: int32
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                  pending:
+                    description: "The most requests that wait for one of these limits. Default: `1024`."
+                    format: int32
+                    maximum: 1000000
+                    minimum: 0
+                    type: integer
+                  per:
+                    description: "What `connections` and `requests` are counted for: `Backend` counts all endpoints together, and `Endpoint` each by itself. Default: `Backend`."
+                    enum:
+                    - Backend
+                    - Endpoint
+                    type: string
+                  requests:
+                    description: "The most requests in flight. Default: no limit."
+                    format: int32
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                type: object
+              loadBalancing:
+                description: "How an endpoint is chosen. Default: inherited, or else `LeastRequest`."
+                properties:
+                  algorithm:
+                    description: "`LeastRequest` prefers endpoints with fewer requests in flight. `RoundRobin` takes them in turn. `ConsistentHash` sends requests with the same `hashOn` attributes to the same endpoint. Default: `LeastRequest`."
+                    enum:
+                    - LeastRequest
+                    - RoundRobin
+                    - ConsistentHash
+                    type: string
+                  hashOn:
+                    description: "The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. A request that has none of them is balanced by `LeastRequest`. Default: none."
+                    items:
+                      maxLength: 512
+                      pattern: >-
+                        ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                      type: string
+                    maxItems: 16
+                    type: array
+                  slowStart:
+                    description: "The time in which a new or recovered endpoint reaches its full share. It cannot be set with `ConsistentHash`. Default: off."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: hashOn must be set if algorithm is ConsistentHash, and only then
+                  rule: >-
+                    (has(self.algorithm) && self.algorithm == 'ConsistentHash') ==
+                    (has(self.hashOn) && size(self.hashOn) > 0)
+                - message: slowStart cannot be set if algorithm is ConsistentHash
+                  rule: "!(has(self.slowStart) && has(self.algorithm) && self.algorithm == 'ConsistentHash')"
+              targetRefs:
+                description: "The Services, ServiceImports and XBackends that the policy applies to. `sectionName` names a port. Default: none."
+                items:
+                  properties:
+                    group:
+                      description: The API group of the target. It is empty for a Service.
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the target.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    name:
+                      description: The name of the target, in the policy's own namespace.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    sectionName:
+                      description: "The name of a listener, rule or port of the target. Default: the whole target."
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                  required:
+                  - group
+                  - kind
+                  - name
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Service of the empty group, a ServiceImport of
+                    multicluster.x-k8s.io or an XBackend of gateway.networking.x-k8s.io
+                  rule: >-
+                    self.all(t, (t.kind == 'Service' && (!has(t.group) || t.group == '')) ||
+                    (t.kind == 'ServiceImport' && (!has(t.group) || t.group == 'multicluster.x-k8s.io')) ||
+                    (t.kind == 'XBackend' && (!has(t.group) || t.group ==
+                    'gateway.networking.x-k8s.io')))
+              targetSelectors:
+                description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
+                items:
+                  description: >-
+                    Selects targets of one kind by their labels, in the policy's own namespace.
+                    Without `matchLabels` and `matchExpressions`, it selects all objects of that kind.
+                  properties:
+                    group:
+                      description: "The API group of the targets. Default: the group that has `kind`."
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the targets.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    matchExpressions:
+                      description: "Conditions on the labels of a target, all of which must hold. Default: none."
+                      items:
+                        description: A condition on a label.
+                        properties:
+                          key:
+                            description: The name of the label.
+                            maxLength: 317
+                            pattern: >-
+                              ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
+                            type: string
+                          operator:
+                            description: How the label is compared with `values`.
+                            enum:
+                            - In
+                            - NotIn
+                            - Exists
+                            - DoesNotExist
+                            type: string
+                          values:
+                            description: "The values for `In` and `NotIn`. Default: none."
+                            items:
+                              maxLength: 63
+                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                              type: string
+                            maxItems: 64
+                            type: array
+                        required:
+                        - key
+                        - operator
+                        type: object
+                        x-kubernetes-validations:
+                        - message: values must be set if operator is In or NotIn, and only then
+                          rule: >-
+                            (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) >
+                            0)
+                      maxItems: 16
+                      type: array
+                    matchLabels:
+                      additionalProperties:
+                        maxLength: 63
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        type: string
+                      description: "Labels that a target must have. Default: any labels."
+                      maxProperties: 64
+                      type: object
+                      x-kubernetes-validations:
+                      - message: >-
+                          a key must be at most 63 letters, digits, '-', '_' and '.', with an optional
+                          domain and '/' in front
+                        rule: >-
+                          self.all(key,
+                          key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
+                  required:
+                  - kind
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Service of the empty group, a ServiceImport of
+                    multicluster.x-k8s.io or an XBackend of gateway.networking.x-k8s.io
+                  rule: >-
+                    self.all(t, (t.kind == 'Service' && (!has(t.group) || t.group == '')) ||
+                    (t.kind == 'ServiceImport' && (!has(t.group) || t.group == 'multicluster.x-k8s.io')) ||
+                    (t.kind == 'XBackend' && (!has(t.group) || t.group ==
+                    'gateway.networking.x-k8s.io')))
+              tls:
+                description: "TLS to a backend whose certificate no CA vouches for. A BackendTLSPolicy for the same port takes precedence. Default: inherited, or else none."
+                properties:
+                  fingerprints:
+                    description: "For `Pinned`: the SHA-256 fingerprints of the accepted certificates in hexadecimal, with or without colons. Default: none."
+                    items:
+                      maxLength: 95
+                      pattern: ^([0-9A-Fa-f]{64}|[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){31})$
+                      type: string
+                    maxItems: 256
+                    type: array
+                  hostname:
+                    description: "The server name (SNI). Default: the DNS name of the backend."
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                    type: string
+                  verify:
+                    description: >-
+                      How the certificate is checked. `Pinned` accepts only the certificates in
+                      `fingerprints`. `None` accepts any certificate, which does not protect against an
+                      attacker on the network.
+                    enum:
+                    - Pinned
+                    - None
+                    type: string
+                required:
+                - verify
+                type: object
+                x-kubernetes-validations:
+                - message: fingerprints must be set if verify is Pinned, and only then
+                  rule: >-
+                    (self.verify == 'Pinned') == (has(self.fingerprints) && size(self.fingerprints)
+                    > 0)
+            type: object
+            x-kubernetes-validations:
+            - message: a policy must have at least one entry in targetRefs or targetSelectors
+              rule: >-
+                (has(self.targetRefs) && size(self.targetRefs) > 0) ||
+                (has(self.targetSelectors) && size(self.targetSelectors) > 0)
+            - message: enforce can only name settings that this policy sets
+              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)))"
+          status:
+            description: The state of the object, as controllers report it.
+            properties:
+              ancestors:
+                description: One entry for each Gateway that the object affects, and for each controller.
+                items:
+                  properties:
+                    ancestorRef:
+                      description: The object that this entry is about, usually a Gateway.
+                      properties:
+                        group:
+                          description: Its API group.
+                          maxLength: 253
+                          type: string
+                        kind:
+                          description: Its kind.
+                          maxLength: 63
+                          type: string
+                        name:
+                          description: Its name.
+                          maxLength: 253
+                          type: string
+                        namespace:
+                          description: Its namespace.
+                          maxLength: 63
+                          type: string
+                        port:
+                          description: One of its ports.
+                          format: int32
+                          type: integer
+                        sectionName:
+                          description: The name of one of its listeners.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    conditions:
+                      description: The conditions Accepted, ResolvedRefs and Programmed.
+                      items:
+                        properties:
+                          lastTransitionTime:
+                            description: When its status last changed.
+                            format: date-time
+                            type: string
+                          message:
+                            description: The reason as a sentence, for people.
+                            maxLength: 32768
+                            type: string
+                          observedGeneration:
+                            description: The generation of the object that the condition is about.
+                            format: int64
+                            minimum: 0
+                            type: integer
+                          reason:
+                            description: The reason as one word, for programs.
+                            maxLength: 1024
+                            type: string
+                          status:
+                            description: Whether it holds.
+                            enum:
+                            - "True"
+                            - "False"
+                            - Unknown
+                            type: string
+                          type:
+                            description: The name of the condition.
+                            maxLength: 316
+                            type: string
+                        required:
+                        - lastTransitionTime
+                        - message
+                        - reason
+                        - status
+                        - type
+                        type: object
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - type
+                      x-kubernetes-list-type: map
+                    controllerName:
+                      description: The controller that wrote this entry.
+                      maxLength: 253
+                      type: string
+                  required:
+                  - ancestorRef
+                  - conditions
+                  - controllerName
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+            required:
+            - ancestors
+            type: object
+        required:
+        - spec
+        title: BackendPolicyResource
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
+# Source: postern-crds/templates/httpfilters.yaml
+# Made of operator/api/src/types/own: change it there, and run `UPDATE=1 cargo t --test translation crds`.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  name: httpfilters.postern.dev
+spec:
+  group: postern.dev
+  names:
+    categories:
+    - gateway-api
+    - postern
+    kind: HTTPFilter
+    plural: httpfilters
+    singular: httpfilter
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.type
+      name: Type
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Accepted")].status
+      name: Accepted
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Programmed")].status
+      name: Programmed
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.status=="False")].reason
+      name: Reason
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: >-
+          A filter that the rules of routes and listeners refer to with `ExtensionRef`,
+          in their own namespace.
+        properties:
+          spec:
+            description: One filter. `type` names the one other field that is set.
+            properties:
+              credential:
+                description: "Sends a credential from a Secret to the backend. It replaces the client's header of that name. Default: none."
+                properties:
+                  header:
+                    description: "The name of the header. Default: `Authorization`."
+                    maxLength: 256
+                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                    type: string
+                  prefix:
+                    description: "Text in front of the credential, such as `Bearer ` with its space. Default: none."
+                    maxLength: 4096
+                    pattern: ^[\t -~]*$
+                    type: string
+                  secretRef:
+                    description: The Secret key that holds the credential.
+                    properties:
+                      key:
+                        description: The key in its data.
+                        maxLength: 253
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      name:
+                        description: The name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - key
+                    - name
+                    type: object
+                required:
+                - secretRef
+                type: object
+              directResponse:
+                description: "Responds without a backend. Default: none."
+                properties:
+                  bodies:
+                    description: "The body in one or more formats. `Accept` chooses among them, and the first is the fallback. Default: no body."
+                    items:
+                      description: A response body in one format. It has either `text` or `configMapRef`.
+                      properties:
+                        configMapRef:
+                          description: "The key of a ConfigMap in the same namespace that holds the body, of at most 64 KiB. Default: none."
+                          properties:
+                            key:
+                              description: The key in its data.
+                              maxLength: 253
+                              pattern: ^[-._a-zA-Z0-9]+$
+                              type: string
+                            name:
+                              description: The name of the object.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - key
+                          - name
+                          type: object
+                        contentType:
+                          description: >-
+                            The media type, such as `text/html`, which is compared with the `Accept` header
+                            of the request.
+                          maxLength: 256
+                          pattern: ^[-+.!#$&^_A-Za-z0-9]+/[-+.!#$&^_A-Za-z0-9]+( *;[ -~]*)?$
+                          type: string
+                        text:
+                          description: "The body, of at most 64 KiB. Exactly one of `text` and `configMapRef` must be set. Default: none."
+                          maxLength: 65536
+                          type: string
+                          x-kubernetes-validations:
+                          - message: text must have at most 65536 bytes
+                            rule: size(bytes(self)) <= 65536
+                      required:
+                      - contentType
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of text and configMapRef must be set
+                        rule: has(self.text) != has(self.configMapRef)
+                    maxItems: 8
+                    type: array
+                  headers:
+                    description: "The headers of the response. Default: none."
+                    items:
+                      description: A header with its value.
+                      properties:
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        value:
+                          description: The value of the header.
+                          maxLength: 16384
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - name
+                      - value
+                      type: object
+                    maxItems: 64
+                    type: array
+                  statusCode:
+                    description: "The status code. Default: `200`."
+                    format: int32
+                    maximum: 599
+                    minimum: 200
+                    type: integer
+                type: object
+              regexRedirect:
+                description: "Redirects requests whose path matches a regular expression. Other requests go on to the next filter. Default: none."
+                properties:
+                  keepQuery:
+                    description: "Whether the query of the request is appended. Default: `true`."
+                    type: boolean
+                  location:
+                    description: An absolute URL or a path, in which `\1` to `\9` stand for the captures.
+                    maxLength: 4096
+                    minLength: 1
+                    type: string
+                  pattern:
+                    description: The regular expression that is searched in the path.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  statusCode:
+                    description: "The status code of the redirect. Default: `302`."
+                    enum:
+                    - 301
+                    - 302
+                    - 303
+                    - 307
+                    - 308
+                    type: integer
+                required:
+                - location
+                - pattern
+                type: object
+              regexRewrite:
+                description: "Rewrites the path with a regular expression. The query is kept. Default: none."
+                properties:
+                  pattern:
+                    description: The regular expression. Every match in the path is replaced.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  substitution:
+                    description: The replacement, in which `\1` to `\9` stand for the captures.
+                    maxLength: 1024
+                    type: string
+                required:
+                - pattern
+                - substitution
+                type: object
+              responseRewrite:
+                description: "Rewrites `Location` and the domain and path of cookies in responses. In each list, the first entry that matches applies. Default: none."
+                properties:
+                  cookieDomain:
+                    description: "Replaces the `Domain` of cookies. Default: none."
+                    items:
+                      description: A text and its replacement.
+                      properties:
+                        from:
+                          description: The text to replace.
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^[\t -~]*$
+                          type: string
+                        to:
+                          description: The replacement.
+                          maxLength: 4096
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    maxItems: 64
+                    type: array
+                  cookiePath:
+                    description: "Replaces a prefix of the `Path` of cookies. Default: none."
+                    items:
+                      description: A text and its replacement.
+                      properties:
+                        from:
+                          description: The text to replace.
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^[\t -~]*$
+                          type: string
+                        to:
+                          description: The replacement.
+                          maxLength: 4096
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    maxItems: 64
+                    type: array
+                  location:
+                    description: "Replaces a prefix of the URL in `Location` and `Refresh`. Default: none."
+                    items:
+                      description: A text and its replacement.
+                      properties:
+                        from:
+                          description: The text to replace.
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^[\t -~]*$
+                          type: string
+                        to:
+                          description: The replacement.
+                          maxLength: 4096
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
+              setHeaders:
+                description: "Sets headers from attributes of the request. A header is removed if the request lacks the attribute. Default: none."
+                properties:
+                  request:
+                    description: "Headers of the request to the backend. Default: none."
+                    items:
+                      description: A header whose value is an attribute of the request.
+                      properties:
+                        from:
+                          description: The attribute, such as `client.address` or `url.path`.
+                          maxLength: 512
+                          pattern: >-
+                            ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                          type: string
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                      required:
+                      - from
+                      - name
+                      type: object
+                    maxItems: 64
+                    type: array
+                  response:
+                    description: "Headers of the response. Default: none."
+                    items:
+                      description: A header whose value is an attribute of the request.
+                      properties:
+                        from:
+                          description: The attribute, such as `client.address` or `url.path`.
+                          maxLength: 512
+                          pattern: >-
+                            ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                          type: string
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                      required:
+                      - from
+                      - name
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
+              type:
+                description: The kind of filter.
+                enum:
+                - RegexRewrite
+                - RegexRedirect
+                - DirectResponse
+                - SetHeaders
+                - ResponseRewrite
+                - Credential
+                type: string
+            required:
+            - type
+            type: object
+            x-kubernetes-validations:
+            - message: regexRewrite must be set if type is RegexRewrite, and only then
+              rule: (self.type == 'RegexRewrite') == has(self.regexRewrite)
+            - message: regexRedirect must be set if type is RegexRedirect, and only then
+              rule: (self.type == 'RegexRedirect') == has(self.regexRedirect)
+            - message: directResponse must be set if type is DirectResponse, and only then
+              rule: (self.type == 'DirectResponse') == has(self.directResponse)
+            - message: setHeaders must be set if type is SetHeaders, and only then
+              rule: (self.type == 'SetHeaders') == has(self.setHeaders)
+            - message: responseRewrite must be set if type is ResponseRewrite, and only then
+              rule: (self.type == 'ResponseRewrite') == has(self.responseRewrite)
+            - message: credential must be set if type is Credential, and only then
+              rule: (self.type == 'Credential') == has(self.credential)
+          status:
+            description: The state of the object, as controllers report it.
+            properties:
+              ancestors:
+                description: One entry for each Gateway that the object affects, and for each controller.
+                items:
+                  properties:
+                    ancestorRef:
+                      description: The object that this entry is about, usually a Gateway.
+                      properties:
+                        group:
+                          description: Its API group.
+                          maxLength: 253
+                          type: string
+                        kind:
+                          description: Its kind.
+                          maxLength: 63
+                          type: string
+                        name:
+                          description: Its name.
+                          maxLength: 253
+                          type: string
+                        namespace:
+                          description: Its namespace.
+                          maxLength: 63
+                          type: string
+                        port:
+                          description: One of its ports.
+                          format: int32
+                          type: integer
+                        sectionName:
+                          description: The name of one of its listeners.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    conditions:
+                      description: The conditions Accepted, ResolvedRefs and Programmed.
+                      items:
+                        properties:
+                          lastTransitionTime:
+                            description: When its status last changed.
+                            format: date-time
+                            type: string
+                          message:
+                            description: The reason as a sentence, for people.
+                            maxLength: 32768
+                            type: string
+                          observedGeneration:
+                            description: The generation of the object that the condition is about.
+                            format: int64
+                            minimum: 0
+                            type: integer
+                          reason:
+                            description: The reason as one word, for programs.
+                            maxLength: 1024
+                            type: string
+                          status:
+                            description: Whether it holds.
+                            enum:
+                            - "True"
+                            - "False"
+                            - Unknown
+                            type: string
+                          type:
+                            description: The name of the condition.
+                            maxLength: 316
+                            type: string
+                        required:
+                        - lastTransitionTime
+                        - message
+                        - reason
+                        - status
+                        - type
+                        type: object
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - type
+                      x-kubernetes-list-type: map
+                    controllerName:
+                      description: The controller that wrote this entry.
+                      maxLength: 253
+                      type: string
+                  required:
+                  - ancestorRef
+                  - conditions
+                  - controllerName
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+            required:
+            - ancestors
+            type: object
+        required:
+        - spec
+        title: OwnFilterResource
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
 # Source: postern-crds/templates/posternparameters.yaml
 # Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo t --test translation crds`.
 apiVersion: apiextensions.k8s.io/v1
@@ -1074,8 +2057,602 @@ spec:
     served: true
     storage: true
 ---
+# Source: postern-crds/templates/trafficpolicies.yaml
+# Made of operator/api/src/types/own: change it there, and run `UPDATE=1 cargo t --test translation crds`.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  labels:
+    gateway.networking.k8s.io/policy: Inherited
+  name: trafficpolicies.postern.dev
+spec:
+  group: postern.dev
+  names:
+    categories:
+    - gateway-api
+    - postern
+    kind: TrafficPolicy
+    plural: trafficpolicies
+    singular: trafficpolicy
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.targetRefs[*].name
+      name: Target
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Accepted")].status
+      name: Accepted
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Programmed")].status
+      name: Programmed
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.status=="False")].reason
+      name: Reason
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, response headers and error responses."
+        properties:
+          spec:
+            description: >-
+              Settings for HTTP requests. Each setting is inherited as a whole, and the
+              policy at the lowest level that sets it decides.
+            properties:
+              compression:
+                description: "Compresses responses. `{}` turns it on with the defaults. Default: inherited, or else off."
+                properties:
+                  encodings:
+                    description: "The encodings in order of preference. `[]` turns compression off. Default: `[zstd, br, gzip]`."
+                    items:
+                      description: A content encoding.
+                      enum:
+                      - zstd
+                      - br
+                      - gzip
+                      type: string
+                    maxItems: 3
+                    type: array
+                    x-kubernetes-list-type: set
+                  minBytes:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: "Responses with a smaller `Content-Length` are not compressed. Default: `1Ki`."
+                    minimum: 0
+                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
+                    x-kubernetes-int-or-string: true
+                  types:
+                    description: "The media types that are compressed, such as `text/*`, `application/json` or `application/*+json`. Default: common text formats."
+                    items:
+                      maxLength: 256
+                      pattern: ^(\*/\*|[-+.!#$&^_A-Za-z0-9]+/(\*|(\*\+)?[-+.!#$&^_A-Za-z0-9]+))$
+                      type: string
+                    maxItems: 64
+                    type: array
+                type: object
+              enforce:
+                description: "The settings of this policy that policies at lower levels cannot change. Default: none."
+                items:
+                  description: A setting of a TrafficPolicy.
+                  enum:
+                  - timeouts
+                  - retry
+                  - requestBody
+                  - requestBuffer
+                  - compression
+                  - responseHeaders
+                  - errorResponses
+                  type: string
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: set
+              errorResponses:
+                description: "Replaces error responses. The first entry that matches applies, and `[]` replaces none. Each entry has one of `bodies`, `backendRef` and `redirect`. Default: inherited, or else none."
+                items:
+                  description: >-
+                    A replacement for error responses. It has one of `bodies`, `backendRef` and
+                    `redirect`.
+                  properties:
+                    backendRef:
+                      description: "The Service that provides the new body. Default: none."
+                      properties:
+                        name:
+                          description: The name of the Service.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        namespace:
+                          description: "The namespace of the Service, which needs a ReferenceGrant. Default: the policy's namespace."
+                          maxLength: 63
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                        path:
+                          description: "The path that is requested. Default: `/`."
+                          maxLength: 1024
+                          pattern: ^/[!-~]*$
+                          type: string
+                        port:
+                          description: The port of the Service.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                      required:
+                      - name
+                      - port
+                      type: object
+                    bodies:
+                      description: "The new body in one or more formats. `Accept` chooses among them, and the first is the fallback. Default: none."
+                      items:
+                        description: A response body in one format. It has either `text` or `configMapRef`.
+                        properties:
+                          configMapRef:
+                            description: "The key of a ConfigMap in the same namespace that holds the body, of at most 64 KiB. Default: none."
+                            properties:
+                              key:
+                                description: The key in its data.
+                                maxLength: 253
+                                pattern: ^[-._a-zA-Z0-9]+$
+                                type: string
+                              name:
+                                description: The name of the object.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                            required:
+                            - key
+                            - name
+                            type: object
+                          contentType:
+                            description: >-
+                              The media type, such as `text/html`, which is compared with the `Accept` header
+                              of the request.
+                            maxLength: 256
+                            pattern: ^[-+.!#$&^_A-Za-z0-9]+/[-+.!#$&^_A-Za-z0-9]+( *;[ -~]*)?$
+                            type: string
+                          text:
+                            description: "The body, of at most 64 KiB. Exactly one of `text` and `configMapRef` must be set. Default: none."
+                            maxLength: 65536
+                            type: string
+                            x-kubernetes-validations:
+                            - message: text must have at most 65536 bytes
+                              rule: size(bytes(self)) <= 65536
+                        required:
+                        - contentType
+                        type: object
+                        x-kubernetes-validations:
+                        - message: exactly one of text and configMapRef must be set
+                          rule: has(self.text) != has(self.configMapRef)
+                      maxItems: 8
+                      type: array
+                    from:
+                      description: "`Gateway` replaces Postern's own error responses, `Backend` those of backends, and `Any` both. Default: `Gateway`."
+                      enum:
+                      - Gateway
+                      - Backend
+                      - Any
+                      type: string
+                    redirect:
+                      description: "Redirects the client instead. Default: none."
+                      properties:
+                        location:
+                          description: An absolute URL, or a path that begins with `/`.
+                          maxLength: 4096
+                          pattern: ^(/|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$
+                          type: string
+                        statusCode:
+                          description: "The status code of the redirect. Default: `302`."
+                          enum:
+                          - 301
+                          - 302
+                          - 303
+                          - 307
+                          - 308
+                          type: integer
+                      required:
+                      - location
+                      type: object
+                    statusCode:
+                      description: "The status code for `bodies` and `backendRef`. Default: that of the replaced response."
+                      format: int32
+                      maximum: 599
+                      minimum: 200
+                      type: integer
+                    statuses:
+                      description: The status codes from 400 to 599 that it replaces, such as `404` or `500-599`.
+                      items:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        maximum: 599
+                        minimum: 400
+                        pattern: ^[45][0-9]{2}(-[45][0-9]{2})?$
+                        x-kubernetes-int-or-string: true
+                      maxItems: 32
+                      minItems: 1
+                      type: array
+                  required:
+                  - statuses
+                  type: object
+                  x-kubernetes-validations:
+                  - message: exactly one of bodies, backendRef and redirect must be set
+                    rule: "(has(self.bodies) && size(self.bodies) > 0 ? 1 : 0) + (has(self.backendRef) ? 1 : 0) + (has(self.redirect) ? 1 : 0) == 1"
+                  - message: "statusCode cannot be set together with redirect: use redirect.statusCode"
+                    rule: "!(has(self.redirect) && has(self.statusCode))"
+                maxItems: 32
+                type: array
+              requestBody:
+                description: "Limits the size of request bodies without buffering them. Default: inherited, or else no limit."
+                properties:
+                  max:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: The largest body, such as `10Mi`. Larger requests get 413. `0` is no limit.
+                    minimum: 0
+                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
+                    x-kubernetes-int-or-string: true
+                required:
+                - max
+                type: object
+              requestBuffer:
+                description: "Reads the request body before the backend is contacted. Default: inherited, or else off."
+                properties:
+                  size:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: >-
+                      How much of a body is read first, such as `1Mi`. The rest of a larger body is
+                      streamed. `0` turns buffering off.
+                    minimum: 0
+                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
+                    x-kubernetes-int-or-string: true
+                required:
+                - size
+                type: object
+              responseHeaders:
+                description: "Changes the headers of all responses, including the Gateway's own. Default: inherited, or else no changes."
+                properties:
+                  add:
+                    description: "Headers that are added to those of the same name. Default: none."
+                    items:
+                      description: A header with its value.
+                      properties:
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        value:
+                          description: The value of the header.
+                          maxLength: 16384
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - name
+                      - value
+                      type: object
+                    maxItems: 64
+                    type: array
+                  remove:
+                    description: "The names of headers that are removed. Default: none."
+                    items:
+                      maxLength: 256
+                      pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                      type: string
+                    maxItems: 64
+                    type: array
+                  set:
+                    description: "Headers that replace those of the same name. Default: none."
+                    items:
+                      description: A header with its value.
+                      properties:
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        value:
+                          description: The value of the header.
+                          maxLength: 16384
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - name
+                      - value
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
+              retry:
+                description: "The retries of rules that have no `retry` of their own. Default: inherited, or else as for a rule without `retry`."
+                properties:
+                  attempts:
+                    description: "How often a request is retried. `0` disables retries. Default: `1`."
+                    format: int32
+                    maximum: 20
+                    minimum: 0
+                    type: integer
+                  backoff:
+                    description: "The shortest pause before a retry. Default: `25ms`."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                  codes:
+                    description: "The status codes of responses that are retried. Default: none."
+                    items:
+                      format: int32
+                      maximum: 599
+                      minimum: 400
+                      type: integer
+                    maxItems: 200
+                    type: array
+                    x-kubernetes-list-type: set
+                type: object
+              targetRefs:
+                description: "The Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a listener or a rule. Default: none."
+                items:
+                  properties:
+                    group:
+                      description: The API group of the target. It is empty for a Service.
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the target.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    name:
+                      description: The name of the target, in the policy's own namespace.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    sectionName:
+                      description: "The name of a listener, rule or port of the target. Default: the whole target."
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                  required:
+                  - group
+                  - kind
+                  - name
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group
+                    gateway.networking.k8s.io
+                  rule: >-
+                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] &&
+                    (!has(t.group) || t.group == 'gateway.networking.k8s.io'))
+              targetSelectors:
+                description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
+                items:
+                  description: >-
+                    Selects targets of one kind by their labels, in the policy's own namespace.
+                    Without `matchLabels` and `matchExpressions`, it selects all objects of that kind.
+                  properties:
+                    group:
+                      description: "The API group of the targets. Default: the group that has `kind`."
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the targets.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    matchExpressions:
+                      description: "Conditions on the labels of a target, all of which must hold. Default: none."
+                      items:
+                        description: A condition on a label.
+                        properties:
+                          key:
+                            description: The name of the label.
+                            maxLength: 317
+                            pattern: >-
+                              ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
+                            type: string
+                          operator:
+                            description: How the label is compared with `values`.
+                            enum:
+                            - In
+                            - NotIn
+                            - Exists
+                            - DoesNotExist
+                            type: string
+                          values:
+                            description: "The values for `In` and `NotIn`. Default: none."
+                            items:
+                              maxLength: 63
+                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                              type: string
+                            maxItems: 64
+                            type: array
+                        required:
+                        - key
+                        - operator
+                        type: object
+                        x-kubernetes-validations:
+                        - message: values must be set if operator is In or NotIn, and only then
+                          rule: >-
+                            (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) >
+                            0)
+                      maxItems: 16
+                      type: array
+                    matchLabels:
+                      additionalProperties:
+                        maxLength: 63
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        type: string
+                      description: "Labels that a target must have. Default: any labels."
+                      maxProperties: 64
+                      type: object
+                      x-kubernetes-validations:
+                      - message: >-
+                          a key must be at most 63 letters, digits, '-', '_' and '.', with an optional
+                          domain and '/' in front
+                        rule: >-
+                          self.all(key,
+                          key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
+                  required:
+                  - kind
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group
+                    gateway.networking.k8s.io
+                  rule: >-
+                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] &&
+                    (!has(t.group) || t.group == 'gateway.networking.k8s.io'))
+              timeouts:
+                description: "The timeouts of rules that have no `timeouts` of their own. Default: inherited, or else none."
+                properties:
+                  backendRequest:
+                    description: "The time for one attempt at a backend. It cannot be longer than `request`. `0s` is no limit. Default: no limit."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                  idle:
+                    description: "The time for which neither the client nor the backend sends anything. `0s` is no limit. Default: the `dataPlane.timeouts` of the PosternParameters."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                  request:
+                    description: "The time for the whole request and its response. `0s` is no limit. Default: no limit."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: backendRequest timeout cannot be longer than request timeout
+                  rule: "!(has(self.request) && has(self.backendRequest) && duration(self.request) != duration('0s') && duration(self.backendRequest) > duration(self.request))"
+            type: object
+            x-kubernetes-validations:
+            - message: a policy must have at least one entry in targetRefs or targetSelectors
+              rule: >-
+                (has(self.targetRefs) && size(self.targetRefs) > 0) ||
+                (has(self.targetSelectors) && size(self.targetSelectors) > 0)
+            - message: enforce can only name settings that this policy sets
+              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)))"
+          status:
+            description: The state of the object, as controllers report it.
+            properties:
+              ancestors:
+                description: One entry for each Gateway that the object affects, and for each controller.
+                items:
+                  properties:
+                    ancestorRef:
+                      description: The object that this entry is about, usually a Gateway.
+                      properties:
+                        group:
+                          description: Its API group.
+                          maxLength: 253
+                          type: string
+                        kind:
+                          description: Its kind.
+                          maxLength: 63
+                          type: string
+                        name:
+                          description: Its name.
+                          maxLength: 253
+                          type: string
+                        namespace:
+                          description: Its namespace.
+                          maxLength: 63
+                          type: string
+                        port:
+                          description: One of its ports.
+                          format: int32
+                          type: integer
+                        sectionName:
+                          description: The name of one of its listeners.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    conditions:
+                      description: The conditions Accepted, ResolvedRefs and Programmed.
+                      items:
+                        properties:
+                          lastTransitionTime:
+                            description: When its status last changed.
+                            format: date-time
+                            type: string
+                          message:
+                            description: The reason as a sentence, for people.
+                            maxLength: 32768
+                            type: string
+                          observedGeneration:
+                            description: The generation of the object that the condition is about.
+                            format: int64
+                            minimum: 0
+                            type: integer
+                          reason:
+                            description: The reason as one word, for programs.
+                            maxLength: 1024
+                            type: string
+                          status:
+                            description: Whether it holds.
+                            enum:
+                            - "True"
+                            - "False"
+                            - Unknown
+                            type: string
+                          type:
+                            description: The name of the condition.
+                            maxLength: 316
+                            type: string
+                        required:
+                        - lastTransitionTime
+                        - message
+                        - reason
+                        - status
+                        - type
+                        type: object
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - type
+                      x-kubernetes-list-type: map
+                    controllerName:
+                      description: The controller that wrote this entry.
+                      maxLength: 253
+                      type: string
+                  required:
+                  - ancestorRef
+                  - conditions
+                  - controllerName
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+            required:
+            - ancestors
+            type: object
+        required:
+        - spec
+        title: TrafficPolicyResource
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
 # Source: postern-crds/templates/rbac.yaml
-# Extends the roles view, edit and admin of the cluster to PosternParameters.
+# Extends the roles view, edit and admin of the cluster to Postern's own kinds.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -1085,7 +2662,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [postern.dev]
-    resources: [posternparameters]
+    resources: [backendpolicies, httpfilters, posternparameters, trafficpolicies]
     verbs: [get, list, watch]
 ---
 # Source: postern-crds/templates/rbac.yaml
@@ -1099,5 +2676,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [postern.dev]
-    resources: [posternparameters]
+    resources: [backendpolicies, httpfilters, posternparameters, trafficpolicies]
     verbs: [create, update, patch, delete, deletecollection]

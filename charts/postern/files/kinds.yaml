@@ -23,5 +23,8 @@
   resources: [serviceimports]
   verbs: [list, watch]
 - apiGroups: [postern.dev]
+  resources: [backendpolicies, httpfilters, trafficpolicies]
+  verbs: [get, list, watch]
+- apiGroups: [postern.dev]
   resources: [posternparameters]
   verbs: [list, watch]

@@ -4,3 +4,6 @@
 - apiGroups: [gateway.networking.x-k8s.io]
   resources: [xbackends/status, xbackendtrafficpolicies/status, xtelemetrypolicies/status]
   verbs: [patch]
+- apiGroups: [postern.dev]
+  resources: [backendpolicies/status, httpfilters/status, trafficpolicies/status]
+  verbs: [patch]

@@ -6,6 +6,8 @@ pub mod ingress;
 pub mod kinds;
 pub mod manifest;
 pub mod nearest;
+mod pattern;
+pub mod plain;
 pub mod types;
 
 pub use postern_config::durations;

@@ -17,7 +17,7 @@ use crate::types::{
     CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, Object, ParentReference,
     ProtocolType, RouteSpec, RouteStatus, X_GROUP,
 };
-use crate::{kinds, types};
+use crate::{kinds, plain, types};
 
 /// Objects of one kind by name, in order.
 pub type Objects<T> = SharedMap<ObjectKey, Arc<T>>;
@@ -364,7 +364,7 @@ pub(crate) fn parse<'a, T: Deserialize<'a>>(value: &'a serde_json::Value) -> Res
             let path = error.path().to_string();
             WrongShape {
                 path: if path == "." { String::new() } else { path },
-                message: error.into_inner().to_string(),
+                message: plain::message(error.inner()),
             }
         })
     })

@@ -13,7 +13,7 @@ mod http_route;
 mod layer4_routes;
 mod listener_set;
 mod open;
-mod own;
+pub(crate) mod own;
 mod parameters;
 mod policy;
 mod reference_grant;
@@ -47,6 +47,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 pub use layer4_routes::{Layer4BackendRef, Layer4RouteRule, TcpRouteSpec, TlsRouteSpec, UdpRouteSpec};
 pub use listener_set::{ListenerSetSpec, ParentGatewayReference};
 pub use own::*;
+pub(crate) use parameters::schema::label_keys_rule;
 pub use parameters::{
     AccessLog, AccessLogFilter, AccessLogFormat, AccessLogParameters, AutoscalingParameters,
     BufferedBodiesParameters, ClientAddressParameters, ClientAddressSource, DataPlaneParameters,

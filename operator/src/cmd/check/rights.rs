@@ -64,7 +64,8 @@ fn account(deployment: &Deployment) -> String {
     format!("system:serviceaccount:{}:{name}", deployment.namespace().unwrap_or_default())
 }
 
-/// Returns the rights without which something is not served. Kinds that the operator can do without are left out.
+/// Returns the rights without which something is not served. Kinds that the operator can do without are left out, unless
+/// the cluster has policies, filters or backends of that kind.
 fn needed(found: &Discovered, input: &Input) -> BTreeSet<Right> {
     let namespaces: BTreeSet<&str> = input.translation.plans.keys().map(|it| it.namespace.as_str()).collect();
     // Without it, no data plane can show who it is.
@@ -76,10 +77,11 @@ fn needed(found: &Discovered, input: &Input) -> BTreeSet<Right> {
         verb: "create",
     };
     let mut rights = BTreeSet::from([reviews]);
+    let used: BTreeSet<&str> = input.snapshot.objects.descendants().map(|it| it.kind).collect();
     for (target, resource) in &found.resources {
         let info = KindInfo::find(target.kind).filter(|_| !target.managed);
         let is_optional = match info {
-            Some(info) => info.is_optional(),
+            Some(info) => info.is_optional() && !used.contains(info.kind),
             None => MANAGED_KINDS.iter().any(|managed| managed.kind == target.kind && managed.is_optional),
         };
         if is_optional || target.kind == "Secret" {

@@ -1,10 +1,11 @@
-//! Generates the reference pages of parameters, metrics and limits, and fails if a page is outdated.
+//! Generates the reference pages of parameters, policies, metrics and limits, and fails if a page is outdated.
 //!
 //! The text of `docs/reference/NAME.md` is in `NAME.md.in` beside this file. `UPDATE=1` rewrites the pages.
 
 mod limits;
 mod metrics;
 mod parameters;
+mod policies;
 mod sources;
 mod value;
 

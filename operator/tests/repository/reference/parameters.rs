@@ -46,20 +46,24 @@ const DEFAULTS: &[(&str, &str)] = &[
 ];
 
 /// A field of `spec`.
-struct Field<'a> {
-    path: String,
+pub(super) struct Field<'a> {
+    pub path: String,
     schema: &'a Value,
-    is_required: bool,
+    pub is_required: bool,
 }
 
-/// Returns the schema of `spec`. Another test checks that the file is generated from the types.
 fn spec() -> Value {
-    let mut crd: Value = serde_saphyr::from_str(&read("crds/posternparameters.yaml")).expect("YAML");
+    spec_in("posternparameters")
+}
+
+/// Returns the schema of `spec` in a file of `crds`. Another test checks that the file is generated from the types.
+pub(super) fn spec_in(plural: &str) -> Value {
+    let mut crd: Value = serde_saphyr::from_str(&read(format!("crds/{plural}.yaml"))).expect("YAML");
     crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"].take()
 }
 
 /// Returns all fields of a schema, each followed by the fields inside it.
-fn fields<'a>(prefix: &str, object: &'a Value) -> Vec<Field<'a>> {
+pub(super) fn fields<'a>(prefix: &str, object: &'a Value) -> Vec<Field<'a>> {
     let mut all = Vec::new();
     for (name, schema) in object["properties"].as_object().into_iter().flatten() {
         let path = format!("{prefix}{name}");
@@ -76,11 +80,11 @@ impl Field<'_> {
         self.schema["description"].as_str().unwrap_or_default()
     }
 
-    fn effect(&self) -> &str {
+    pub(super) fn effect(&self) -> &str {
         self.description().split(" Default: ").next().unwrap_or_default()
     }
 
-    fn stated_default(&self) -> Option<&str> {
+    pub(super) fn stated_default(&self) -> Option<&str> {
         Some(self.description().split_once(" Default: ")?.1.trim_end_matches('.'))
     }
 
@@ -95,7 +99,7 @@ impl Field<'_> {
         }
     }
 
-    fn row(&self) -> [String; 4] {
+    pub(super) fn row(&self) -> [String; 4] {
         [
             format!("`{}`", self.path),
             kind(self.schema),
@@ -108,7 +112,8 @@ impl Field<'_> {
 /// Describes the type of a schema, with its allowed values.
 fn kind(schema: &Value) -> String {
     if let Some(values) = schema["enum"].as_array() {
-        let values: Vec<_> = values.iter().filter_map(Value::as_str).map(|it| format!("`{it}`")).collect();
+        let values: Vec<_> =
+            values.iter().map(|it| format!("`{}`", it.to_string().trim_matches('"'))).collect();
         return values.join(" or ");
     }
     let bounds = |min: &str, max: &str, unit: &str| match (schema[min].as_i64(), schema[max].as_i64()) {
@@ -121,6 +126,9 @@ fn kind(schema: &Value) -> String {
     match schema["type"].as_str() {
         None if pattern.ends_with("%$") => "integer or percentage".into(),
         None if pattern.contains("[KMGTPE]i") => "quantity".into(),
+        None if pattern.contains("[KMGTP]i") => "size".into(),
+        None if schema["maximum"] == 599 => "status code or range".into(),
+        Some("string") if pattern.ends_with("%$") => "percentage".into(),
         Some("string") if pattern.contains("h|m|s|ms") => "duration".into(),
         Some("string") => format!("string{}", bounds("minLength", "maxLength", " characters")),
         Some("integer") => format!("integer{}", bounds("minimum", "maximum", "")),

@@ -10,6 +10,7 @@ pub(crate) mod variables;
 pub(crate) mod without_cluster;
 
 use k8s_openapi::api::core::v1::Affinity;
+use postern_api::plain;
 use postern_api::types::{
     LogLevel, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec, has_parameter, is_network,
 };
@@ -219,7 +220,7 @@ fn check(spec: &Value) -> Result<(), String> {
         .map_err(|error| {
             let path = error.path().to_string();
             let path = if path == "." { String::new() } else { format!(".{path}") };
-            format!("`spec{path}`: {}", error.into_inner())
+            format!("`spec{path}`: {}", plain::message(error.inner()))
         })?;
     spec.data_plane.as_ref().map_or(Ok(()), data_plane::check)?;
     spec.service.as_ref().map_or(Ok(()), service::check)?;
@@ -252,8 +253,10 @@ fn check(spec: &Value) -> Result<(), String> {
 /// schema leaves them open.
 fn affinity(given: &Map<String, Value>) -> Result<(), String> {
     let given = Value::Object(given.clone());
-    let known: Affinity = serde_path_to_error::deserialize(given.clone().into_deserializer())
-        .map_err(|error| format!("`spec.pod.affinity.{}`: {}", error.path(), error.inner()))?;
+    let known: Affinity =
+        serde_path_to_error::deserialize(given.clone().into_deserializer()).map_err(|error| {
+            format!("`spec.pod.affinity.{}`: {}", error.path(), plain::message(error.inner()))
+        })?;
     let known = serde_json::to_value(known).unwrap_or_default();
     match lost(&given, &known, "spec.pod.affinity".into()) {
         Some(path) => Err(format!("`{path}` is not a known Kubernetes field")),

@@ -24,7 +24,7 @@ gateways:
   shop/shape:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: PosternParameters `shop/shape` is malformed: `spec.replicas`: invalid type: string \"two\", expected i32"
+      Accepted: "False/InvalidParameters: PosternParameters `shop/shape` is malformed: `spec.replicas`: must be a whole number, not the string \"two\""
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners: {}

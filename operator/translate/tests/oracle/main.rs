@@ -14,6 +14,7 @@ mod admission;
 mod fields;
 mod mutate;
 mod own;
+mod own_policies;
 mod policy;
 mod sample;
 mod schema;

@@ -23,6 +23,10 @@ pub const STRINGS: [&str; 87] = [
     "HTTPRoute/a/b", "25%", "101%",
 ];
 
+/// Further strings, for the few patterns that none of the others fits.
+const RARE_STRINGS: [&str; 3] =
+    ["client.address", "url.query.a", "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"];
+
 /// Makes values up. The same seed makes the same values.
 pub struct Sampler {
     /// Where choices come from.
@@ -124,7 +128,10 @@ impl Sampler {
             let options =
                 jsonschema::draft4::options().with_pattern_options(jsonschema::PatternOptions::regex());
             let fits = options.build(&limits).expect("limits of a string are a schema");
-            STRINGS.iter().map(|text| json!(text)).filter(|text| fits.is_valid(text)).collect()
+            let among = |all: &[&str]| {
+                Vec::from_iter(all.iter().map(|text| json!(text)).filter(|text| fits.is_valid(text)))
+            };
+            Some(among(&STRINGS)).filter(|found| !found.is_empty()).unwrap_or_else(|| among(&RARE_STRINGS))
         });
         let fitting = std::mem::take(fitting);
         assert!(!fitting.is_empty(), "no sample string fits {limits}");

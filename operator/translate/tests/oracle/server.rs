@@ -53,18 +53,25 @@ impl Server {
         Self { versions, policies: policy::upstream() }
     }
 
-    /// Compiles the schema of our own kind, as its CRD has it.
+    /// Compiles the schema of PosternParameters, as its CRD has it.
     pub fn own() -> Self {
-        let crd = postern_translate::api::crd();
-        let version = &crd["spec"]["versions"][0];
-        let api_version = format!("{}/{}", text(&crd["spec"]["group"]), text(&version["name"]));
-        let kind = text(&crd["spec"]["names"]["kind"]).to_owned();
-        // The API server knows these of every kind, and the generator leaves them out.
-        let mut schema = version["schema"]["openAPIV3Schema"].clone();
-        for (field, of_type) in [("apiVersion", "string"), ("kind", "string"), ("metadata", "object")] {
-            schema["properties"][field]["type"] = of_type.into();
-        }
-        Self { versions: [((api_version, kind), Version::new(&schema))].into(), policies: Vec::new() }
+        Self::of_own_crds(&[postern_translate::api::crd()])
+    }
+
+    /// Compiles the schemas of CRDs that are generated from our types.
+    pub fn of_own_crds(crds: &[Value]) -> Self {
+        let versions = crds.iter().map(|crd| {
+            let version = &crd["spec"]["versions"][0];
+            let api_version = format!("{}/{}", text(&crd["spec"]["group"]), text(&version["name"]));
+            let kind = text(&crd["spec"]["names"]["kind"]).to_owned();
+            // The API server knows these of every kind, and the generator leaves them out.
+            let mut schema = version["schema"]["openAPIV3Schema"].clone();
+            for (field, of_type) in [("apiVersion", "string"), ("kind", "string"), ("metadata", "object")] {
+                schema["properties"][field]["type"] = of_type.into();
+            }
+            ((api_version, kind), Version::new(&schema))
+        });
+        Self { versions: versions.collect(), policies: Vec::new() }
     }
 
     /// All versions, by apiVersion and kind.

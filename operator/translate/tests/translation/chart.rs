@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::Path;
 
-use postern_translate::api::{OWN_GROUP, crd};
+use postern_translate::api::{OWN_GROUP, crds};
 use postern_translate::kinds::{KINDS, KindInfo};
 
 /// `UPDATE=1` writes the chart's file anew.
@@ -75,10 +75,17 @@ fn rules(resources: impl Iterator<Item = (&'static str, &'static str, String)>) 
 }
 
 #[test]
-fn plural_of_our_own_kind_is_that_of_its_crd() {
-    let names = &crd()["spec"]["names"];
+fn plurals_of_our_own_kinds_are_those_of_their_crds() {
+    let crds = crds();
     for info in KINDS.iter().filter(|info| info.group == OWN_GROUP) {
-        assert_eq!(names["kind"], info.kind, "a kind of ours without a CRD");
-        assert_eq!(names["plural"], info.plural());
+        let crd = crds.iter().find(|crd| crd["spec"]["names"]["kind"] == info.kind);
+        let spec = &crd.unwrap_or_else(|| panic!("{} has no CRD", info.kind))["spec"];
+        assert_eq!(spec["names"]["plural"], info.plural());
+        assert_eq!(
+            spec["versions"][0]["subresources"]["status"].is_object(),
+            info.has_status(),
+            "{}",
+            info.kind
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! The CRD in `crds` and the one in the chart are what the types say.
+//! The CRDs in `crds` and those in the chart are what the types say.
 #![expect(clippy::disallowed_methods, reason = "a test reads the files that it compares")]
 
 use std::path::Path;
@@ -9,18 +9,34 @@ use serde_json::Value;
 /// `UPDATE=1` writes the files anew.
 #[test]
 fn the_files_are_what_the_types_say() {
-    let crd = api::crd();
-    let mut kept = crd.clone();
-    // With a kind, all of its objects would go.
-    kept["metadata"]["annotations"]["helm.sh/resource-policy"] = "keep".into();
-    compare("crds/posternparameters.yaml", &crd);
-    compare("charts/postern-crds/templates/posternparameters.yaml", &kept);
+    for crd in api::crds() {
+        let plural = crd["spec"]["names"]["plural"].as_str().expect("a CRD has a plural");
+        let mut kept = crd.clone();
+        // With a kind, all of its objects would go.
+        kept["metadata"]["annotations"]["helm.sh/resource-policy"] = "keep".into();
+        compare(&format!("crds/{plural}.yaml"), &crd);
+        compare(&format!("charts/postern-crds/templates/{plural}.yaml"), &kept);
+    }
+}
+
+#[test]
+fn aggregated_roles_have_every_kind() {
+    let roles = std::fs::read_to_string("../../charts/postern-crds/templates/rbac.yaml")
+        .expect("the chart has roles");
+    let crds = api::crds();
+    let mut plurals = Vec::from_iter(crds.iter().filter_map(|crd| crd["spec"]["names"]["plural"].as_str()));
+    plurals.sort_unstable();
+    let resources = format!("resources: [{}]", plurals.join(", "));
+    assert_eq!(roles.matches(&resources).count(), 2, "the roles for view and edit need `{resources}`");
 }
 
 fn compare(file: &str, crd: &Value) {
     let path = Path::new("../..").join(file);
-    let origin = "# Made of operator/api/src/types/parameters: change it there, and run `UPDATE=1 cargo t --test translation crds`.\n";
-    let text = origin.to_owned() + &serde_saphyr::to_string(crd).expect("plain data");
+    let module = if crd["spec"]["names"]["kind"] == "PosternParameters" { "parameters" } else { "own" };
+    let origin = format!(
+        "# Made of operator/api/src/types/{module}: change it there, and run `UPDATE=1 cargo t --test translation crds`.\n"
+    );
+    let text = origin + &serde_saphyr::to_string(crd).expect("plain data");
     // Helm reads the chart's file as a template.
     assert!(!text.contains("{{"), "a description has braces that Helm would take for its own");
     if std::env::var_os("UPDATE").is_some() {

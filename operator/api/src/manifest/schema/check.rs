@@ -43,8 +43,10 @@ impl Validator {
         let at = node.at;
         match (shape, &mut node.content) {
             (Shape::Any, _) | (Shape::Boolean, Content::Bool(_)) | (Shape::Open, Content::Map(_)) => {}
-            (Shape::Amount(pattern), Content::Text(text)) => self.text(text, Some(pattern), &[], at),
-            (Shape::Amount(_), Content::Number(number)) if number.as_u64().is_some() => {}
+            (Shape::Amount { pattern, .. }, Content::Text(text)) => self.text(text, Some(pattern), &[], at),
+            (Shape::Amount { min, max, .. }, Content::Number(number)) if number.is_i64() => {
+                self.integer(number.as_i64().unwrap_or_default(), *min, max.unwrap_or(i64::MAX), &[], at);
+            }
             (Shape::Object(fields), Content::Map(entries)) => self.object(fields, entries, at),
             (Shape::Map { values, max }, Content::Map(entries)) => {
                 entries.retain(|entry| !entry.value.is_null());
@@ -211,7 +213,7 @@ impl Validator {
             Shape::List { .. } => "a list",
             Shape::Text { .. } => "a string",
             Shape::Integer { .. } => "a whole number",
-            Shape::Amount(_) => "a whole number or a string",
+            Shape::Amount { .. } => "a whole number or a string",
             Shape::Boolean => "true or false",
             Shape::Any => "anything",
         };
@@ -225,7 +227,7 @@ impl Validator {
             Content::Bad(_) => ("no value", None),
         };
         let hint = match (wanted, value, content) {
-            (Shape::Text { .. } | Shape::Amount(_), Some(value), _) => {
+            (Shape::Text { .. } | Shape::Amount { .. }, Some(value), _) => {
                 Some(format!("add quotes: \"{value}\""))
             }
             (Shape::Integer { .. }, _, Content::Text(text)) if text.parse::<i64>().is_ok() => {

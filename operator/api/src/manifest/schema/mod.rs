@@ -19,7 +19,6 @@ pub(super) mod metadata;
 mod openapi;
 mod own;
 mod parameters;
-mod pattern;
 mod policies;
 mod reference_grant;
 mod references;
@@ -33,7 +32,6 @@ use std::sync::LazyLock;
 
 pub(super) use check::{Finding, check};
 pub use openapi::{openapi, openapi_of_version};
-pub(super) use pattern::Pattern;
 use serde_json::Value;
 
 use self::own::{backend_policy, http_filter, traffic_policy};
@@ -41,6 +39,7 @@ use self::policies::{backend_tls_policy, backend_traffic_policy, telemetry_polic
 use super::tree::Node;
 use crate::kinds;
 use crate::kinds::KindInfo;
+use crate::pattern::{self, Pattern};
 
 macro_rules! specs {
     (
@@ -121,8 +120,12 @@ pub(super) enum Shape {
         allowed: &'static [i64],
     },
     Boolean,
-    /// An amount such as `2`, `500m` or `256Mi`.
-    Amount(&'static Pattern),
+    /// A whole number from `min` to `max`, or a string such as `500m` or `256Mi`.
+    Amount {
+        pattern: &'static Pattern,
+        min: i64,
+        max: Option<i64>,
+    },
     /// A mapping whose fields are checked elsewhere.
     Open,
     /// Any value; it is checked elsewhere.
@@ -207,7 +210,7 @@ pub(super) fn boolean() -> Schema {
 }
 
 pub(super) fn amount(pattern: &'static Pattern) -> Schema {
-    Schema::new(Shape::Amount(pattern))
+    Schema::new(Shape::Amount { pattern, min: 0, max: None })
 }
 
 pub(super) fn open_object() -> Schema {
@@ -247,7 +250,7 @@ impl Schema {
             Shape::Object(_)
             | Shape::Map { .. }
             | Shape::Boolean
-            | Shape::Amount(_)
+            | Shape::Amount { .. }
             | Shape::Open
             | Shape::Any => {}
         }
@@ -261,7 +264,7 @@ impl Schema {
                 *max = Some(limit as usize);
             }
             Shape::Integer { max, .. } => *max = Some(limit.into()),
-            Shape::Object(_) | Shape::Boolean | Shape::Amount(_) | Shape::Open | Shape::Any => {}
+            Shape::Object(_) | Shape::Boolean | Shape::Amount { .. } | Shape::Open | Shape::Any => {}
         }
         self
     }

@@ -52,11 +52,12 @@ fn of(schema: &Schema) -> Value {
             ("maximum", max.map(Value::from)),
             ("enum", (!allowed.is_empty()).then(|| json!(allowed))),
         ]),
-        Shape::Amount(pattern) => pairs([
+        Shape::Amount { pattern, min, max } => pairs([
             ("x-kubernetes-int-or-string", Some(true.into())),
             ("anyOf", Some(json!([{ "type": "integer" }, { "type": "string" }]))),
             ("pattern", Some(pattern.text.into())),
-            ("minimum", Some(0.into())),
+            ("minimum", Some((*min).into())),
+            ("maximum", max.map(Value::from)),
         ]),
         Shape::Open => pairs([
             ("type", Some("object".into())),

@@ -1,46 +1,87 @@
 //! `BackendPolicy`: how data planes balance over the endpoints of a backend, check them and connect to them.
 
+use kube_derive::CustomResource;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{StatusCodes, TargetSelector};
+use super::{StatusCodes, TargetSelector, rules, values};
 use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference, UnknownFields};
 
 /// Settings for a backend. Each setting is inherited as a whole, and a policy for a port takes precedence over one for the
 /// Service.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, CustomResource, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[kube(
+    group = "postern.dev",
+    version = "v1alpha1",
+    kind = "BackendPolicy",
+    root = "BackendPolicyResource",
+    plural = "backendpolicies",
+    category = "gateway-api",
+    category = "postern",
+    namespaced,
+    status = "PolicyStatus",
+    label("gateway.networking.k8s.io/policy", "Direct"),
+    doc = "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, and TLS without a CA.",
+    crates(kube_core = "kube_core"),
+    printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name"),
+    printcolumn(
+        name = "Accepted",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Accepted")].status"#
+    ),
+    printcolumn(
+        name = "Programmed",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Programmed")].status"#
+    ),
+    printcolumn(
+        name = "Reason",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.status=="False")].reason"#
+    ),
+    printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
+)]
 #[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::BACKEND_ENFORCE]))]
 pub struct BackendPolicySpec {
-    /// The Services, ServiceImports and XBackends that the policy applies to. `sectionName` names a port.
+    /// The Services, ServiceImports and XBackends that the policy applies to. `sectionName` names a port. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::BACKEND_TARGETS]))]
     pub target_refs: Vec<PolicyTargetReference>,
-    /// Further targets, selected by their labels.
+    /// Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects
+    /// of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), extend("x-kubernetes-validations" = [rules::BACKEND_TARGETS]))]
     pub target_selectors: Vec<TargetSelector>,
-    /// The settings of this policy that policies for single ports cannot change.
+    /// The settings of this policy that policies for single ports cannot change. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), extend("x-kubernetes-list-type" = "set"))]
     pub enforce: Vec<BackendSetting>,
-    /// How an endpoint is chosen.
+    /// How an endpoint is chosen. Default: inherited, or else `LeastRequest`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub load_balancing: Option<LoadBalancingSettings>,
-    /// When an endpoint is taken out of service.
+    /// When an endpoint is taken out of service. Default: inherited, or else failing endpoints are ejected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health: Option<HealthSettings>,
-    /// Limits what each data plane sends to the backend at the same time.
+    /// Limits what each data plane sends to the backend at the same time. A request beyond the limits waits if `pending` has
+    /// room, and otherwise gets 503. Default: inherited, or else no limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limits: Option<BackendLimitSettings>,
-    /// The timeouts and the lifetime of connections to the backend.
+    /// The timeouts and the lifetime of connections to the backend. Default: inherited, or else the data plane's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connection: Option<BackendConnectionSettings>,
-    /// TLS to a backend whose certificate no CA vouches for. A BackendTLSPolicy for the same port takes precedence.
+    /// TLS to a backend whose certificate no CA vouches for. A BackendTLSPolicy for the same port takes precedence. Default:
+    /// inherited, or else none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<UnverifiedTlsSettings>,
     /// Fields of a newer API.
     #[serde(flatten)]
+    #[schemars(skip)]
     pub unknown: UnknownFields,
 }
 
 /// A setting of a BackendPolicy.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum BackendSetting {
     /// `loadBalancing`
@@ -56,25 +97,28 @@ pub enum BackendSetting {
 }
 
 /// How an endpoint is chosen.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = [rules::HASH_ON, rules::SLOW_START]))]
 pub struct LoadBalancingSettings {
     /// The algorithm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub algorithm: Option<BalancingAlgorithm>,
-    /// The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`.
-    /// A request that has none of them is balanced by `LeastRequest`.
+    /// The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. A
+    /// request that has none of them is balanced by `LeastRequest`. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::attributes")]
     pub hash_on: Vec<String>,
     /// The time in which a new or recovered endpoint reaches its full share. It cannot be set with `ConsistentHash`. Default:
     /// off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
     pub slow_start: Option<String>,
 }
 
 /// `LeastRequest` prefers endpoints with fewer requests in flight. `RoundRobin` takes them in turn. `ConsistentHash` sends
 /// requests with the same `hashOn` attributes to the same endpoint. Default: `LeastRequest`.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum BalancingAlgorithm {
     /// Fewer requests in flight
     LeastRequest,
@@ -85,7 +129,7 @@ pub enum BalancingAlgorithm {
 }
 
 /// When an endpoint is taken out of service.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HealthSettings {
     /// Checks each endpoint periodically. Default: off.
@@ -97,50 +141,59 @@ pub struct HealthSettings {
     /// If a smaller share of the endpoints is healthy, such as `30%`, all endpoints get traffic. Default: only if none is
     /// healthy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::share")]
     pub min_healthy: Option<String>,
 }
 
 /// A periodic check. Without `http`, it opens a TCP connection.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ActiveHealthCheck {
-    /// Sends a GET request.
+    /// Sends a GET request. Default: the check only opens a TCP connection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub http: Option<HttpHealthCheck>,
     /// The port of the endpoint that is checked. Default: the port that gets the traffic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65535))]
     pub port: Option<u16>,
     /// The time between checks, at least `1s`. Default: `5s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration", extend("x-kubernetes-validations" = [rules::INTERVAL]))]
     pub interval: Option<String>,
     /// The time for one check. Default: `1s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::timeout")]
     pub timeout: Option<String>,
     /// The consecutive failed checks that take an endpoint out of service. Default: `3`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1000))]
     pub failures: Option<u32>,
     /// The consecutive passed checks that bring it back. Default: `2`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1000))]
     pub successes: Option<u32>,
 }
 
 /// The request of a health check.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HttpHealthCheck {
     /// The path. Default: `/`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::request_target")]
     pub path: Option<String>,
     /// The `Host` header. Default: the DNS name of the backend.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::authority")]
     pub host: Option<String>,
     /// The status codes that pass. Default: `200-399`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::statuses")]
     pub statuses: Vec<StatusCodes>,
 }
 
 /// The ejection of endpoints whose requests fail.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PassiveHealthCheck {
     /// `false` never ejects an endpoint for its failed requests. Default: `true`.
@@ -148,20 +201,26 @@ pub struct PassiveHealthCheck {
     pub enabled: Option<bool>,
     /// The recent failures that eject an endpoint while the others have none. Default: `8`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1000))]
     pub failures: Option<u32>,
-    /// What counts as a failure. Default: as without a policy.
+    /// What counts as a failure. `GatewayError` is a response with 502, 503 or 504, and `ServerError` one with any 5xx status.
+    /// `Reset` is a broken connection or stream, or an invalid response. Default: failed and broken connections, timeouts, gRPC
+    /// server errors, and 5xx responses other than 501 and 505.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 5), extend("x-kubernetes-list-type" = "set"))]
     pub count: Option<Vec<FailureKind>>,
     /// How long an endpoint stays ejected before it gets a trial request. Default: from `2s`, growing to `30s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::timeout")]
     pub eject: Option<String>,
     /// The largest share of the endpoints that is ejected. Default: `50%`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::share")]
     pub max_ejected: Option<String>,
 }
 
 /// A kind of failure of a request.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum FailureKind {
     /// No connection could be made
     ConnectFailure,
@@ -176,25 +235,29 @@ pub enum FailureKind {
 }
 
 /// Limits of one data plane. A request beyond them waits if `pending` has room, and otherwise gets 503.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackendLimitSettings {
     /// The most open connections. Default: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000_000))]
     pub connections: Option<u32>,
     /// The most requests in flight. Default: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000_000))]
     pub requests: Option<u32>,
     /// The most requests that wait for one of these limits. Default: `1024`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 1_000_000))]
     pub pending: Option<u32>,
     /// What `connections` and `requests` are counted for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per: Option<LimitScope>,
 }
 
-/// `Backend` counts all endpoints together, and `Endpoint` each by itself. Default: `Backend`.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+/// What `connections` and `requests` are counted for: `Backend` counts all endpoints together, and `Endpoint` each by itself.
+/// Default: `Backend`.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum LimitScope {
     /// All endpoints together
     Backend,
@@ -203,40 +266,47 @@ pub enum LimitScope {
 }
 
 /// The timeouts and the lifetime of connections.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackendConnectionSettings {
-    /// The time to establish a connection, including TLS. Default: the data plane's.
+    /// The time to establish a connection, including TLS. Default: `dataPlane.timeouts.connect` of the PosternParameters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::timeout")]
     pub connect_timeout: Option<String>,
-    /// How long an unused connection is kept. `0s` keeps none. Default: the data plane's.
+    /// How long an unused connection is kept. `0s` keeps none. Default: `60s`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
     pub idle_timeout: Option<String>,
     /// The requests after which a connection is no longer reused. Default: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000_000_000))]
     pub max_requests: Option<u32>,
     /// The age after which a connection is no longer reused. Default: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::timeout")]
     pub max_age: Option<String>,
 }
 
 /// TLS without a CA.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = [rules::FINGERPRINTS]))]
 pub struct UnverifiedTlsSettings {
-    /// How the certificate is checked.
+    /// How the certificate is checked. `Pinned` accepts only the certificates in `fingerprints`. `None` accepts any certificate,
+    /// which does not protect against an attacker on the network.
     pub verify: CertificateCheck,
-    /// For `Pinned`: the SHA-256 fingerprints of the accepted certificates in hexadecimal, with or without colons.
+    /// For `Pinned`: the SHA-256 fingerprints of the accepted certificates in hexadecimal, with or without colons. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::fingerprints")]
     pub fingerprints: Vec<String>,
     /// The server name (SNI). Default: the DNS name of the backend.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::hostname")]
     pub hostname: Option<String>,
 }
 
-/// `Pinned` accepts only the certificates in `fingerprints`. `None` accepts any certificate, which does not protect against an
-/// attacker on the network.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+/// How the certificate of a backend is checked.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum CertificateCheck {
     /// By fingerprint
     Pinned,

@@ -1,41 +1,76 @@
 //! `HTTPFilter`: a filter that rules and listeners refer to with `ExtensionRef`.
 
+use kube_derive::CustomResource;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BodyVariant, KeyReference, NamedValue};
+use super::{BodyVariant, KeyReference, NamedValue, rules, values};
 use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, UnknownFields};
 
 /// One filter. `type` names the one other field that is set.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, CustomResource, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[kube(
+    group = "postern.dev",
+    version = "v1alpha1",
+    kind = "HTTPFilter",
+    root = "OwnFilterResource",
+    plural = "httpfilters",
+    category = "gateway-api",
+    category = "postern",
+    namespaced,
+    status = "PolicyStatus",
+    doc = "A filter that the rules of routes and listeners refer to with `ExtensionRef`, in their own namespace.",
+    crates(kube_core = "kube_core"),
+    printcolumn(name = "Type", type_ = "string", json_path = ".spec.type"),
+    printcolumn(
+        name = "Accepted",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Accepted")].status"#
+    ),
+    printcolumn(
+        name = "Programmed",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Programmed")].status"#
+    ),
+    printcolumn(
+        name = "Reason",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.status=="False")].reason"#
+    ),
+    printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
+)]
 #[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = [rules::REGEX_REWRITE, rules::REGEX_REDIRECT, rules::DIRECT_RESPONSE, rules::SET_HEADERS, rules::RESPONSE_REWRITE, rules::CREDENTIAL]))]
 pub struct OwnFilterSpec {
     /// The kind of filter.
     pub r#type: OwnFilterType,
-    /// Rewrites the path with a regular expression.
+    /// Rewrites the path with a regular expression. The query is kept. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub regex_rewrite: Option<RegexRewriteSettings>,
-    /// Redirects requests whose path matches a regular expression.
+    /// Redirects requests whose path matches a regular expression. Other requests go on to the next filter. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub regex_redirect: Option<RegexRedirectSettings>,
-    /// Responds without a backend.
+    /// Responds without a backend. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub direct_response: Option<DirectResponseSettings>,
-    /// Sets headers from attributes of the request.
+    /// Sets headers from attributes of the request. A header is removed if the request lacks the attribute. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub set_headers: Option<SetHeadersSettings>,
-    /// Rewrites `Location` and the domain and path of cookies in responses.
+    /// Rewrites `Location` and the domain and path of cookies in responses. In each list, the first entry that matches applies.
+    /// Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub response_rewrite: Option<ResponseRewriteSettings>,
-    /// Sends a credential from a Secret to the backend.
+    /// Sends a credential from a Secret to the backend. It replaces the client's header of that name. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub credential: Option<CredentialSettings>,
     /// Fields of a newer API.
     #[serde(flatten)]
+    #[schemars(skip)]
     pub unknown: UnknownFields,
 }
 
 /// The kind of filter.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum OwnFilterType {
     /// `regexRewrite`
     RegexRewrite,
@@ -52,25 +87,30 @@ pub enum OwnFilterType {
 }
 
 /// A rewrite of the path. The query is kept.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RegexRewriteSettings {
     /// The regular expression. Every match in the path is replaced.
+    #[schemars(length(min = 1, max = 1024))]
     pub pattern: String,
     /// The replacement, in which `\1` to `\9` stand for the captures.
+    #[schemars(length(max = 1024))]
     pub substitution: String,
 }
 
 /// A redirect. Requests whose path does not match go on to the next filter.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RegexRedirectSettings {
     /// The regular expression that is searched in the path.
+    #[schemars(length(min = 1, max = 1024))]
     pub pattern: String,
     /// An absolute URL or a path, in which `\1` to `\9` stand for the captures.
+    #[schemars(length(min = 1, max = 4096))]
     pub location: String,
-    /// 301, 302, 303, 307 or 308. Default: `302`.
+    /// The status code of the redirect. Default: `302`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::redirect_status")]
     pub status_code: Option<u16>,
     /// Whether the query of the request is appended. Default: `true`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -78,78 +118,92 @@ pub struct RegexRedirectSettings {
 }
 
 /// A fixed response.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DirectResponseSettings {
-    /// The status code, from 200 to 599. Default: `200`.
+    /// The status code. Default: `200`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 200, max = 599))]
     pub status_code: Option<u16>,
-    /// The headers of the response.
+    /// The headers of the response. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub headers: Vec<NamedValue>,
     /// The body in one or more formats. `Accept` chooses among them, and the first is the fallback. Default: no body.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
     pub bodies: Vec<BodyVariant>,
 }
 
 /// Headers from attributes of the request. A header is removed if the request lacks the attribute.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SetHeadersSettings {
-    /// Headers of the request to the backend.
+    /// Headers of the request to the backend. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub request: Vec<HeaderFromAttribute>,
-    /// Headers of the response.
+    /// Headers of the response. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub response: Vec<HeaderFromAttribute>,
 }
 
 /// A header whose value is an attribute of the request.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HeaderFromAttribute {
     /// The name of the header.
+    #[schemars(schema_with = "values::header_name")]
     pub name: String,
     /// The attribute, such as `client.address` or `url.path`.
+    #[schemars(schema_with = "values::attribute")]
     pub from: String,
 }
 
 /// Rewrites of response headers. In each list, the first entry that matches applies.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ResponseRewriteSettings {
-    /// Replaces a prefix of the URL in `Location` and `Refresh`.
+    /// Replaces a prefix of the URL in `Location` and `Refresh`. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub location: Vec<TextReplacement>,
-    /// Replaces the `Domain` of cookies.
+    /// Replaces the `Domain` of cookies. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub cookie_domain: Vec<TextReplacement>,
-    /// Replaces a prefix of the `Path` of cookies.
+    /// Replaces a prefix of the `Path` of cookies. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub cookie_path: Vec<TextReplacement>,
 }
 
 /// A text and its replacement.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct TextReplacement {
     /// The text to replace.
+    #[schemars(schema_with = "values::header_text", extend("minLength" = 1, "maxLength" = 4096))]
     pub from: String,
     /// The replacement.
+    #[schemars(schema_with = "values::header_text", extend("maxLength" = 4096))]
     pub to: String,
 }
 
 /// A credential for the backend. It replaces the client's header of that name.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CredentialSettings {
     /// The Secret key that holds the credential.
     pub secret_ref: KeyReference,
     /// The name of the header. Default: `Authorization`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::header_name")]
     pub header: Option<String>,
     /// Text in front of the credential, such as `Bearer ` with its space. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::header_text", extend("maxLength" = 4096))]
     pub prefix: Option<String>,
 }
 

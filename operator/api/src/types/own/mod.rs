@@ -1,12 +1,20 @@
-//! Postern's own policies and filters, in `postern.dev/v1alpha1`. Their CRDs are generated from these types, and users read the
-//! doc comments in `kubectl explain`.
+//! Postern's own policies and filters, in `postern.dev/v1alpha1`. Their CRDs, their validation in files and
+//! `docs/reference/policies.md` are generated from these types.
+//!
+//! Users read the doc comments in `kubectl explain`. The comment of an optional field ends with a sentence that begins with
+//! `Default:`. For an optional enum, the CRD has the comment of the type instead of that of the field.
 
 mod backend_policy;
+mod crds;
 mod http_filter;
+pub(crate) mod rules;
 mod shared;
+mod status;
 mod traffic_policy;
+mod values;
 
 pub use backend_policy::*;
+pub use crds::{crds, policy_crd};
 pub use http_filter::*;
 pub use shared::*;
 pub use traffic_policy::*;

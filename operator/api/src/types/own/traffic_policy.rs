@@ -1,54 +1,95 @@
 //! `TrafficPolicy`: settings for the HTTP requests of Gateways, listeners, routes and rules.
 
+use kube_derive::CustomResource;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BodyVariant, NamedValue, StatusCodes, TargetSelector};
+use super::{BodyVariant, NamedValue, StatusCodes, TargetSelector, rules, values};
 use crate::types::{
     DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference, Quantity, UnknownFields,
 };
 
 /// Settings for HTTP requests. Each setting is inherited as a whole, and the policy at the lowest level that sets it decides.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, CustomResource, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[kube(
+    group = "postern.dev",
+    version = "v1alpha1",
+    kind = "TrafficPolicy",
+    root = "TrafficPolicyResource",
+    plural = "trafficpolicies",
+    category = "gateway-api",
+    category = "postern",
+    namespaced,
+    status = "PolicyStatus",
+    label("gateway.networking.k8s.io/policy", "Inherited"),
+    doc = "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, response headers and error responses.",
+    crates(kube_core = "kube_core"),
+    printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name"),
+    printcolumn(
+        name = "Accepted",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Accepted")].status"#
+    ),
+    printcolumn(
+        name = "Programmed",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Programmed")].status"#
+    ),
+    printcolumn(
+        name = "Reason",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.status=="False")].reason"#
+    ),
+    printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
+)]
 #[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::TRAFFIC_ENFORCE]))]
 pub struct TrafficPolicySpec {
     /// The Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a listener or a
-    /// rule.
+    /// rule. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::TRAFFIC_TARGETS]))]
     pub target_refs: Vec<PolicyTargetReference>,
-    /// Further targets, selected by their labels.
+    /// Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects
+    /// of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), extend("x-kubernetes-validations" = [rules::TRAFFIC_TARGETS]))]
     pub target_selectors: Vec<TargetSelector>,
-    /// The settings of this policy that policies at lower levels cannot change.
+    /// The settings of this policy that policies at lower levels cannot change. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), extend("x-kubernetes-list-type" = "set"))]
     pub enforce: Vec<TrafficSetting>,
-    /// The timeouts of rules that have no `timeouts` of their own.
+    /// The timeouts of rules that have no `timeouts` of their own. Default: inherited, or else none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeouts: Option<PolicyTimeouts>,
-    /// The retries of rules that have no `retry` of their own.
+    /// The retries of rules that have no `retry` of their own. Default: inherited, or else as for a rule without `retry`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retry: Option<PolicyRetry>,
-    /// Limits the size of request bodies without buffering them.
+    /// Limits the size of request bodies without buffering them. Default: inherited, or else no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_body: Option<RequestBodyLimit>,
-    /// Reads the request body before the backend is contacted.
+    /// Reads the request body before the backend is contacted. Default: inherited, or else off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_buffer: Option<RequestBuffer>,
-    /// Compresses responses. `{}` turns it on with the defaults.
+    /// Compresses responses. `{}` turns it on with the defaults. Default: inherited, or else off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compression: Option<CompressionSettings>,
-    /// Changes the headers of all responses, including the Gateway's own.
+    /// Changes the headers of all responses, including the Gateway's own. Default: inherited, or else no changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub response_headers: Option<ResponseHeaderSettings>,
-    /// Replaces error responses. The first entry that matches applies, and `[]` replaces none.
+    /// Replaces error responses. The first entry that matches applies, and `[]` replaces none. Each entry has one of `bodies`,
+    /// `backendRef` and `redirect`. Default: inherited, or else none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 32))]
     pub error_responses: Option<Vec<ErrorResponseRule>>,
     /// Fields of a newer API.
     #[serde(flatten)]
+    #[schemars(skip)]
     pub unknown: UnknownFields,
 }
 
 /// A setting of a TrafficPolicy.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum TrafficSetting {
     /// `timeouts`
@@ -68,69 +109,82 @@ pub enum TrafficSetting {
 }
 
 /// Timeouts. `0s` disables one.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = [rules::BACKEND_REQUEST_FITS]))]
 pub struct PolicyTimeouts {
-    /// The time for the whole request and its response.
+    /// The time for the whole request and its response. `0s` is no limit. Default: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
     pub request: Option<String>,
-    /// The time for one attempt at a backend.
+    /// The time for one attempt at a backend. It cannot be longer than `request`. `0s` is no limit. Default: no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
     pub backend_request: Option<String>,
-    /// The time for which neither the client nor the backend sends anything.
+    /// The time for which neither the client nor the backend sends anything. `0s` is no limit. Default: the `dataPlane.timeouts`
+    /// of the PosternParameters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
     pub idle: Option<String>,
 }
 
 /// Retries, as in a rule of an HTTPRoute.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyRetry {
     /// How often a request is retried. `0` disables retries. Default: `1`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 20))]
     pub attempts: Option<u32>,
-    /// The status codes of responses that are retried.
+    /// The status codes of responses that are retried. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 200), inner(range(min = 400, max = 599)), extend("x-kubernetes-list-type" = "set"))]
     pub codes: Vec<u16>,
-    /// The shortest pause before a retry.
+    /// The shortest pause before a retry. Default: `25ms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
     pub backoff: Option<String>,
 }
 
 /// The limit on request bodies.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RequestBodyLimit {
     /// The largest body, such as `10Mi`. Larger requests get 413. `0` is no limit.
+    #[schemars(schema_with = "values::size")]
     pub max: Quantity,
 }
 
 /// The buffering of request bodies.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RequestBuffer {
     /// How much of a body is read first, such as `1Mi`. The rest of a larger body is streamed. `0` turns buffering off.
+    #[schemars(schema_with = "values::size")]
     pub size: Quantity,
 }
 
 /// The compression of responses.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CompressionSettings {
     /// The encodings in order of preference. `[]` turns compression off. Default: `[zstd, br, gzip]`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 3), extend("x-kubernetes-list-type" = "set"))]
     pub encodings: Option<Vec<ContentEncoding>>,
     /// Responses with a smaller `Content-Length` are not compressed. Default: `1Ki`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::size")]
     pub min_bytes: Option<Quantity>,
     /// The media types that are compressed, such as `text/*`, `application/json` or `application/*+json`. Default: common text
     /// formats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::media_ranges")]
     pub types: Option<Vec<String>>,
 }
 
 /// A content encoding.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ContentEncoding {
     /// Zstandard
     #[serde(rename = "zstd")]
@@ -144,45 +198,52 @@ pub enum ContentEncoding {
 }
 
 /// Changes of response headers, in the order `set`, `add`, `remove`.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ResponseHeaderSettings {
-    /// Headers that replace those of the same name.
+    /// Headers that replace those of the same name. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub set: Vec<NamedValue>,
-    /// Headers that are added to those of the same name.
+    /// Headers that are added to those of the same name. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
     pub add: Vec<NamedValue>,
-    /// The names of headers that are removed.
+    /// The names of headers that are removed. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::header_names")]
     pub remove: Vec<String>,
 }
 
 /// A replacement for error responses. It has one of `bodies`, `backendRef` and `redirect`.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
+#[schemars(extend("x-kubernetes-validations" = [rules::ONE_REPLACEMENT, rules::STATUS_OF_REDIRECT]))]
 pub struct ErrorResponseRule {
     /// The status codes from 400 to 599 that it replaces, such as `404` or `500-599`.
+    #[schemars(schema_with = "values::error_statuses")]
     pub statuses: Vec<StatusCodes>,
     /// Whose responses it replaces.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from: Option<ErrorOrigin>,
-    /// The new body in one or more formats. `Accept` chooses among them, and the first is the fallback.
+    /// The new body in one or more formats. `Accept` chooses among them, and the first is the fallback. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
     pub bodies: Vec<BodyVariant>,
-    /// The Service that provides the new body.
+    /// The Service that provides the new body. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backend_ref: Option<ErrorPageService>,
-    /// Redirects the client instead.
+    /// Redirects the client instead. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub redirect: Option<ErrorRedirect>,
     /// The status code for `bodies` and `backendRef`. Default: that of the replaced response.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 200, max = 599))]
     pub status_code: Option<u16>,
 }
 
 /// `Gateway` replaces Postern's own error responses, `Backend` those of backends, and `Any` both. Default: `Gateway`.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ErrorOrigin {
     /// Postern's own
     Gateway,
@@ -193,29 +254,35 @@ pub enum ErrorOrigin {
 }
 
 /// A Service that provides error pages.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ErrorPageService {
     /// The name of the Service.
+    #[schemars(schema_with = "values::object_name")]
     pub name: String,
     /// The namespace of the Service, which needs a ReferenceGrant. Default: the policy's namespace.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::namespace")]
     pub namespace: Option<String>,
     /// The port of the Service.
+    #[schemars(range(min = 1, max = 65535))]
     pub port: u16,
     /// The path that is requested. Default: `/`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::request_target")]
     pub path: Option<String>,
 }
 
 /// A redirect in place of an error.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ErrorRedirect {
     /// An absolute URL, or a path that begins with `/`.
+    #[schemars(schema_with = "values::location")]
     pub location: String,
-    /// 301, 302, 303, 307 or 308. Default: `302`.
+    /// The status code of the redirect. Default: `302`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::redirect_status")]
     pub status_code: Option<u16>,
 }
 

@@ -11,7 +11,7 @@ mod listener_sets;
 mod quantity;
 mod rollout;
 mod scaling;
-mod schema;
+pub(super) mod schema;
 mod service;
 mod telemetry;
 mod workload;

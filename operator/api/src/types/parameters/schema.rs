@@ -27,11 +27,15 @@ pub fn has_field(path: &str) -> bool {
 }
 
 /// Rewrites what the generator expresses differently than Kubernetes' own CRDs.
-fn tidy(value: &mut Value) {
+pub(in crate::types) fn tidy(value: &mut Value) {
     match value {
         Value::Object(fields) => {
             // The API server drops null fields, so nothing is nullable.
             fields.remove("nullable");
+            // It has no unsigned formats. Each such field has a range within that of `int32`.
+            if let Some(format) = fields.get_mut("format").filter(|it| *it == "uint16" || *it == "uint32") {
+                *format = "int32".into();
+            }
             if fields.contains_key("x-kubernetes-int-or-string") {
                 fields.insert("anyOf".into(), json!([{ "type": "integer" }, { "type": "string" }]));
             }
@@ -58,7 +62,7 @@ pub(super) fn log_level(_: &mut SchemaGenerator) -> Schema {
 }
 
 /// Returns the schema of a duration, as routes have it.
-pub(super) fn duration(_: &mut SchemaGenerator) -> Schema {
+pub(in crate::types) fn duration(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "type": "string", "maxLength": 28, "pattern": r"^([0-9]{1,5}(h|m|s|ms)){1,4}$" })
 }
 
@@ -71,14 +75,14 @@ pub(super) fn timeout(generator: &mut SchemaGenerator) -> Schema {
 }
 
 /// Returns the schema of labels.
-pub(super) fn labels(_: &mut SchemaGenerator) -> Schema {
+pub(in crate::types) fn labels(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "type": "object",
         "maxProperties": 64,
         "additionalProperties": {
             "type": "string", "maxLength": 63, "pattern": r"^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$",
         },
-        "x-kubernetes-validations": [keys()],
+        "x-kubernetes-validations": [label_keys_rule()],
     })
 }
 
@@ -88,7 +92,7 @@ pub(super) fn annotations(_: &mut SchemaGenerator) -> Schema {
         "type": "object",
         "maxProperties": 64,
         "additionalProperties": { "type": "string", "maxLength": 4096 },
-        "x-kubernetes-validations": [keys()],
+        "x-kubernetes-validations": [label_keys_rule()],
     })
 }
 
@@ -99,11 +103,12 @@ pub(super) fn pod_annotations(generator: &mut SchemaGenerator) -> Schema {
         "rule": "self.all(key, !key.startsWith('container.apparmor.security.beta.kubernetes.io/'))",
         "message": "AppArmor cannot be set here: pods run under the Pod Security Standard restricted",
     });
-    schema.insert("x-kubernetes-validations".into(), json!([keys(), protections]));
+    schema.insert("x-kubernetes-validations".into(), json!([label_keys_rule(), protections]));
     schema
 }
 
-fn keys() -> Value {
+/// Returns the CEL rule for the keys of labels and annotations.
+pub(crate) fn label_keys_rule() -> Value {
     json!({
         "rule": format!("self.all(key, key.matches('{KEY}'))"),
         "message": "a key must be at most 63 letters, digits, '-', '_' and '.', with an optional domain and '/' in front",

@@ -2,6 +2,7 @@
 
 mod discovery;
 mod overload;
+mod own_kinds;
 mod silence;
 
 use std::convert::Infallible;

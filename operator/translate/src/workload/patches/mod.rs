@@ -3,6 +3,7 @@
 mod merge;
 mod pinned;
 
+use postern_api::plain;
 use postern_api::types::{Gateway, PatchParameters, PosternParametersSpec};
 use postern_config::{Config, Listener, Protocol};
 use serde::Serialize;
@@ -62,7 +63,7 @@ fn patch_object<T: Serialize + DeserializeOwned>(
     let patched: T =
         serde_path_to_error::deserialize(merged.clone().into_deserializer()).map_err(|error| {
             let field = Some(format!(".{}", error.path())).filter(|it| it != "..").unwrap_or_default();
-            format!("`{path}{field}`: {}", error.inner())
+            format!("`{path}{field}`: {}", plain::message(error.inner()))
         })?;
     let after = json!(patched);
     if let Some(field) = lost(&merged, &after, path.into()) {
@@ -112,7 +113,10 @@ mod tests {
             (json!({ "spec": null }), "cannot be changed"),
             (json!({ "spec": { "replicas": 3 } }), "spec.replicas"),
             (json!({ "spec": { "replica": 3 } }), "`spec.patches.deployment.spec.replica` is not a field"),
-            (json!({ "spec": { "minReadySeconds": "long" } }), "spec.minReadySeconds`: invalid type"),
+            (
+                json!({ "spec": { "minReadySeconds": "long" } }),
+                "spec.minReadySeconds`: must be a whole number",
+            ),
             (json!({ "spec": { "selector": { "matchLabels": { "a": "b" } } } }), "spec.selector"),
             (template(json!({ "labels": { "app.kubernetes.io/instance": "b" } })), "instance"),
             (template(json!({ "annotations": apparmor })), "apparmor"),

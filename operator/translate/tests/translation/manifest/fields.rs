@@ -208,10 +208,9 @@ fn core_kinds_may_have_fields_that_we_do_not_know_but_no_wrong_types() {
     assert_eq!((spec.type_.as_deref(), port.protocol.as_deref()), (Some("ClusterIP"), Some("TCP")));
     let shown = errors(&service.replace("port: 80", "port: http"));
     assert_eq!(shown.len(), 1);
-    assert!(
-        shown[0].starts_with("f:7: Service default/a: spec.ports[0].port: invalid type: string"),
-        "{}",
-        shown[0]
+    assert_eq!(
+        shown[0],
+        r#"f:7: Service default/a: spec.ports[0].port: must be a whole number, not the string "http""#
     );
 }
 

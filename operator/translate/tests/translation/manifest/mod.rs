@@ -2,6 +2,7 @@
 
 mod fields;
 mod forms;
+mod own_kinds;
 mod rules;
 mod total;
 mod versions;

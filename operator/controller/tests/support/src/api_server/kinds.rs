@@ -21,7 +21,7 @@ const CORE: [(&str, &str); 6] = [
     ("Namespace", "namespaces"),
     ("ServiceAccount", "serviceaccounts"),
 ];
-const OTHERS: [(&str, &str, &str); 17] = [
+const OTHERS: [(&str, &str, &str); 20] = [
     ("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions"),
     ("apps/v1", "DaemonSet", "daemonsets"),
     ("apps/v1", "Deployment", "deployments"),
@@ -36,7 +36,10 @@ const OTHERS: [(&str, &str, &str); 17] = [
     ("networking.k8s.io/v1", "IngressClass", "ingressclasses"),
     ("networking.k8s.io/v1", "NetworkPolicy", "networkpolicies"),
     ("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets"),
+    ("postern.dev/v1alpha1", "BackendPolicy", "backendpolicies"),
+    ("postern.dev/v1alpha1", "HTTPFilter", "httpfilters"),
     ("postern.dev/v1alpha1", "PosternParameters", "posternparameters"),
+    ("postern.dev/v1alpha1", "TrafficPolicy", "trafficpolicies"),
     ("gateway.networking.x-k8s.io/v1alpha1", "XBackendTrafficPolicy", "xbackendtrafficpolicies"),
     ("gateway.networking.x-k8s.io/v1alpha1", "XTelemetryPolicy", "xtelemetrypolicies"),
 ];

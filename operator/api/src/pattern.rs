@@ -17,6 +17,11 @@ impl Pattern {
         Self { text, description, compiled: OnceLock::new() }
     }
 
+    /// Returns the pattern with this text.
+    pub(crate) fn find(text: &str) -> Option<&'static Self> {
+        ALL.iter().copied().find(|pattern| pattern.text == text)
+    }
+
     pub(crate) fn is_match(&self, text: &str) -> bool {
         self.compiled
             .get_or_init(|| Regex::new(self.text).expect("the patterns of the API compile: tested"))
@@ -28,7 +33,6 @@ macro_rules! patterns {
     ($($(#[$doc:meta])* $name:ident = $text:literal, $description:literal;)+) => {
         $($(#[$doc])* pub(crate) static $name: Pattern = Pattern::new($text, $description);)+
 
-        #[cfg(test)]
         static ALL: &[&Pattern] = &[$(&$name),+];
     };
 }
@@ -86,6 +90,29 @@ patterns! {
         "a URI such as spiffe://cluster.example/ns/shop/sa/cart";
     WELL_KNOWN_AUTHORITIES = r"^(System|([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]))$",
         "System, or a name with a domain such as example.com/authorities";
+    /// Unlike `AMOUNT`, it has no `m`: nginx users write `10m` for megabytes, and Kubernetes reads it as thousandths.
+    SIZE = r"^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$", "a size in bytes such as 512Ki, 10Mi or 1G";
+    SHARE = r"^(100|[0-9]{1,2})%$", "a percentage such as 30%";
+    STATUS_RANGE = r"^[1-5][0-9]{2}(-[1-5][0-9]{2})?$", "a status code such as 200, or a range such as 200-399";
+    ERROR_STATUS_RANGE = r"^[45][0-9]{2}(-[45][0-9]{2})?$",
+        "a status code such as 404, or a range such as 500-599, within 400 to 599";
+    MEDIA_TYPE = r"^[-+.!#$&^_A-Za-z0-9]+/[-+.!#$&^_A-Za-z0-9]+( *;[ -~]*)?$",
+        "a media type such as application/json or text/html; charset=utf-8";
+    MEDIA_RANGE = r"^(\*/\*|[-+.!#$&^_A-Za-z0-9]+/(\*|(\*\+)?[-+.!#$&^_A-Za-z0-9]+))$",
+        "a media type such as application/json, text/* or application/*+json";
+    /// A key of a ConfigMap or a Secret.
+    DATA_KEY = r"^[-._a-zA-Z0-9]+$", "letters, digits, '-', '_' and '.'";
+    /// Text that becomes a part of a header.
+    HEADER_TEXT = r"^[\t -~]*$", "printable ASCII characters, spaces and tabs";
+    REQUEST_TARGET = r"^/[!-~]*$", "a path that begins with '/', without spaces; percent-encode other characters (%XX)";
+    LOCATION = r"^(/|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$",
+        "an absolute URL or a path that begins with '/', without spaces; percent-encode other characters (%XX)";
+    AUTHORITY = r"^[-._:\[\]A-Za-z0-9]+$", "a host with an optional port, such as shop.example or shop.example:8080";
+    FINGERPRINT = r"^([0-9A-Fa-f]{64}|[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){31})$",
+        "a SHA-256 fingerprint: 64 hexadecimal digits, with or without colons";
+    REQUEST_ATTRIBUTE = r"^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$",
+        "client.address, client.port, server.address, server.port, url.scheme, url.path, url.query, url.target, url.query.NAME, \
+         http.request.method, http.request.header.NAME or http.request.cookie.NAME";
     /// A prefixed path in `routability`; its domain is checked separately.
     PREFIXED = r"^.*/.+$", "a domain and a path";
 }

@@ -1,0 +1,443 @@
+# Made of operator/api/src/types/own: change it there, and run `UPDATE=1 cargo t --test translation crds`.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: httpfilters.postern.dev
+spec:
+  group: postern.dev
+  names:
+    categories:
+    - gateway-api
+    - postern
+    kind: HTTPFilter
+    plural: httpfilters
+    singular: httpfilter
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.type
+      name: Type
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Accepted")].status
+      name: Accepted
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Programmed")].status
+      name: Programmed
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.status=="False")].reason
+      name: Reason
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: >-
+          A filter that the rules of routes and listeners refer to with `ExtensionRef`,
+          in their own namespace.
+        properties:
+          spec:
+            description: One filter. `type` names the one other field that is set.
+            properties:
+              credential:
+                description: "Sends a credential from a Secret to the backend. It replaces the client's header of that name. Default: none."
+                properties:
+                  header:
+                    description: "The name of the header. Default: `Authorization`."
+                    maxLength: 256
+                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                    type: string
+                  prefix:
+                    description: "Text in front of the credential, such as `Bearer ` with its space. Default: none."
+                    maxLength: 4096
+                    pattern: ^[\t -~]*$
+                    type: string
+                  secretRef:
+                    description: The Secret key that holds the credential.
+                    properties:
+                      key:
+                        description: The key in its data.
+                        maxLength: 253
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      name:
+                        description: The name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - key
+                    - name
+                    type: object
+                required:
+                - secretRef
+                type: object
+              directResponse:
+                description: "Responds without a backend. Default: none."
+                properties:
+                  bodies:
+                    description: "The body in one or more formats. `Accept` chooses among them, and the first is the fallback. Default: no body."
+                    items:
+                      description: A response body in one format. It has either `text` or `configMapRef`.
+                      properties:
+                        configMapRef:
+                          description: "The key of a ConfigMap in the same namespace that holds the body, of at most 64 KiB. Default: none."
+                          properties:
+                            key:
+                              description: The key in its data.
+                              maxLength: 253
+                              pattern: ^[-._a-zA-Z0-9]+$
+                              type: string
+                            name:
+                              description: The name of the object.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - key
+                          - name
+                          type: object
+                        contentType:
+                          description: >-
+                            The media type, such as `text/html`, which is compared with the `Accept` header
+                            of the request.
+                          maxLength: 256
+                          pattern: ^[-+.!#$&^_A-Za-z0-9]+/[-+.!#$&^_A-Za-z0-9]+( *;[ -~]*)?$
+                          type: string
+                        text:
+                          description: "The body, of at most 64 KiB. Exactly one of `text` and `configMapRef` must be set. Default: none."
+                          maxLength: 65536
+                          type: string
+                          x-kubernetes-validations:
+                          - message: text must have at most 65536 bytes
+                            rule: size(bytes(self)) <= 65536
+                      required:
+                      - contentType
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of text and configMapRef must be set
+                        rule: has(self.text) != has(self.configMapRef)
+                    maxItems: 8
+                    type: array
+                  headers:
+                    description: "The headers of the response. Default: none."
+                    items:
+                      description: A header with its value.
+                      properties:
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        value:
+                          description: The value of the header.
+                          maxLength: 16384
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - name
+                      - value
+                      type: object
+                    maxItems: 64
+                    type: array
+                  statusCode:
+                    description: "The status code. Default: `200`."
+                    format: int32
+                    maximum: 599
+                    minimum: 200
+                    type: integer
+                type: object
+              regexRedirect:
+                description: "Redirects requests whose path matches a regular expression. Other requests go on to the next filter. Default: none."
+                properties:
+                  keepQuery:
+                    description: "Whether the query of the request is appended. Default: `true`."
+                    type: boolean
+                  location:
+                    description: An absolute URL or a path, in which `\1` to `\9` stand for the captures.
+                    maxLength: 4096
+                    minLength: 1
+                    type: string
+                  pattern:
+                    description: The regular expression that is searched in the path.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  statusCode:
+                    description: "The status code of the redirect. Default: `302`."
+                    enum:
+                    - 301
+                    - 302
+                    - 303
+                    - 307
+                    - 308
+                    type: integer
+                required:
+                - location
+                - pattern
+                type: object
+              regexRewrite:
+                description: "Rewrites the path with a regular expression. The query is kept. Default: none."
+                properties:
+                  pattern:
+                    description: The regular expression. Every match in the path is replaced.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  substitution:
+                    description: The replacement, in which `\1` to `\9` stand for the captures.
+                    maxLength: 1024
+                    type: string
+                required:
+                - pattern
+                - substitution
+                type: object
+              responseRewrite:
+                description: "Rewrites `Location` and the domain and path of cookies in responses. In each list, the first entry that matches applies. Default: none."
+                properties:
+                  cookieDomain:
+                    description: "Replaces the `Domain` of cookies. Default: none."
+                    items:
+                      description: A text and its replacement.
+                      properties:
+                        from:
+                          description: The text to replace.
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^[\t -~]*$
+                          type: string
+                        to:
+                          description: The replacement.
+                          maxLength: 4096
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    maxItems: 64
+                    type: array
+                  cookiePath:
+                    description: "Replaces a prefix of the `Path` of cookies. Default: none."
+                    items:
+                      description: A text and its replacement.
+                      properties:
+                        from:
+                          description: The text to replace.
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^[\t -~]*$
+                          type: string
+                        to:
+                          description: The replacement.
+                          maxLength: 4096
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    maxItems: 64
+                    type: array
+                  location:
+                    description: "Replaces a prefix of the URL in `Location` and `Refresh`. Default: none."
+                    items:
+                      description: A text and its replacement.
+                      properties:
+                        from:
+                          description: The text to replace.
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^[\t -~]*$
+                          type: string
+                        to:
+                          description: The replacement.
+                          maxLength: 4096
+                          pattern: ^[\t -~]*$
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
+              setHeaders:
+                description: "Sets headers from attributes of the request. A header is removed if the request lacks the attribute. Default: none."
+                properties:
+                  request:
+                    description: "Headers of the request to the backend. Default: none."
+                    items:
+                      description: A header whose value is an attribute of the request.
+                      properties:
+                        from:
+                          description: The attribute, such as `client.address` or `url.path`.
+                          maxLength: 512
+                          pattern: >-
+                            ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                          type: string
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                      required:
+                      - from
+                      - name
+                      type: object
+                    maxItems: 64
+                    type: array
+                  response:
+                    description: "Headers of the response. Default: none."
+                    items:
+                      description: A header whose value is an attribute of the request.
+                      properties:
+                        from:
+                          description: The attribute, such as `client.address` or `url.path`.
+                          maxLength: 512
+                          pattern: >-
+                            ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                          type: string
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                      required:
+                      - from
+                      - name
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
+              type:
+                description: The kind of filter.
+                enum:
+                - RegexRewrite
+                - RegexRedirect
+                - DirectResponse
+                - SetHeaders
+                - ResponseRewrite
+                - Credential
+                type: string
+            required:
+            - type
+            type: object
+            x-kubernetes-validations:
+            - message: regexRewrite must be set if type is RegexRewrite, and only then
+              rule: (self.type == 'RegexRewrite') == has(self.regexRewrite)
+            - message: regexRedirect must be set if type is RegexRedirect, and only then
+              rule: (self.type == 'RegexRedirect') == has(self.regexRedirect)
+            - message: directResponse must be set if type is DirectResponse, and only then
+              rule: (self.type == 'DirectResponse') == has(self.directResponse)
+            - message: setHeaders must be set if type is SetHeaders, and only then
+              rule: (self.type == 'SetHeaders') == has(self.setHeaders)
+            - message: responseRewrite must be set if type is ResponseRewrite, and only then
+              rule: (self.type == 'ResponseRewrite') == has(self.responseRewrite)
+            - message: credential must be set if type is Credential, and only then
+              rule: (self.type == 'Credential') == has(self.credential)
+          status:
+            description: The state of the object, as controllers report it.
+            properties:
+              ancestors:
+                description: One entry for each Gateway that the object affects, and for each controller.
+                items:
+                  properties:
+                    ancestorRef:
+                      description: The object that this entry is about, usually a Gateway.
+                      properties:
+                        group:
+                          description: Its API group.
+                          maxLength: 253
+                          type: string
+                        kind:
+                          description: Its kind.
+                          maxLength: 63
+                          type: string
+                        name:
+                          description: Its name.
+                          maxLength: 253
+                          type: string
+                        namespace:
+                          description: Its namespace.
+                          maxLength: 63
+                          type: string
+                        port:
+                          description: One of its ports.
+                          format: int32
+                          type: integer
+                        sectionName:
+                          description: The name of one of its listeners.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    conditions:
+                      description: The conditions Accepted, ResolvedRefs and Programmed.
+                      items:
+                        properties:
+                          lastTransitionTime:
+                            description: When its status last changed.
+                            format: date-time
+                            type: string
+                          message:
+                            description: The reason as a sentence, for people.
+                            maxLength: 32768
+                            type: string
+                          observedGeneration:
+                            description: The generation of the object that the condition is about.
+                            format: int64
+                            minimum: 0
+                            type: integer
+                          reason:
+                            description: The reason as one word, for programs.
+                            maxLength: 1024
+                            type: string
+                          status:
+                            description: Whether it holds.
+                            enum:
+                            - "True"
+                            - "False"
+                            - Unknown
+                            type: string
+                          type:
+                            description: The name of the condition.
+                            maxLength: 316
+                            type: string
+                        required:
+                        - lastTransitionTime
+                        - message
+                        - reason
+                        - status
+                        - type
+                        type: object
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - type
+                      x-kubernetes-list-type: map
+                    controllerName:
+                      description: The controller that wrote this entry.
+                      maxLength: 253
+                      type: string
+                  required:
+                  - ancestorRef
+                  - conditions
+                  - controllerName
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+            required:
+            - ancestors
+            type: object
+        required:
+        - spec
+        title: OwnFilterResource
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}

@@ -1,0 +1,160 @@
+//! The schemas of Postern's own policies and filters, converted from their CRDs so that files and clusters accept the same.
+
+mod rules;
+
+use serde_json::Value;
+
+use super::{Field, Pattern, Schema, Shape, Unique};
+use crate::types::policy_crd;
+
+macro_rules! specs {
+    ($($module:ident = $kind:literal;)+) => {
+        $(pub(super) mod $module {
+            pub(in crate::manifest::schema) fn spec() -> super::Schema {
+                super::spec($kind).expect("the CRDs can be converted: tested")
+            }
+        })+
+
+        #[cfg(test)]
+        const KINDS: &[&str] = &[$($kind),+];
+    };
+}
+
+specs! {
+    backend_policy = "BackendPolicy";
+    http_filter = "HTTPFilter";
+    traffic_policy = "TrafficPolicy";
+}
+
+/// The keywords that [`convert`] knows. Any other would make clusters refuse what files accept.
+const KEYWORDS: [&str; 20] = [
+    "additionalProperties",
+    "anyOf",
+    "description",
+    "enum",
+    "format",
+    "items",
+    "maxItems",
+    "maxLength",
+    "maxProperties",
+    "maximum",
+    "minItems",
+    "minLength",
+    "minimum",
+    "pattern",
+    "properties",
+    "required",
+    "type",
+    "x-kubernetes-int-or-string",
+    "x-kubernetes-list-type",
+    "x-kubernetes-validations",
+];
+
+fn spec(kind: &str) -> Result<Schema, String> {
+    let crd = policy_crd(kind).ok_or("the kind has no CRD")?;
+    convert(&crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"])
+}
+
+/// Converts an OpenAPI schema. Fails for a keyword, a pattern or a CEL rule that has no counterpart.
+///
+/// Schemas are built once and live as long as the process, so the names in them are leaked.
+fn convert(openapi: &Value) -> Result<Schema, String> {
+    let mut keywords = openapi.as_object().into_iter().flat_map(|it| it.keys());
+    if let Some(keyword) = keywords.find(|it| !KEYWORDS.contains(&it.as_str())) {
+        return Err(format!("the keyword `{keyword}` is not converted"));
+    }
+    let rules = items(&openapi["x-kubernetes-validations"]).iter().map(|cel| {
+        let expression = cel["rule"].as_str().unwrap_or_default();
+        rules::counterpart(expression, leaked(&cel["message"]))
+            .ok_or_else(|| format!("add a counterpart to manifest/schema/own/rules.rs for `{expression}`"))
+    });
+    Ok(Schema { shape: shape(openapi)?, rules: rules.collect::<Result<_, _>>()? })
+}
+
+fn shape(openapi: &Value) -> Result<Shape, String> {
+    let size = |keyword: &str| openapi[keyword].as_u64().and_then(|it| usize::try_from(it).ok());
+    let (min, max) = (openapi["minimum"].as_i64(), openapi["maximum"].as_i64());
+    let pattern = openapi["pattern"].as_str().map(|text| {
+        Pattern::find(text).ok_or_else(|| format!("add `{text}` with a description to pattern.rs"))
+    });
+    let (pattern, allowed) = (pattern.transpose()?, items(&openapi["enum"]));
+    Ok(match (openapi["type"].as_str(), pattern) {
+        (Some("object"), _) => match openapi.get("additionalProperties") {
+            Some(values) => Shape::Map { values: Box::new(convert(values)?), max: size("maxProperties") },
+            None => Shape::Object(fields(openapi)?),
+        },
+        (Some("array"), _) => Shape::List {
+            items: Box::new(convert(&openapi["items"])?),
+            min: size("minItems").unwrap_or(0),
+            max: size("maxItems"),
+            unique: if openapi["x-kubernetes-list-type"] == "set" { Unique::Item } else { Unique::No },
+        },
+        (Some("string"), pattern) => Shape::Text {
+            min: size("minLength").unwrap_or(0),
+            max: size("maxLength"),
+            pattern,
+            allowed: Vec::from_iter(allowed.iter().map(leaked)).leak(),
+        },
+        (Some("integer"), _) => Shape::Integer {
+            min,
+            max,
+            int32: openapi["format"] == "int32",
+            allowed: Vec::from_iter(allowed.iter().filter_map(Value::as_i64)).leak(),
+        },
+        (Some("boolean"), _) => Shape::Boolean,
+        (None, Some(pattern)) if openapi["x-kubernetes-int-or-string"] == true => {
+            Shape::Amount { pattern, min: min.unwrap_or(i64::MIN), max }
+        }
+        _ => return Err(format!("this type is not converted: {openapi}")),
+    })
+}
+
+fn fields(openapi: &Value) -> Result<Vec<Field>, String> {
+    let properties = openapi["properties"].as_object().into_iter().flatten();
+    let field = |(name, schema): (&String, &Value)| {
+        Ok(Field {
+            name: name.clone().leak(),
+            required: items(&openapi["required"]).iter().any(|it| it == name),
+            default: None,
+            schema: convert(schema).map_err(|error| format!("{name}: {error}"))?,
+        })
+    };
+    properties.map(field).collect()
+}
+
+fn items(list: &Value) -> &[Value] {
+    list.as_array().map_or(&[], Vec::as_slice)
+}
+
+fn leaked(text: &Value) -> &'static str {
+    text.as_str().unwrap_or_default().to_owned().leak()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn every_keyword_pattern_and_rule_of_the_crds_has_a_counterpart() {
+        for kind in KINDS {
+            assert_eq!(spec(kind).err(), None, "{kind}");
+        }
+    }
+
+    #[test]
+    fn what_has_no_counterpart_is_not_skipped() {
+        let rules = json!([{ "rule": "self != 'a'", "message": "must not be a" }]);
+        for (keyword, value, expected) in [
+            ("x-kubernetes-validations", rules, "add a counterpart"),
+            ("pattern", json!("^a$"), "with a description"),
+            ("default", json!("a"), "`default` is not converted"),
+        ] {
+            let schema =
+                json!({ "type": "object", "properties": { "name": { "type": "string", keyword: value } } });
+            let error = convert(&schema).err().unwrap_or_default();
+            assert!(error.starts_with("name: ") && error.contains(expected), "{keyword}: {error}");
+        }
+    }
+}

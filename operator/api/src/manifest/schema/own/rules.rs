@@ -1,0 +1,111 @@
+//! The counterparts of the CEL rules in the CRDs of Postern's own policies and filters. The test `oracle` compares the two.
+
+use std::time::Duration;
+
+use crate::durations;
+use crate::manifest::schema::rules::{WithinField, violated, violating_items, violating_keys};
+use crate::manifest::schema::{RelativePath, Rule, Step};
+use crate::manifest::tree::Node;
+use crate::pattern::LABEL_KEY;
+use crate::types::own::rules as cel;
+use crate::types::{GROUP, MULTICLUSTER_GROUP, X_GROUP, label_keys_rule};
+
+type Violations = fn(&Node) -> Vec<RelativePath>;
+
+const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
+    (cel::HAS_TARGET, |spec| violated(!has_items(spec, "targetRefs") && !has_items(spec, "targetSelectors"))),
+    (cel::TRAFFIC_TARGETS, |targets| {
+        other_targets(
+            targets,
+            &["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute"].map(|kind| (GROUP, kind)),
+        )
+    }),
+    (cel::BACKEND_TARGETS, |targets| {
+        other_targets(
+            targets,
+            &[("", "Service"), (MULTICLUSTER_GROUP, "ServiceImport"), (X_GROUP, "XBackend")],
+        )
+    }),
+    (cel::LABEL_VALUES, |requirement| {
+        let needs_values = matches!(requirement.text("operator"), Some("In" | "NotIn"));
+        violated(needs_values != has_items(requirement, "values")).within("values")
+    }),
+    (cel::TRAFFIC_ENFORCE, enforced_but_not_set),
+    (cel::BACKEND_ENFORCE, enforced_but_not_set),
+    (cel::BACKEND_REQUEST_FITS, |timeouts| {
+        let [request, backend] =
+            ["request", "backendRequest"].map(|it| timeouts.field(it).and_then(duration));
+        violated(request.is_some_and(|it| !it.is_zero()) && backend > request).within("backendRequest")
+    }),
+    (cel::ONE_REPLACEMENT, |rule| {
+        let replacements = [has_items(rule, "bodies"), rule.has("backendRef"), rule.has("redirect")];
+        violated(replacements.into_iter().filter(|is_set| *is_set).count() != 1)
+    }),
+    (cel::STATUS_OF_REDIRECT, |rule| {
+        violated(rule.has("redirect") && rule.has("statusCode")).within("statusCode")
+    }),
+    (cel::ONE_SOURCE, |body| violated(body.has("text") == body.has("configMapRef"))),
+    (cel::BODY_SIZE, |text| violated(text.as_text().is_some_and(|it| it.len() > 65_536))),
+    (cel::HASH_ON, |balancing| {
+        violated(is_hash(balancing) != has_items(balancing, "hashOn")).within("hashOn")
+    }),
+    (cel::SLOW_START, |balancing| {
+        violated(is_hash(balancing) && balancing.has("slowStart")).within("slowStart")
+    }),
+    (cel::INTERVAL, |interval| violated(duration(interval) < Some(Duration::from_secs(1)))),
+    (cel::NOT_ZERO, |time| violated(duration(time) == Some(Duration::ZERO))),
+    (cel::FINGERPRINTS, |tls| {
+        violated((tls.text("verify") == Some("Pinned")) != has_items(tls, "fingerprints"))
+            .within("fingerprints")
+    }),
+    (cel::REGEX_REWRITE, |spec| member(spec, "RegexRewrite", "regexRewrite")),
+    (cel::REGEX_REDIRECT, |spec| member(spec, "RegexRedirect", "regexRedirect")),
+    (cel::DIRECT_RESPONSE, |spec| member(spec, "DirectResponse", "directResponse")),
+    (cel::SET_HEADERS, |spec| member(spec, "SetHeaders", "setHeaders")),
+    (cel::RESPONSE_REWRITE, |spec| member(spec, "ResponseRewrite", "responseRewrite")),
+    (cel::CREDENTIAL, |spec| member(spec, "Credential", "credential")),
+];
+
+/// Returns the rule that checks the same as a CEL expression; `None` if there is none.
+pub(super) fn counterpart(expression: &str, message: &'static str) -> Option<Rule> {
+    let violations: Violations = match COUNTERPARTS.iter().find(|(cel, _)| cel.rule == expression) {
+        Some((_, violations)) => *violations,
+        None if label_keys_rule()["rule"] == expression => {
+            |labels| violating_keys(labels, |key| !LABEL_KEY.is_match(key))
+        }
+        None => return None,
+    };
+    Some(Rule { message, hint: "", violations })
+}
+
+fn has_items(object: &Node, list: &str) -> bool {
+    !object.items(list).is_empty()
+}
+
+fn duration(text: &Node) -> Option<Duration> {
+    text.as_text().and_then(durations::parse)
+}
+
+fn is_hash(balancing: &Node) -> bool {
+    balancing.text("algorithm") == Some("ConsistentHash")
+}
+
+/// Returns the targets that have none of these groups and kinds. A selector may leave the group out.
+fn other_targets(targets: &Node, supported: &[(&str, &str)]) -> Vec<RelativePath> {
+    violating_items(targets, |_, target| {
+        !supported.iter().any(|(group, kind)| {
+            target.text("kind") == Some(kind) && target.text("group").is_none_or(|it| it == *group)
+        })
+    })
+}
+
+fn enforced_but_not_set(spec: &Node) -> Vec<RelativePath> {
+    let settings = spec.items("enforce").iter().enumerate();
+    let missing = settings.filter(|(_, name)| !name.as_text().is_some_and(|name| spec.has(name)));
+    missing.map(|(index, _)| vec![Step::Field("enforce"), Step::Index(index)]).collect()
+}
+
+/// Requires a field to be set exactly if `type` has this value.
+fn member(union: &Node, value: &str, field: &'static str) -> Vec<RelativePath> {
+    violated((union.text("type") == Some(value)) != union.has(field)).within(field)
+}

@@ -1,0 +1,26 @@
+//! The CustomResourceDefinitions of Postern's own kinds.
+
+use kube_core::CustomResourceExt;
+use serde_json::Value;
+
+use super::{BackendPolicyResource, OwnFilterResource, TrafficPolicyResource};
+use crate::types::parameters::schema::{crd as parameters_crd, tidy};
+
+/// Returns the CRDs of all kinds in the group `postern.dev`.
+pub fn crds() -> Vec<Value> {
+    let policies = ["TrafficPolicy", "BackendPolicy", "HTTPFilter"].into_iter().filter_map(policy_crd);
+    [parameters_crd()].into_iter().chain(policies).collect()
+}
+
+/// Returns the CRD of TrafficPolicy, BackendPolicy or HTTPFilter; `None` for any other kind.
+pub fn policy_crd(kind: &str) -> Option<Value> {
+    let crd = match kind {
+        "TrafficPolicy" => TrafficPolicyResource::crd(),
+        "BackendPolicy" => BackendPolicyResource::crd(),
+        "HTTPFilter" => OwnFilterResource::crd(),
+        _ => return None,
+    };
+    let mut crd = serde_json::to_value(crd).expect("a CRD is plain data");
+    tidy(&mut crd);
+    Some(crd)
+}

@@ -1,0 +1,78 @@
+//! The CEL rules of the CRDs. Each has a counterpart for files in `manifest/schema/own/rules.rs`.
+//!
+//! The API server refuses a CRD if the estimated cost of one rule, multiplied by the sizes of the lists around it, exceeds ten
+//! million. Rules therefore read only lists and strings that have a maximum size, and no value that may be a number or a string.
+
+use serde::Serialize;
+
+/// An entry of `x-kubernetes-validations`.
+#[derive(Serialize)]
+pub(crate) struct CelRule {
+    pub rule: &'static str,
+    pub message: &'static str,
+}
+
+macro_rules! rules {
+    ($($(#[$doc:meta])* $name:ident = $rule:literal, $message:literal;)+) => {
+        $($(#[$doc])* pub(crate) const $name: CelRule = CelRule { rule: $rule, message: $message };)+
+    };
+}
+
+rules! {
+    HAS_TARGET = "(has(self.targetRefs) && size(self.targetRefs) > 0) || (has(self.targetSelectors) && size(self.targetSelectors) > 0)",
+        "a policy must have at least one entry in targetRefs or targetSelectors";
+    TRAFFIC_TARGETS = "self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] && \
+        (!has(t.group) || t.group == 'gateway.networking.k8s.io'))",
+        "a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group gateway.networking.k8s.io";
+    BACKEND_TARGETS = "self.all(t, (t.kind == 'Service' && (!has(t.group) || t.group == '')) || \
+        (t.kind == 'ServiceImport' && (!has(t.group) || t.group == 'multicluster.x-k8s.io')) || \
+        (t.kind == 'XBackend' && (!has(t.group) || t.group == 'gateway.networking.x-k8s.io')))",
+        "a target must be a Service of the empty group, a ServiceImport of multicluster.x-k8s.io or an XBackend of \
+         gateway.networking.x-k8s.io";
+    LABEL_VALUES = "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)",
+        "values must be set if operator is In or NotIn, and only then";
+    TRAFFIC_ENFORCE = "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || \
+        (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || \
+        (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || \
+        (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)))",
+        "enforce can only name settings that this policy sets";
+    BACKEND_ENFORCE = "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || \
+        (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || \
+        (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)))",
+        "enforce can only name settings that this policy sets";
+
+    /// The rule of an HTTPRoute's `timeouts`.
+    BACKEND_REQUEST_FITS = "!(has(self.request) && has(self.backendRequest) && duration(self.request) != duration('0s') && \
+        duration(self.backendRequest) > duration(self.request))",
+        "backendRequest timeout cannot be longer than request timeout";
+    ONE_REPLACEMENT = "(has(self.bodies) && size(self.bodies) > 0 ? 1 : 0) + (has(self.backendRef) ? 1 : 0) + \
+        (has(self.redirect) ? 1 : 0) == 1",
+        "exactly one of bodies, backendRef and redirect must be set";
+    STATUS_OF_REDIRECT = "!(has(self.redirect) && has(self.statusCode))",
+        "statusCode cannot be set together with redirect: use redirect.statusCode";
+    ONE_SOURCE = "has(self.text) != has(self.configMapRef)", "exactly one of text and configMapRef must be set";
+    /// `maxLength` counts characters. This is the most expensive rule: 26,215 for each of the 256 bodies of a TrafficPolicy.
+    BODY_SIZE = "size(bytes(self)) <= 65536", "text must have at most 65536 bytes";
+
+    HASH_ON = "(has(self.algorithm) && self.algorithm == 'ConsistentHash') == (has(self.hashOn) && size(self.hashOn) > 0)",
+        "hashOn must be set if algorithm is ConsistentHash, and only then";
+    SLOW_START = "!(has(self.slowStart) && has(self.algorithm) && self.algorithm == 'ConsistentHash')",
+        "slowStart cannot be set if algorithm is ConsistentHash";
+    INTERVAL = "duration(self) >= duration('1s')", "interval must be at least 1s";
+    NOT_ZERO = "self.matches('[1-9]')", "this duration must be longer than 0s";
+    FINGERPRINTS = "(self.verify == 'Pinned') == (has(self.fingerprints) && size(self.fingerprints) > 0)",
+        "fingerprints must be set if verify is Pinned, and only then";
+
+    REGEX_REWRITE = "(self.type == 'RegexRewrite') == has(self.regexRewrite)",
+        "regexRewrite must be set if type is RegexRewrite, and only then";
+    REGEX_REDIRECT = "(self.type == 'RegexRedirect') == has(self.regexRedirect)",
+        "regexRedirect must be set if type is RegexRedirect, and only then";
+    DIRECT_RESPONSE = "(self.type == 'DirectResponse') == has(self.directResponse)",
+        "directResponse must be set if type is DirectResponse, and only then";
+    SET_HEADERS = "(self.type == 'SetHeaders') == has(self.setHeaders)",
+        "setHeaders must be set if type is SetHeaders, and only then";
+    RESPONSE_REWRITE = "(self.type == 'ResponseRewrite') == has(self.responseRewrite)",
+        "responseRewrite must be set if type is ResponseRewrite, and only then";
+    CREDENTIAL = "(self.type == 'Credential') == has(self.credential)",
+        "credential must be set if type is Credential, and only then";
+}

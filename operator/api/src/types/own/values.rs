@@ -1,0 +1,86 @@
+//! The schemas of the fields whose Rust types do not tell their form: mostly strings with a pattern, and lists of them.
+
+use schemars::{Schema, SchemaGenerator, json_schema};
+use serde_json::json;
+
+use super::rules;
+use crate::pattern::{self, Pattern};
+pub(super) use crate::types::parameters::schema::{duration, labels};
+
+macro_rules! schemas {
+    ($($name:ident($generator:pat) = $schema:expr;)+) => {
+        $(pub(super) fn $name($generator: &mut SchemaGenerator) -> Schema {
+            $schema
+        })+
+    };
+}
+
+schemas! {
+    group(_) = text(&pattern::GROUP, 253);
+    kind(_) = text(&pattern::KIND, 63);
+    namespace(_) = text(&pattern::DNS_LABEL, 63);
+    object_name(_) = json_schema!({ "type": "string", "minLength": 1, "maxLength": 253 });
+    data_key(_) = text(&pattern::DATA_KEY, 253);
+    label_key(_) = text(&pattern::LABEL_KEY, 317);
+    label_values(_) = list(text(&pattern::LABEL_VALUE, 63), 64);
+
+    hostname(_) = text(&pattern::DNS_SUBDOMAIN, 253);
+    authority(_) = text(&pattern::AUTHORITY, 259);
+    request_target(_) = text(&pattern::REQUEST_TARGET, 1024);
+    location(_) = text(&pattern::LOCATION, 4096);
+    header_name(_) = text(&pattern::HEADER_NAME, 256);
+    header_names(generator) = list(header_name(generator), 64);
+    // A Content-Security-Policy can be longer than the 4096 characters of a route's header.
+    header_text(_) = text(&pattern::HEADER_TEXT, 16_384);
+    attribute(_) = text(&pattern::REQUEST_ATTRIBUTE, 512);
+    attributes(generator) = list(attribute(generator), 16);
+    media_type(_) = text(&pattern::MEDIA_TYPE, 256);
+    media_ranges(_) = list(text(&pattern::MEDIA_RANGE, 256), 64);
+    body(_) = json_schema!({ "type": "string", "maxLength": 65_536, "x-kubernetes-validations": [rules::BODY_SIZE] });
+
+    statuses(_) = list(status_codes(&pattern::STATUS_RANGE, 100), 32);
+    error_statuses(_) = with("minItems", 1, list(status_codes(&pattern::ERROR_STATUS_RANGE, 400), 32));
+    redirect_status(_) = json_schema!({ "type": "integer", "enum": [301, 302, 303, 307, 308] });
+
+    size(_) = json_schema!({ "x-kubernetes-int-or-string": true, "minimum": 0, "pattern": pattern::SIZE.text });
+    share(_) = text(&pattern::SHARE, 4);
+    timeout(generator) = with("x-kubernetes-validations", [rules::NOT_ZERO], duration(generator));
+    fingerprints(_) = list(text(&pattern::FINGERPRINT, 95), 256);
+}
+
+/// Returns the schema of `targetRefs`, whose items are as in the policies of the Gateway API.
+pub(super) fn target_refs(generator: &mut SchemaGenerator) -> Schema {
+    let described = |description: &str, schema| with("description", description, schema);
+    let target = json_schema!({
+        "type": "object",
+        "properties": {
+            "group": described("The API group of the target. It is empty for a Service.", group(generator)),
+            "kind": described("The kind of the target.", kind(generator)),
+            "name": described("The name of the target, in the policy's own namespace.", object_name(generator)),
+            "sectionName": described(
+                "The name of a listener, rule or port of the target. Default: the whole target.",
+                text(&pattern::DNS_SUBDOMAIN, 253),
+            ),
+        },
+        "required": ["group", "kind", "name"],
+    });
+    list(target, 64)
+}
+
+fn text(pattern: &Pattern, max: usize) -> Schema {
+    json_schema!({ "type": "string", "maxLength": max, "pattern": pattern.text })
+}
+
+fn list(items: Schema, max: usize) -> Schema {
+    with("items", items, json_schema!({ "type": "array", "maxItems": max }))
+}
+
+/// Returns the schema of a status code from `min` on, or of a range of them.
+fn status_codes(pattern: &Pattern, min: u16) -> Schema {
+    json_schema!({ "x-kubernetes-int-or-string": true, "minimum": min, "maximum": 599, "pattern": pattern.text })
+}
+
+fn with(keyword: &str, value: impl serde::Serialize, mut schema: Schema) -> Schema {
+    schema.insert(keyword.into(), json!(value));
+    schema
+}

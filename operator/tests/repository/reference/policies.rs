@@ -1,0 +1,59 @@
+//! The page of TrafficPolicy, BackendPolicy and HTTPFilter, from the schemas of their CRDs.
+
+use serde_json::Value;
+
+use super::parameters::{Field, fields, spec_in};
+use super::{check_page, table, template, wrapped};
+
+/// The kinds with the names of their CRDs' files.
+const KINDS: [(&str, &str); 3] = [
+    ("TrafficPolicy", "trafficpolicies"),
+    ("BackendPolicy", "backendpolicies"),
+    ("HTTPFilter", "httpfilters"),
+];
+
+/// The fields of the first table of a kind, together with those that have no fields inside.
+const TARGETS: [&str; 2] = ["targetRefs", "targetSelectors"];
+
+fn rows<'a>(fields: impl IntoIterator<Item = &'a Field<'a>>) -> String {
+    table(["field", "type", "default", "effect"], fields.into_iter().map(Field::row))
+}
+
+/// Returns the paragraphs and tables of one kind.
+fn section(kind: &str, spec: &Value) -> Vec<String> {
+    let fields = fields("", spec);
+    let top = |field: &Field<'_>| field.path.split(['.', '[']).next().unwrap_or_default().to_owned();
+    let (general, settings): (Vec<_>, Vec<_>) = fields
+        .chunk_by(|one, next| top(one) == top(next))
+        .partition(|group| group.len() == 1 || TARGETS.contains(&group[0].path.as_str()));
+    let description = spec["description"].as_str().expect("spec has a description");
+    let mut parts = vec![format!("## {kind}"), wrapped(description), rows(general.into_iter().flatten())];
+    for setting in settings {
+        parts.extend([format!("### {}", setting[0].path), rows(setting)]);
+    }
+    parts
+}
+
+#[test]
+fn page_of_policies_is_current() {
+    let parts = KINDS.iter().flat_map(|(kind, plural)| section(kind, &spec_in(plural)));
+    let text = template("policies").replace("{{kinds}}", &Vec::from_iter(parts).join("\n\n"));
+    check_page("policies", "the doc comments in operator/api/src/types/own, by way of the CRDs", &text);
+}
+
+#[test]
+fn every_field_has_a_description_and_every_optional_one_a_default() {
+    for (kind, plural) in KINDS {
+        let spec = spec_in(plural);
+        let fields = fields("", &spec);
+        assert!(fields.len() > 30, "only {} fields of {kind} were found", fields.len());
+        let is_incomplete = |field: &&Field<'_>| {
+            field.effect().is_empty() || field.is_required == field.stated_default().is_some()
+        };
+        let incomplete: Vec<_> = fields.iter().filter(is_incomplete).map(|field| &field.path).collect();
+        assert!(
+            incomplete.is_empty(),
+            "describe these fields of {kind}, and end with `Default: ..`: {incomplete:#?}"
+        );
+    }
+}

@@ -1,0 +1,65 @@
+# Mistakes in Postern's own policies and filters, by kind. Each case has the field that is blamed, a part of the message, and a spec.
+# A policy without `targetRefs` gets a valid target.
+TrafficPolicy:
+- [spec, at least one entry, {targetRefs: [], targetSelectors: []}]
+- ["spec.targetRefs[0]", a target must be a Gateway, {targetRefs: [{group: "", kind: Service, name: a}]}]
+- ["spec.targetRefs[0]", a target must be a Gateway, {targetRefs: [{group: networking.istio.io, kind: Gateway, name: a}]}]
+- ["spec.targetRefs[0].namespace", unknown field,
+   {targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: a, namespace: b}]}]
+- ["spec.targetSelectors[0]", a target must be a Gateway, {targetSelectors: [{kind: TCPRoute}]}]
+- ['spec.targetSelectors[0].matchLabels["a b"]', a key must be, {targetSelectors: [{kind: Gateway, matchLabels: {a b: c}}]}]
+- ["spec.targetSelectors[0].matchExpressions[0].values", values must be set,
+   {targetSelectors: [{kind: Gateway, matchExpressions: [{key: a, operator: In}]}]}]
+- ["spec.targetSelectors[0].matchExpressions[0].values", values must be set,
+   {targetSelectors: [{kind: Gateway, matchExpressions: [{key: a, operator: Exists, values: [b]}]}]}]
+- ["spec.enforce[1]", enforce can only name, {enforce: [compression, retry], compression: {}}]
+- ["spec.enforce[1]", duplicate value, {enforce: [compression, compression], compression: {}}]
+- [spec.timeouts.idle, a duration such as, {timeouts: {idle: 1d}}]
+- [spec.timeouts.backendRequest, cannot be longer, {timeouts: {request: 1s, backendRequest: 2s}}]
+- ["spec.retry.codes[0]", at least 400, {retry: {codes: [200]}}]
+- [spec.requestBody.max, a size in bytes, {requestBody: {max: 10m}}]
+- [spec.requestBody.max, at least 0, {requestBody: {max: -1}}]
+- [spec.requestBuffer.size, is required, {requestBuffer: {}}]
+- ["spec.compression.encodings[0]", unsupported value, {compression: {encodings: [deflate]}}]
+- ["spec.compression.types[0]", a media type, {compression: {types: [html]}}]
+- ["spec.responseHeaders.set[0].value", printable ASCII, {responseHeaders: {set: [{name: a, value: "b\r\nc: d"}]}}]
+- ["spec.errorResponses[0]", exactly one of bodies, {errorResponses: [{statuses: [404], bodies: []}]}]
+- ["spec.errorResponses[0]", exactly one of bodies,
+   {errorResponses: [{statuses: [404], redirect: {location: /}, backendRef: {name: a, port: 80}}]}]
+- ["spec.errorResponses[0].statuses[0]", at least 400, {errorResponses: [{statuses: [302], redirect: {location: /}}]}]
+- ["spec.errorResponses[0].statuses[0]", a range such as, {errorResponses: [{statuses: [5xx], redirect: {location: /}}]}]
+- ["spec.errorResponses[0].statusCode", use redirect.statusCode,
+   {errorResponses: [{statuses: [404], redirect: {location: /}, statusCode: 301}]}]
+- ["spec.errorResponses[0].redirect.location", an absolute URL, {errorResponses: [{statuses: [404], redirect: {location: a}}]}]
+- ["spec.errorResponses[0].bodies[0]", exactly one of text, {errorResponses: [{statuses: [404], bodies: [{contentType: a/b}]}]}]
+BackendPolicy:
+- [spec, at least one entry, {targetRefs: []}]
+- ["spec.targetRefs[0]", a target must be a Service, {targetRefs: [{group: "", kind: XBackend, name: a}]}]
+- ["spec.targetSelectors[0]", a target must be a Service, {targetSelectors: [{kind: HTTPRoute}]}]
+- ["spec.enforce[0]", enforce can only name, {enforce: [tls]}]
+- [spec.loadBalancing.hashOn, hashOn must be set, {loadBalancing: {algorithm: ConsistentHash}}]
+- [spec.loadBalancing.hashOn, hashOn must be set, {loadBalancing: {hashOn: [client.address]}}]
+- ["spec.loadBalancing.hashOn[0]", "client.address, client.port", {loadBalancing: {algorithm: ConsistentHash, hashOn: [ip]}}]
+- [spec.loadBalancing.slowStart, slowStart cannot be set,
+   {loadBalancing: {algorithm: ConsistentHash, hashOn: [url.path], slowStart: 1s}}]
+- [spec.health.active.interval, at least 1s, {health: {active: {interval: 999ms}}}]
+- [spec.health.active.timeout, longer than 0s, {health: {active: {timeout: 0m0s}}}]
+- [spec.health.active.http.path, begins with '/', {health: {active: {http: {path: ready}}}}]
+- [spec.health.passive.count, at least 1 item, {health: {passive: {count: []}}}]
+- [spec.health.minHealthy, a percentage, {health: {minHealthy: 101%}}]
+- [spec.limits.requests, at least 1, {limits: {requests: 0}}]
+- [spec.tls.fingerprints, fingerprints must be set, {tls: {verify: Pinned}}]
+- [spec.tls.fingerprints, fingerprints must be set,
+   {tls: {verify: None, fingerprints: [9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08]}}]
+- ["spec.tls.fingerprints[0]", a SHA-256 fingerprint, {tls: {verify: Pinned, fingerprints: ["9f:86"]}}]
+HTTPFilter:
+- [spec.type, is required, {}]
+- [spec.regexRewrite, regexRewrite must be set, {type: RegexRewrite}]
+- [spec.regexRedirect, regexRedirect must be set, {type: RegexRedirect}]
+- [spec.directResponse, directResponse must be set, {type: DirectResponse}]
+- [spec.setHeaders, setHeaders must be set, {type: DirectResponse, directResponse: {}, setHeaders: {}}]
+- [spec.responseRewrite, responseRewrite must be set, {type: ResponseRewrite}]
+- [spec.credential, credential must be set, {type: Credential}]
+- [spec.regexRedirect.statusCode, unsupported value, {type: RegexRedirect, regexRedirect: {pattern: a, location: /, statusCode: 200}}]
+- ["spec.directResponse.bodies[0].text", at most 65536 bytes,
+   {type: DirectResponse, directResponse: {bodies: [{contentType: text/plain, text: "@65538 bytes"}]}}]

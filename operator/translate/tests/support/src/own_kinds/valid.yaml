@@ -1,0 +1,122 @@
+# Postern's own policies and filters, with every field.
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata: {name: everything, namespace: shop}
+spec:
+  targetRefs:
+  - {group: gateway.networking.k8s.io, kind: Gateway, name: web, sectionName: https}
+  - {group: gateway.networking.k8s.io, kind: HTTPRoute, name: app}
+  targetSelectors:
+  - {kind: GRPCRoute}
+  - group: gateway.networking.k8s.io
+    kind: ListenerSet
+    matchLabels: {example.com/team: red}
+    matchExpressions: [{key: tier, operator: NotIn, values: [test, ""]}, {key: public, operator: Exists}]
+  enforce: [timeouts, retry, requestBody, requestBuffer, compression, responseHeaders, errorResponses]
+  timeouts: {request: 30s, backendRequest: 10s, idle: 0s}
+  retry: {attempts: 2, codes: [502, 503], backoff: 50ms}
+  requestBody: {max: 1.5Gi}
+  requestBuffer: {size: 65536}
+  compression: {encodings: [zstd, br, gzip], minBytes: 1k, types: [text/*, application/*+json, image/svg+xml, "*/*"]}
+  responseHeaders:
+    set: [{name: Strict-Transport-Security, value: max-age=31536000; includeSubDomains}]
+    add: [{name: X-Empty, value: ""}]
+    remove: [Server]
+  errorResponses:
+  - statuses: [404, "410", 500-599]
+    from: Any
+    statusCode: 200
+    bodies:
+    - {contentType: text/html; charset=utf-8, configMapRef: {name: pages, key: sorry.html}}
+    - {contentType: application/problem+json, text: '{"title": "Später"}'}
+  - {statuses: [502], from: Backend, backendRef: {name: pages, namespace: platform, port: 80, path: "/errors?a=b"}}
+  - {statuses: [401], redirect: {location: "https://login.example/?a=b", statusCode: 303}}
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {name: everything, namespace: shop}
+spec:
+  targetRefs:
+  - {group: "", kind: Service, name: app, sectionName: http}
+  - {group: multicluster.x-k8s.io, kind: ServiceImport, name: app}
+  targetSelectors: [{kind: XBackend, matchLabels: {team: red}}]
+  enforce: [loadBalancing, health, limits, connection, tls]
+  loadBalancing:
+    algorithm: ConsistentHash
+    hashOn: [client.address, http.request.header.x-user, http.request.cookie.SID, url.query.id]
+  health:
+    active:
+      http: {path: /ready, host: "app.example:8080", statuses: [200, 300-399]}
+      port: 9090
+      interval: 1s
+      timeout: 500ms
+      failures: 3
+      successes: 2
+    passive: {enabled: true, failures: 5, count: [ConnectFailure, Reset, Timeout, GatewayError], eject: 30s, maxEjected: 100%}
+    minHealthy: 30%
+  limits: {connections: 100, requests: 1000, pending: 0, per: Endpoint}
+  connection: {connectTimeout: 2s, idleTimeout: 0s, maxRequests: 1000, maxAge: 1h}
+  tls:
+    verify: Pinned
+    hostname: app.example
+    fingerprints:
+    - 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
+    - 9F:86:D0:81:88:4C:7D:65:9A:2F:EA:A0:C5:5A:D0:15:A3:BF:4F:1B:2B:0B:82:2C:D1:5D:6C:15:B0:F0:0A:08
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {name: others, namespace: shop}
+spec:
+  targetSelectors: [{kind: Service}]
+  loadBalancing: {algorithm: RoundRobin, slowStart: 30s}
+  tls: {verify: None}
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: rewrite, namespace: shop}
+spec:
+  type: RegexRewrite
+  regexRewrite: {pattern: ^/api/(.*)$, substitution: /\1}
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: redirect, namespace: shop}
+spec:
+  type: RegexRedirect
+  regexRedirect: {pattern: ^/old/(.*)$, location: 'https://shop.example/\1', statusCode: 308, keepQuery: false}
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: direct, namespace: shop}
+spec:
+  type: DirectResponse
+  directResponse:
+    statusCode: 503
+    headers: [{name: Retry-After, value: "120"}]
+    bodies: [{contentType: text/plain, text: Back soon}]
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: headers, namespace: shop}
+spec:
+  type: SetHeaders
+  setHeaders:
+    request: [{name: X-Real-IP, from: client.address}]
+    response: [{name: X-Request, from: http.request.header.x-request-id}]
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: responses, namespace: shop}
+spec:
+  type: ResponseRewrite
+  responseRewrite:
+    location: [{from: "http://app:8080/", to: "https://shop.example/app/"}]
+    cookieDomain: [{from: app, to: shop.example}]
+    cookiePath: [{from: /, to: /app/}]
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: credential, namespace: shop}
+spec:
+  type: Credential
+  credential: {secretRef: {name: api, key: token}, header: X-Api-Key, prefix: "Bearer "}
