@@ -8,6 +8,7 @@ pub mod origin;
 mod revision;
 pub mod slices;
 pub mod source;
+pub mod test_files;
 
 use std::collections::{BTreeMap, BTreeSet};
 

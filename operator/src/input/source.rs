@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::folder::{Folder, parent};
-use super::revision;
+use super::{revision, test_files};
 use crate::output::failure::{Failure, Message};
 
 /// The largest text that is read, so that no file exhausts memory.
@@ -44,8 +44,8 @@ pub struct InputFile {
 }
 
 impl Files {
-    /// Reads all files. Fails if a path of the command line cannot be read, if a folder has no manifests, and if standard
-    /// input is given twice.
+    /// Reads all files except those of tests. Fails if a path of the command line cannot be read or has no manifests, and if
+    /// standard input is given twice.
     pub fn read(&self) -> Result<Vec<Argument>, Failure> {
         if self.filename.iter().filter(|path| is_stdin(path)).count() > 1 {
             return Err(Failure::Usage(Message::new("`-f -` can be given only once")));
@@ -56,6 +56,7 @@ impl Files {
                 Some((revision, path)) => (true, revision::read(revision, path)),
                 None => (is_stream(path), read(path)),
             };
+            let files = files.and_then(|files| test_files::skip(path, files));
             let files = files.map_err(|error| Failure::Unreadable(Message::new(error)))?;
             Ok(Argument { path: path.clone(), is_stream, files })
         };

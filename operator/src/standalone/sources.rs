@@ -8,6 +8,7 @@ use tokio::sync::mpsc::{Receiver, Sender, channel};
 
 use super::watch::FileWatcher;
 use crate::input::source::{self, Argument, Files, InputFile};
+use crate::input::test_files;
 use crate::output::failure::Failure;
 
 /// The objects of the input files.
@@ -68,7 +69,7 @@ impl Sources {
         let mut missing = Vec::new();
         let mut has_changed = false;
         for argument in self.arguments.iter_mut().filter(|argument| !argument.is_stream) {
-            match source::read(&argument.path) {
+            match source::read(&argument.path).and_then(|files| test_files::skip(&argument.path, files)) {
                 Ok(files) if files == argument.files => {}
                 Ok(files) => {
                     argument.files = files;

@@ -18,7 +18,7 @@ use crate::output::{self, BAD, Format, GOOD, TITLE, paint};
 use crate::{describe, plugin};
 
 const HELP: &str = "\
-No request is sent. The exit code is 1 if a test fails. Keep the tests outside the folders that you pass with -f. A file of \
+No request is sent. The exit code is 1 if a test fails. Files of tests in a folder that you pass with -f are skipped. A file of \
 tests is a YAML list, and each test needs at least one field under `expect`:
 
   - request: GET http://cafe.localhost/menu  # method and URL

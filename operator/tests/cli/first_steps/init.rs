@@ -69,3 +69,34 @@ fn links_folders_and_files_in_the_way_are_left_alone() {
     }
     assert!(!folder.0.join("elsewhere").exists());
 }
+
+#[test]
+fn file_of_tests_is_skipped_in_a_folder_and_explained_when_it_is_named() {
+    let folder = Folder::with_shop("init-tests");
+    fs::remove_file(folder.file()).expect("it was copied");
+    assert!(run_in(&folder.0, "init").status.success());
+    for line in ["status -f .", "lint -f .", "test -f . quickstart.tests.yaml", "diff . quickstart.yaml"] {
+        let output = run_in(&folder.0, line);
+        assert!(output.status.success() && output.stderr.is_empty(), "{line}: {output:?}");
+    }
+    let output = run_in(&folder.0, "status -f quickstart.tests.yaml");
+    assert_eq!(
+        (output.status.code(), &*String::from_utf8_lossy(&output.stderr)),
+        (
+            Some(3),
+            "error: `quickstart.tests.yaml` contains tests, not manifests: run them with `postern test -f MANIFESTS \
+             quickstart.tests.yaml`\n"
+        )
+    );
+    // A list of objects is still read, even if one of them has the field of a test.
+    fs::write(folder.0.join("list.yaml"), "- {kind: Gateway, request: GET http://a.test/}")
+        .expect("writable");
+    assert_eq!(run_in(&folder.0, "status -f .").status.code(), Some(1));
+    fs::remove_file(folder.0.join("list.yaml")).expect("it was written");
+    fs::remove_file(folder.0.join("quickstart.yaml")).expect("it was written");
+    let output = run_in(&folder.0, "status -f .");
+    assert!(
+        String::from_utf8_lossy(&output.stderr).contains("`.` contains tests, not manifests"),
+        "{output:?}"
+    );
+}
