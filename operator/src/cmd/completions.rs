@@ -7,7 +7,9 @@ use crate::output::failure::{Failure, Verdict};
 
 const HELP: &str = "\
 Examples:
+  mkdir -p ~/.local/share/bash-completion/completions
   postern completions bash > ~/.local/share/bash-completion/completions/postern
+  mkdir -p ~/.config/fish/completions
   postern completions fish > ~/.config/fish/completions/postern.fish";
 
 /// Print a shell completion script
