@@ -4,7 +4,7 @@ use clap::ArgGroup;
 use kube::core::discovery::ApiResource;
 use postern_translate::manifest::Source;
 
-use super::live::access::{Access, Connection, READ_TIMEOUT};
+use super::live::access::{Access, Connection, KUBECONFIG_HINT, READ_TIMEOUT};
 use super::source::Files;
 use super::{Input, live};
 use crate::output::failure::Failure;
@@ -59,7 +59,14 @@ impl Origin {
     pub fn connect(&self) -> Result<Option<Connection>, Failure> {
         // The plugin of kubectl needs no option to read a cluster.
         let is_live = self.cluster || self.files.filename.is_empty();
-        is_live.then(|| self.access.connect(Some(READ_TIMEOUT))).transpose()
+        is_live.then(|| self.access.connect(Some(READ_TIMEOUT))).transpose().map_err(
+            |failure| match failure {
+                Failure::Unreadable(message) if !self.cluster => Failure::Unreadable(
+                    message.hint(format!("read manifests with `-f FILE`, or {KUBECONFIG_HINT}")),
+                ),
+                failure => failure,
+            },
+        )
     }
 
     /// Returns the files, which are none if a cluster is read.

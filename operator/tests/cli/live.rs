@@ -308,6 +308,18 @@ fn plugin_of_kubectl_reads_the_cluster_unless_it_gets_files() {
     assert!(String::from_utf8_lossy(&help.stdout).contains("\n  kubectl postern route -f "), "{help:?}");
 }
 
+#[test]
+fn plugin_without_a_kubeconfig_suggests_files() {
+    let mut command = postern();
+    command.arg0("kubectl-postern").arg("lint").env_clear().env("HOME", "/no-such-home");
+    let seen = transcript("", &finish(command, ""));
+    let error = "error: cannot read the kubeconfig `/no-such-home/.kube/config`: no such file or directory\n";
+    assert!(
+        seen.contains(error) && seen.contains("hint: read manifests with `-f FILE`, or select"),
+        "{seen}"
+    );
+}
+
 /// Returns a Secret with a certificate that is valid for a week after the time of the tests.
 fn secret(name: &str, hostname: &str) -> String {
     let key = KeyPair::generate().expect("a key");

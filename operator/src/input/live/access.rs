@@ -4,18 +4,23 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use kube::config::Kubeconfig;
+use kube::config::{Kubeconfig, KubeconfigError};
 use kube::{Client, Config};
 use postern_translate::manifest::DEFAULT_NAMESPACE;
 use tokio::runtime::{Builder, Runtime};
 
 use super::kubeconfig;
+use crate::input::source::io_message;
 use crate::output::failure::{Failure, Message};
 
 /// Time limit for connecting to the API server.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Time limit for the next part of an answer of the API server.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// What to do if no cluster is configured.
+pub const KUBECONFIG_HINT: &str =
+    "select a kubeconfig with --kubeconfig or KUBECONFIG, and one of its contexts with --context";
 
 /// The cluster to read, named as for kubectl.
 #[derive(clap::Args, Clone, Debug)]
@@ -53,12 +58,13 @@ impl Access {
         let runtime = runtime
             .map_err(|error| Failure::Failed(Message::new(format!("cannot start a runtime: {error}"))))?;
         let (client, namespace) = runtime.block_on(self.client(read_timeout)).map_err(|error| {
-            let hint =
-                "select a kubeconfig with --kubeconfig or KUBECONFIG, and one of its contexts with --context";
-            Failure::Unreadable(
-                Message::new(format!("cannot load the configuration of a cluster: {}", with_causes(&*error)))
-                    .hint(hint),
-            )
+            let fact = match error.downcast_ref() {
+                Some(KubeconfigError::ReadConfig(error, path)) => {
+                    format!("cannot read the kubeconfig `{}`: {}", path.display(), io_message(error))
+                }
+                _ => format!("cannot load the configuration of a cluster: {}", with_causes(&*error)),
+            };
+            Failure::Unreadable(Message::new(fact).hint(KUBECONFIG_HINT))
         })?;
         Ok(Connection { runtime, client, namespace, controller_name: self.controller_name.clone() })
     }
