@@ -166,3 +166,17 @@ fn examples_of_completions_work_in_an_empty_home() {
     assert!(output.status.success(), "{output:?}");
     assert!(home.0.join(".config/fish/completions/postern.fish").is_file());
 }
+
+#[test]
+fn man_pages_have_a_section_of_examples_and_name_the_program_in_their_footer() {
+    let folder = Folder::with_shop("man-sections");
+    says(&format!("man {}", folder.0.display()), 0, "");
+    let page = std::fs::read_to_string(folder.0.join("postern-test.1")).expect("the page was written");
+    let sections = Vec::from_iter(page.lines().filter_map(|line| line.strip_prefix(".SH ")));
+    assert_eq!(sections, ["NAME", "SYNOPSIS", "DESCRIPTION", "OPTIONS", "EXAMPLES"]);
+    let title = page.lines().find(|line| line.starts_with(".TH ")).expect("the page has a title");
+    assert!(title.contains(concat!("\"postern ", env!("CARGO_PKG_VERSION"), "\"")), "{title}");
+    assert!(page.contains(".SH EXAMPLES\n.PP\n.nf\n  postern test "), "{page}");
+    let program = std::fs::read(folder.0.join("postern.1")).expect("the page was written");
+    assert_eq!(run("man", "").stdout, program);
+}
