@@ -1,11 +1,9 @@
 //! Adds tips to clap's errors for the mistakes that new users make: commands of other tools, and files without `-f`.
 
-use std::path::Path;
-
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, Error};
 
-use crate::input::folder::is_manifest;
+use crate::input::folder::{Forgotten, forgotten_file};
 use crate::plugin::program;
 
 /// Words that other tools use, each with the command that does the job here and what it does.
@@ -90,13 +88,9 @@ fn stray_file<'a>(command: &Command, arguments: &'a [String]) -> Option<&'a str>
     while let Some(word) = words.next() {
         if takes_next(word) {
             words.next();
-        } else if !word.starts_with('-') && !word.contains("://") && looks_like_manifests(Path::new(word)) {
+        } else if forgotten_file(word) != Forgotten::No {
             return Some(word);
         }
     }
     None
-}
-
-fn looks_like_manifests(path: &Path) -> bool {
-    is_manifest(path) || path.exists()
 }

@@ -77,6 +77,33 @@ pub fn is_manifest(path: &Path) -> bool {
         .is_some_and(|end| ["yaml", "yml", "json"].iter().any(|known| end.eq_ignore_ascii_case(known)))
 }
 
+/// How strongly a word of the command line looks like manifests whose `-f` was forgotten, from the weakest sign to the strongest.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub enum Forgotten {
+    /// Nothing suggests it.
+    No,
+    /// The word ends like a manifest, but there is no such file.
+    Name,
+    /// A file or folder has this name, which an object or a method can have as well.
+    Path,
+    /// The word is the path of a manifest file.
+    Manifest,
+}
+
+/// Returns whether a word that is not the value of an option was meant to follow `-f`.
+pub fn forgotten_file(word: &str) -> Forgotten {
+    let path = Path::new(word);
+    if word.starts_with('-') || word.contains("://") {
+        return Forgotten::No;
+    }
+    match (path.exists(), is_manifest(path)) {
+        (true, true) if path.is_file() => Forgotten::Manifest,
+        (true, _) => Forgotten::Path,
+        (false, true) => Forgotten::Name,
+        (false, false) => Forgotten::No,
+    }
+}
+
 /// Returns the folder that holds a file.
 pub fn parent(path: &Path) -> PathBuf {
     match path.parent() {

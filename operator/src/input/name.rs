@@ -1,13 +1,12 @@
 //! Finds the Gateway that a command line names, with or without its namespace.
 
 use std::fmt;
-use std::path::Path;
 use std::str::FromStr;
 
 use postern_config::ObjectKey;
 
 use super::Input;
-use super::folder::is_manifest;
+use super::folder::{Forgotten, forgotten_file};
 use crate::output::failure::{Failure, Message};
 
 /// A `[NAMESPACE/]NAME` argument.
@@ -38,8 +37,7 @@ impl fmt::Display for GatewayName {
 
 /// Splits the name of an object at its slashes. Fails if a part is empty, or if it is a manifest file that lacks its `-f`.
 pub fn parts(text: &str) -> Result<Vec<&str>, &'static str> {
-    let path = Path::new(text);
-    if is_manifest(path) && path.is_file() {
+    if forgotten_file(text) == Forgotten::Manifest {
         return Err("this is a file, not the name of an object");
     }
     let parts = Vec::from_iter(text.split('/'));
@@ -51,7 +49,8 @@ pub fn parts(text: &str) -> Result<Vec<&str>, &'static str> {
 
 /// Returns a hint if a name that matches no object is that of a file or folder.
 pub fn stray_path_hint(text: &str) -> Option<String> {
-    Path::new(text).exists().then(|| format!("to read manifests from `{text}`, put -f before it"))
+    (forgotten_file(text) >= Forgotten::Path)
+        .then(|| format!("to read manifests from `{text}`, put -f before it"))
 }
 
 impl GatewayName {

@@ -5,8 +5,6 @@ mod explain;
 pub mod request;
 pub mod view;
 
-use std::path::Path;
-
 use http::Method;
 use postern_config::routing::RouteTable;
 use postern_config::{Config, ObjectKey, Port};
@@ -16,7 +14,7 @@ use self::explain::{connection_refused, explain};
 use self::request::{ExplainRequest, Header};
 use self::view::{Asked, Explained};
 use crate::input::Input;
-use crate::input::folder::is_manifest;
+use crate::input::folder::{Forgotten, forgotten_file};
 use crate::input::name::GatewayName;
 use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Message, Verdict};
@@ -116,10 +114,9 @@ impl Args {
 
 /// Refuses manifests that lack their `-f`. `b.yaml` would be a valid method.
 fn method_or_url(text: &str) -> Result<String, &'static str> {
-    let path = Path::new(text);
     let standard = ["GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"];
     let is_method = standard.iter().any(|method| method.eq_ignore_ascii_case(text));
-    if !is_method && !text.contains("://") && path.exists() && (is_manifest(path) || path.is_dir()) {
+    if !is_method && forgotten_file(text) >= Forgotten::Path {
         return Err("this is a file or folder, not a method or URL");
     }
     Ok(text.into())

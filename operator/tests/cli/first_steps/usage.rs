@@ -50,6 +50,8 @@ fn file_without_its_option_gets_a_tip() {
     says("test -f shop.yaml edge.yaml requests.yaml", 3, "`-f edge.yaml`");
     says("diff -f shop.yaml edge.yaml", 2, "`-f edge.yaml`");
     says("status", 2, "`postern init`");
+    says("lint missing.yaml", 2, "`-f missing.yaml`");
+    says("route -f shop.yaml app.shop.test/menu.json", 2, "has no scheme");
     // The value of an option is no stray file.
     assert!(!says("lint -f shop.yaml -n platforms --unknown", 2, "--unknown").contains("put -f"));
 }
