@@ -50,12 +50,13 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut input = args.origin.load()?;
     select::narrow(&mut input, &args.objects, &args.origin).map_err(Failure::Usage)?;
-    args.print(&input)?;
-    Ok(input.verdict(input.has_errors || !args.problems(&input).is_empty()))
+    let problems = args.problems(&input);
+    args.print(&input, || args.text(&input, &problems))?;
+    Ok(input.verdict(input.has_errors || !problems.is_empty()))
 }
 
 impl Args {
-    fn print(&self, input: &Input) -> Result<(), Failure> {
+    fn print(&self, input: &Input, text: impl FnOnce() -> String) -> Result<(), Failure> {
         let list = || {
             let Input { snapshot, translation, .. } = input;
             let objects = &snapshot.objects;
@@ -63,14 +64,14 @@ impl Args {
                 stamp::stamped(translation.statuses.clone(), &stamp::present(objects), stamp::now());
             stamp::list(objects, &snapshot.settings.controller_name, &statuses, |it| self.origin.shows(it))
         };
-        output::print(self.output, list, || self.text(input))
+        output::print(self.output, list, text)
     }
 
-    fn text(&self, input: &Input) -> String {
+    fn text(&self, input: &Input, problems: &[Finding]) -> String {
         if self.quiet {
-            let problems = self.problems(input).into_iter();
-            let line = |Finding { subject, fact, .. }| format!("{}: {fact}\n", paint(WARN, subject));
-            return problems.map(line).collect();
+            let line =
+                |Finding { subject, fact, .. }: &Finding| format!("{}: {fact}\n", paint(WARN, subject));
+            return problems.iter().map(line).collect();
         }
         let Input { snapshot, translation, differences, .. } = input;
         view::text(&snapshot.objects, translation, differences, |namespace| self.origin.shows(namespace))

@@ -65,10 +65,9 @@ impl Printer<'_> {
         let warning = unlisted.or(missing);
         self.warn(warning.as_ref());
         let statuses = (args.output != Format::Text).then(|| input.translation.statuses.clone());
-        let mut text = args.text(&input);
+        let mut text = args.text(&input, &args.problems(&input));
         // Otherwise the last problem would stay the last line after it is fixed.
-        let is_clean = args.quiet && text.is_empty() && !input.has_errors && warning.is_none();
-        if is_clean {
+        if args.quiet && text.is_empty() && !input.has_errors && warning.is_none() {
             text = "no problems\n".into();
         }
         let current = (text, statuses);
@@ -80,11 +79,7 @@ impl Printer<'_> {
             Format::Yaml => output::stdout("---\n")?,
             Format::Text | Format::Json => {}
         }
-        if is_clean {
-            output::stdout(&current.0)?;
-        } else {
-            args.print(&input)?;
-        }
+        args.print(&input, || current.0.clone())?;
         self.printed = Some(current);
         Ok(())
     }
