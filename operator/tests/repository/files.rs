@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 /// The root of the repository, from the folder in which tests run.
 pub const ROOT: &str = "..";
+/// The most characters in a line of a page. Tables, code and headings cannot be wrapped.
+pub const WIDTH: usize = 130;
 
 /// Returns the text of a file, by its path from the root.
 pub fn read(path: impl AsRef<Path>) -> String {

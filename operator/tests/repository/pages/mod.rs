@@ -7,10 +7,7 @@ mod platforms;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::files::{ROOT, files};
-
-/// Characters in a line of text. Tables, code and headings cannot be wrapped.
-const WIDTH: usize = 130;
+use crate::files::{ROOT, WIDTH, files};
 
 /// A page with its path from the root.
 struct Page {

@@ -13,12 +13,10 @@ use std::fs;
 use std::path::Path;
 
 use self::sources::Sources;
-use crate::files::{ROOT, read};
+use crate::files::{ROOT, WIDTH, read};
 
 /// This folder, from the root of the repository.
 const FOLDER: &str = "operator/tests/repository/reference";
-/// Characters in a line of text.
-const WIDTH: usize = 130;
 
 /// Returns the template of a page.
 fn template(name: &str) -> String {
