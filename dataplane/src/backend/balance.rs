@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use postern_config::{BackendKey, BackendSettings, Balancing, ProxyProtocol};
 
+use super::capacity::Capacity;
 use super::health::{self, EjectionPolicy, Health};
 use super::persistence::Persistence;
 use super::preference::Preference;
@@ -34,6 +35,8 @@ pub(crate) struct Backend {
     pub(crate) tls: Option<Arc<EndpointTls>>,
     /// How clients stay on one of the endpoints, unless the backendRef says it.
     pub(crate) persistence: Option<Arc<Persistence>>,
+    /// Its counts and connections, if its settings have `limits` or `connection`.
+    pub(crate) capacity: Option<Arc<Capacity>>,
     /// The version of the PROXY protocol header that begins each connection.
     pub(crate) proxy_protocol: Option<ProxyProtocol>,
     /// What BackendPolicies say about it; `None` if there are none.
@@ -91,6 +94,7 @@ impl Backend {
             preference: None,
             tls,
             persistence,
+            capacity: None,
             proxy_protocol,
             settings: None,
             ejection: EjectionPolicy::DEFAULT,
@@ -323,9 +327,19 @@ impl Endpoint {
 }
 
 impl InFlight {
-    fn new(endpoint: Arc<Endpoint>) -> Self {
+    pub(super) fn new(endpoint: Arc<Endpoint>) -> Self {
         endpoint.in_flight.fetch_add(1, Relaxed);
         Self(endpoint)
+    }
+
+    /// Counts another exchange with the same endpoint.
+    pub(crate) fn again(&self) -> Self {
+        Self::new(Arc::clone(&self.0))
+    }
+
+    /// Ends the count, and returns the endpoint.
+    pub(super) fn into_endpoint(self) -> Arc<Endpoint> {
+        Arc::clone(&self.0)
     }
 }
 

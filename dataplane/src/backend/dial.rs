@@ -11,17 +11,17 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::balance::{Backend, Endpoint};
+use super::capacity::{Admission, Full};
 use super::connection_limit::ConnectionLimit;
 use super::health::Outcome;
 use super::login::{LoginRequest, Logins};
 use super::pool::{self, OwnConnections, PoolKey, SharedConnection};
 use super::proxy_protocol::ProxyHeader;
 use crate::codec::fault::Fault;
-use crate::codec::http2::client::{StreamSlot, handshake};
+use crate::codec::http2::client::{Http2Connection, StreamSlot, handshake};
 use crate::net::{Conn, Inbound, Socket};
 use crate::settings::{Limits, Settings};
 use crate::telemetry::metrics::Metrics;
-use crate::tls::EndpointTls;
 
 /// What all workers share to connect to endpoints.
 pub(crate) struct Dialer {
@@ -45,6 +45,17 @@ pub(crate) struct Caller<'a> {
     pub(crate) login: Option<&'a LoginRequest>,
     /// Whether the endpoint need not speak the protocol, so that a refused TLS handshake is not held against it.
     pub(crate) is_tentative: bool,
+    /// What the [`super::Capacity`] of the backend has reserved for the request, if the backend has one.
+    pub(crate) admission: Option<&'a Admission>,
+}
+
+/// The time that is left to establish a connection.
+#[derive(Clone, Copy)]
+pub(super) enum ConnectTime {
+    /// The built-in timeout, which applies to each step.
+    EachStep(Duration),
+    /// The `connectTimeout` of a backend, which applies to all steps together, and when they began.
+    AllSteps(Duration, Instant),
 }
 
 /// A connection to an endpoint, ready for the head of a request.
@@ -88,6 +99,41 @@ impl Dialer {
     pub(crate) fn new(settings: &Settings, connections: ConnectionLimit, metrics: Metrics) -> Self {
         let max_shared = settings.limits.upstream_connections_per_endpoint.div_ceil(settings.workers.max(1));
         Self { limits: settings.limits.clone(), connections, metrics, max_shared }
+    }
+
+    /// Returns the longest time for one step of connecting to a backend.
+    #[inline]
+    pub(crate) fn connect_timeout(&self, backend: &Backend) -> Duration {
+        own_connect_timeout(backend).unwrap_or(self.limits.connect)
+    }
+}
+
+#[inline]
+fn own_connect_timeout(backend: &Backend) -> Option<Duration> {
+    backend.settings.as_ref()?.connection.as_ref()?.connect_timeout
+}
+
+impl ConnectTime {
+    pub(super) fn start(backend: &Backend, dialer: &Dialer) -> Self {
+        own_connect_timeout(backend)
+            .map_or(Self::EachStep(dialer.limits.connect), |all| Self::AllSteps(all, Instant::now()))
+    }
+
+    /// Returns the time for the next step.
+    pub(super) fn left(self) -> Duration {
+        match self {
+            Self::EachStep(time) => time,
+            // In whole milliseconds, because the message about a slow handshake has this time.
+            Self::AllSteps(time, began) => {
+                time.saturating_sub(Duration::from_millis(began.elapsed().as_millis() as u64))
+            }
+        }
+    }
+}
+
+impl From<Full> for Fault {
+    fn from(Full: Full) -> Self {
+        Self::BackendLimit
     }
 }
 
@@ -133,8 +179,10 @@ pub(crate) async fn connect(
     if let Some(login) = caller.login {
         key = login.bind(key);
     }
-    let connected = match protocol {
-        AppProtocol::Http1 => {
+    let connected = match (caller.admission, protocol) {
+        // Boxed: few backends have such settings.
+        (Some(admission), _) => Box::pin(admission.connect(backend, key, caller)).await,
+        (None, AppProtocol::Http1) => {
             let idle = match caller.login {
                 _ if is_new => None,
                 None => pool::check_out(&key),
@@ -146,13 +194,13 @@ pub(crate) async fn connect(
             check_load(endpoint, dialer)?;
             let began = Instant::now();
             // Boxed: dialing is rare, and its future would enlarge that of every connection.
-            let dialed = Box::pin(dial(key.address, protocol, tls, proxy_header, dialer)).await;
+            let dialed = Box::pin(dial(backend, key.address, protocol, proxy_header, dialer)).await;
             dialed.map(|conn| {
                 let connect_time = Some(began.elapsed());
                 Connection::Http1 { conn, key, connect_time, requests_left: u32::MAX }
             })
         }
-        AppProtocol::H2c => open_stream(key, tls, is_new, dialer).await.map(|slot| {
+        (None, AppProtocol::H2c) => open_stream(key, backend, is_new, dialer).await.map(|slot| {
             let scheme = if tls.is_some() { Scheme::Https } else { Scheme::Http };
             Connection::Http2 { slot, scheme }
         }),
@@ -179,7 +227,7 @@ pub(crate) async fn connect_unpooled(
     protocol: AppProtocol,
     dialer: &Dialer,
 ) -> Result<Conn, DialError> {
-    let dialed = dial(endpoint.address, protocol, backend.tls.as_deref(), None, dialer).await;
+    let dialed = dial(backend, endpoint.address, protocol, None, dialer).await;
     dialed.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
 }
 
@@ -203,15 +251,16 @@ pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &Dia
 }
 
 /// Connects to an endpoint, over TLS if its backend asks for it.
-async fn dial(
+pub(super) async fn dial(
+    backend: &Backend,
     address: SocketAddr,
     protocol: AppProtocol,
-    tls: Option<&EndpointTls>,
     proxy_header: Option<ProxyHeader>,
     dialer: &Dialer,
 ) -> Result<Conn, DialError> {
-    let (limits, permit) = (&dialer.limits, dialer.connections.admit().await?);
-    let opened = timeout(limits.connect, open(address, false)).await;
+    let (tls, permit) = (backend.tls.as_deref(), dialer.connections.admit().await?);
+    let time = ConnectTime::start(backend, dialer);
+    let opened = timeout(time.left(), open(address, false)).await;
     let mut tcp = opened.map_err(|_| DialError::Timeout)??;
     if let Some(header) = proxy_header {
         // In cleartext also before TLS. The buffer of a new socket has room for it.
@@ -221,7 +270,7 @@ async fn dial(
     let conn = match tls {
         None => Conn::to_endpoint(socket, permit),
         Some(tls) => {
-            let stream = tls.connect(socket, protocol, limits.connect).await;
+            let stream = tls.connect(socket, protocol, time.left()).await;
             Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, permit)
         }
     };
@@ -245,7 +294,7 @@ pub(super) async fn open(address: SocketAddr, defers_ack: bool) -> io::Result<Tc
 /// at once, one of them connects and the others wait for it; if it fails, so do they.
 async fn open_stream(
     key: PoolKey,
-    tls: Option<&EndpointTls>,
+    backend: &Backend,
     is_alone: bool,
     dialer: &Dialer,
 ) -> Result<StreamSlot, DialError> {
@@ -262,7 +311,7 @@ async fn open_stream(
                 }
             }
             SharedConnection::Dial(outcome) => {
-                let dialed = Box::pin(dial_http2(key, tls, outcome.clone(), dialer)).await;
+                let dialed = Box::pin(dial_http2(key, backend, outcome.clone(), dialer)).await;
                 return dialed.inspect_err(|error| drop(outcome.send_replace(Some(error.clone()))));
             }
         }
@@ -272,23 +321,33 @@ async fn open_stream(
 /// Adds a shared connection to the pool, and returns its first stream. Others wait for `outcome` until it takes more.
 async fn dial_http2(
     key: PoolKey,
-    tls: Option<&EndpointTls>,
+    backend: &Backend,
     outcome: watch::Sender<Option<DialError>>,
     dialer: &Dialer,
 ) -> Result<StreamSlot, DialError> {
-    let limits = &dialer.limits;
-    let conn = dial(key.address, key.protocol, tls, key.proxy_header, dialer).await?;
-    let settled = move |is_usable: bool| {
-        if !is_usable {
-            outcome.send_replace(Some(DialError::Http2(
-                "the endpoint closed the connection before it sent its SETTINGS frame".into(),
-            )));
+    let conn = dial(backend, key.address, key.protocol, key.proxy_header, dialer).await?;
+    let settled = move |error: Option<DialError>| {
+        if error.is_some() {
+            outcome.send_replace(error);
         }
     };
-    let shaken =
-        timeout(limits.connect, handshake(conn, limits.upstream_streams, limits.connect, settled)).await;
-    let shaken = shaken.map_err(|_| DialError::Timeout)?;
-    let (conn, slot) = shaken.map_err(|error| DialError::Http2(error.to_string()))?;
+    let (conn, slot) = start_http2(conn, backend, dialer, settled).await?;
     pool::add_shared(key, conn);
     Ok(slot)
+}
+
+/// Starts HTTP/2 on a new connection, and returns it with its first stream. `settled` is called when it takes more, or with the
+/// error if it never will.
+pub(super) async fn start_http2(
+    conn: Conn,
+    backend: &Backend,
+    dialer: &Dialer,
+    settled: impl FnOnce(Option<DialError>) + Send + 'static,
+) -> Result<(Http2Connection, StreamSlot), DialError> {
+    let closed =
+        || DialError::Http2("the endpoint closed the connection before it sent its SETTINGS frame".into());
+    let settled = move |is_usable: bool| settled((!is_usable).then(closed));
+    let time = dialer.connect_timeout(backend);
+    let shaken = timeout(time, handshake(conn, dialer.limits.upstream_streams, time, settled)).await;
+    shaken.map_err(|_| DialError::Timeout)?.map_err(|error| DialError::Http2(error.to_string()))
 }

@@ -8,7 +8,8 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use super::balance::{Backend, Endpoint};
-use super::dial::{DialError, Dialer, check_load, open, record_failure};
+use super::capacity::Admission;
+use super::dial::{ConnectTime, DialError, Dialer, check_load, open, record_failure};
 use super::proxy_protocol::ProxyHeader;
 use crate::net::{Conn, LogLimit, Socket, postgresql};
 
@@ -22,7 +23,7 @@ pub(crate) struct Opening {
 }
 
 /// Connects to an endpoint of a backend for something else than HTTP. `is_passthrough` says that any TLS is between the client and
-/// the endpoint, whatever the backend asks for.
+/// the endpoint, whatever the backend asks for. `admission` is that of a backend with a [`super::Capacity`].
 ///
 /// The endpoint learns of the connection with its first bytes, or by [`Conn::acknowledge`]. It is not watched yet:
 /// see [`Conn::watch_endpoint`].
@@ -34,27 +35,36 @@ pub(crate) async fn connect_layer4(
     is_passthrough: bool,
     opening: &Opening,
     proxy_header: Option<ProxyHeader>,
+    admission: Option<&Admission>,
     dialer: &Dialer,
 ) -> Result<Conn, DialError> {
-    check_load(endpoint, dialer)?;
-    let (tls, limit) = (backend.tls.as_deref().filter(|_| !is_passthrough), dialer.limits.connect);
+    let registration = match admission {
+        Some(admission) => Some(admission.for_forwarding()?),
+        None => check_load(endpoint, dialer).map(|()| None)?,
+    };
+    let tls = backend.tls.as_deref().filter(|_| !is_passthrough);
     let dialed = async {
         let permit = dialer.connections.admit().await?;
-        let opened = timeout(limit, open(endpoint.address, tls.is_none())).await;
+        let time = ConnectTime::start(backend, dialer);
+        let opened = timeout(time.left(), open(endpoint.address, tls.is_none())).await;
         let mut tcp = opened.map_err(|_| DialError::Timeout)??;
         if let Some(header) = proxy_header {
             // In cleartext also before TLS. The buffer of a new socket has room for it.
             tcp.write_all(&header.encode()).await?;
         }
         if opening.is_postgresql && (is_passthrough || tls.is_some()) {
-            let requested = timeout(limit, request_tls(&mut tcp, backend, endpoint.address)).await;
+            let requested = timeout(time.left(), request_tls(&mut tcp, backend, endpoint.address)).await;
             requested.map_err(|_| DialError::Timeout)??;
         }
         let Some(tls) = tls else { return Ok(Conn::to_endpoint(Socket::new(tcp), permit)) };
-        let stream = tls.connect_offering(Socket::new(tcp), opening.alpn.as_deref(), limit).await;
+        let stream = tls.connect_offering(Socket::new(tcp), opening.alpn.as_deref(), time.left()).await;
         Ok(Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, permit))
     };
-    dialed.await.inspect_err(|error| record_failure(backend, endpoint, error, dialer))
+    let conn = dialed.await.inspect_err(|error| record_failure(backend, endpoint, error, dialer))?;
+    Ok(match registration {
+        Some(registration) => conn.with_attachment(registration),
+        None => conn,
+    })
 }
 
 /// Asks a server of PostgreSQL for TLS. Fails if it declines: the connection must not go on in cleartext.

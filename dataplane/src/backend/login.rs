@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use http::{HeaderMap, HeaderValue, header};
+use postern_config::AppProtocol;
 
 use super::balance::Backend;
 use super::dial::Caller;
@@ -228,6 +229,16 @@ impl LoginRequest {
     pub(super) fn bind(&self, key: PoolKey) -> PoolKey {
         *lock(&self.login.endpoint) = Some(key.address);
         self.login.own(key)
+    }
+
+    /// Returns the owners of the connections that the request may use, in the order of [`Self::check_out`].
+    pub(super) fn owners(&self, protocol: AppProtocol) -> Vec<Option<Owner>> {
+        let (ready, challenged) = (Some(self.login.ready), Some(self.login.challenged));
+        match protocol {
+            AppProtocol::H2c => vec![ready],
+            AppProtocol::Http1 if self.has_credentials => vec![challenged, ready, None],
+            AppProtocol::Http1 => vec![ready, None],
+        }
     }
 
     /// Takes an idle connection like [`pool::check_out`]: one of the login if there is one, else a common one, which then becomes

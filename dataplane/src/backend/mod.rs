@@ -1,6 +1,7 @@
 //! Backends and their endpoints: load balancing, session persistence, pooled connections, and the exchanges on them.
 
 mod balance;
+mod capacity;
 mod connection_limit;
 mod connects;
 mod dial;
@@ -19,6 +20,7 @@ pub(crate) mod upstream;
 mod weighted;
 
 pub(crate) use self::balance::{Backend, BackendIndex, Endpoint, InFlight, milliseconds};
+pub(crate) use self::capacity::{Admission, Capacity, Choice, Full};
 pub(crate) use self::connection_limit::ConnectionLimit;
 pub(crate) use self::connects::Connects;
 pub(crate) use self::dial::{

@@ -2,19 +2,20 @@
 //!
 //! An exchange checks out an idle HTTP/1 connection and checks it in afterwards. The most recent one is
 //! reused first, so that surplus ones expire. HTTP/2 connections stay in the pool and are shared by their
-//! streams.
+//! streams. A backend with `limits` or `connection` settings has [a pool of its own](super::capacity) instead.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::num::NonZeroU64;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError, Weak};
 use std::time::Instant;
 
 use postern_config::AppProtocol;
 use tokio::sync::watch;
 
+use super::capacity::{self, Capacity, OwnedConnections};
 use super::dial::DialError;
 use super::keep_alive::KeepAlive;
 use super::proxy_protocol::ProxyHeader;
@@ -54,6 +55,8 @@ struct Connections {
     /// Present while a shared connection is being made, and until its SETTINGS arrive. Closed when done, with the error on
     /// failure.
     dialing: Option<watch::Receiver<Option<DialError>>>,
+    /// If the key is that of one client: its connections in the pools of backends, which close with these.
+    elsewhere: Vec<OwnedConnections>,
 }
 
 /// A connection that waits for its next request.
@@ -71,7 +74,7 @@ thread_local! {
 }
 
 /// The most idle connections under a key with an owner. Nobody else can use them, and the limit per endpoint does not count them.
-const MAX_OWNED_IDLE: usize = 8;
+pub(super) const MAX_OWNED_IDLE: usize = 8;
 
 impl Owner {
     /// Returns an owner that the process has never had.
@@ -118,10 +121,26 @@ pub(super) fn check_in(key: PoolKey, conn: Conn, keep_alive: KeepAlive, limits: 
     if !keep_alive.is_reusable() {
         return;
     }
+    if conn.attachment().is_some() {
+        return capacity::check_in(key, conn, keep_alive);
+    }
     POOL.with_borrow_mut(|pool| {
         let idle = &mut pool.entry(key).or_default().idle;
         if idle.len() < limits.upstream_idle && (key.owner.is_none() || idle.len() < MAX_OWNED_IDLE) {
             idle.push(Idle { conn, since: Instant::now(), keep_alive });
+        }
+    });
+}
+
+/// If a key is that of one client, makes the pool of a backend close its unused connections with that key when the client leaves.
+pub(super) fn close_with_owner(key: PoolKey, capacity: &Weak<Capacity>) {
+    if key.owner.is_none() && key.proxy_header.is_none() {
+        return;
+    }
+    POOL.with_borrow_mut(|pool| {
+        let elsewhere = &mut pool.entry(key).or_default().elsewhere;
+        if !elsewhere.iter().any(|it| it.is_of(capacity)) {
+            elsewhere.push(OwnedConnections::new(capacity, key));
         }
     });
 }
@@ -192,7 +211,9 @@ pub(crate) fn sweep(limits: &Limits, is_wanted: impl Fn(&PoolKey) -> bool) {
             connections
                 .shared
                 .retain(|(conn, used)| !conn.is_retired() && wanted && (is_young(*used) || !conn.is_idle()));
+            connections.elsewhere.retain(OwnedConnections::exist);
             !connections.idle.is_empty()
+                || !connections.elsewhere.is_empty()
                 || !connections.shared.is_empty()
                 || connections.dialing.as_ref().is_some_and(|d| d.has_changed().is_ok())
         });

@@ -223,10 +223,10 @@ impl Deadlines {
         .await;
     }
 
-    /// Lets a connection to the backend take as long as `Limits::connect` allows. The idle timeout starts anew afterwards.
+    /// Lets a connection to the backend take `step` for each of its steps. The idle timeout starts anew afterwards.
     #[inline]
-    pub(crate) fn connecting(&self, limits: &Limits) -> Connecting<'_> {
-        self.connect_time.store(nanoseconds(limits.connect).saturating_mul(CONNECT_STEPS), Relaxed);
+    pub(crate) fn connecting(&self, step: Duration) -> Connecting<'_> {
+        self.connect_time.store(nanoseconds(step).saturating_mul(CONNECT_STEPS), Relaxed);
         Connecting(self)
     }
 
@@ -404,7 +404,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn connecting_may_take_longer_than_the_idle_timeout() {
         let slow = async |deadlines: &Deadlines, limits: &Limits| {
-            let _connecting = deadlines.connecting(limits);
+            let _connecting = deadlines.connecting(limits.connect);
             sleep(seconds(90)).await;
         };
         assert_eq!(expiry(Timeouts::default(), slow).await, Some(150));

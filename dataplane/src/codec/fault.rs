@@ -47,6 +47,8 @@ pub(crate) enum Fault {
     RetryBudget,
     /// 503: there are too many connections to this endpoint, or to all of them.
     ConnectionLimit,
+    /// 503: the backend is at the `limits` of its BackendPolicy, and no more requests may wait.
+    BackendLimit,
     /// 502: no connection to the endpoint could be made.
     Connect(String),
     /// 502: the TLS handshake with the endpoint failed.
@@ -94,7 +96,7 @@ impl Fault {
             // BackendTrafficPolicySpec.retryConstraint: "After the retry budget has been exceeded, additional retries to the
             // backend MUST return a 503 response to the client."
             Self::NoEndpoint | Self::RetryBudget | Self::Authorization(_) => StatusCode::SERVICE_UNAVAILABLE,
-            Self::Overload | Self::ConnectionLimit => StatusCode::SERVICE_UNAVAILABLE,
+            Self::Overload | Self::ConnectionLimit | Self::BackendLimit => StatusCode::SERVICE_UNAVAILABLE,
             Self::Connect(_) | Self::Tls(_) | Self::Reset(_) => StatusCode::BAD_GATEWAY,
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => StatusCode::BAD_GATEWAY,
             Self::Timeout | Self::Idle => StatusCode::GATEWAY_TIMEOUT,
@@ -123,7 +125,7 @@ impl Fault {
             // otherwise been routed to an invalid backend."
             Self::InvalidBackend | Self::NoEndpoint | Self::Misdirected | Self::RetryBudget => UNAVAILABLE,
             Self::Overload | Self::ConnectionLimit | Self::Authorization(_) => UNAVAILABLE,
-            Self::BufferFull => UNAVAILABLE,
+            Self::BufferFull | Self::BackendLimit => UNAVAILABLE,
             Self::Connect(_) | Self::Tls(_) => UNAVAILABLE,
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => UNAVAILABLE,
             // "gRPC over HTTP2", section "Errors".
@@ -155,6 +157,7 @@ impl Fault {
             Self::NoEndpoint => "no_endpoint",
             Self::RetryBudget => "retry_budget",
             Self::ConnectionLimit => "connection_limit",
+            Self::BackendLimit => "backend_limit",
             Self::Connect(_) => "connect",
             Self::Tls(_) => "backend_tls",
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) | Self::Reset(_) => "upstream",
@@ -214,7 +217,7 @@ impl fmt::Display for Fault {
             Self::InvalidRule | Self::InvalidBackend => "the route for this request is not valid",
             Self::NoEndpoint => "no endpoint is ready",
             Self::RetryBudget => "the backend's retry budget is exhausted",
-            Self::ConnectionLimit => "too many requests are in progress",
+            Self::ConnectionLimit | Self::BackendLimit => "too many requests are in progress",
             Self::Connect(_) | Self::Tls(_) => "the backend cannot be reached",
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => {
                 "the backend sent an invalid response"

@@ -9,7 +9,7 @@ use postern_config::AppProtocol;
 use tokio::time::{Instant, timeout};
 
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Caller, Connection, LoginRequest, Outcome, Purpose, Resends};
+use crate::backend::{self, Backend, Caller, Choice, Connection, LoginRequest, Outcome, Purpose, Resends};
 use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
@@ -86,10 +86,22 @@ impl Callout {
         let login = caller.login_for(backend, Purpose::Callout, None, &self.head.headers);
         let caller = Caller { login: login.as_ref(), ..caller };
         let mut held = login.as_ref().and_then(LoginRequest::endpoint);
+        let mut admission = None;
         loop {
             let kept = held.take().and_then(|held| backend.take(held));
             let is_pinned = kept.is_some();
-            let endpoint = kept.or_else(|| resends.connects.choose(backend)).ok_or(Fault::NoEndpoint)?;
+            let mut endpoint = kept.or_else(|| resends.connects.choose(backend)).ok_or(Fault::NoEndpoint)?;
+            if let Some(capacity) = &backend.capacity {
+                // No endpoint is blamed for the time in the queue.
+                *last = None;
+                let failed = &resends.connects.failed;
+                let choice =
+                    Choice { endpoint, is_pinned, failed, may_wait: true, previous: admission.take() };
+                let wanted = (protocol, resends.needs_own_connection(protocol));
+                let admitted = Box::pin(capacity.admit_request(backend, choice, wanted, caller)).await?;
+                (endpoint, admission) = (admitted.0, Some(admitted.1));
+            }
+            let caller = Caller { admission: admission.as_deref(), ..caller };
             let path = Some(&*self.path_and_query);
             let (mut span, headers) = trace.client_span(&self.head, path, backend.callee(&endpoint));
             let connecting = backend::connect(

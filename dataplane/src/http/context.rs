@@ -94,6 +94,7 @@ impl ConnectionContext {
             logins: &self.logins,
             login: None,
             is_tentative: false,
+            admission: None,
         }
     }
 

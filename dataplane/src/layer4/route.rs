@@ -18,6 +18,8 @@ pub(super) enum Fault {
     NoEndpoint,
     /// There are too many connections to this endpoint, or to all of them.
     ConnectionLimit,
+    /// The backend is at the `limits` of its BackendPolicy, and the connection cannot wait, or has waited for too long.
+    BackendLimit,
     /// No endpoint accepts the connection.
     Connect,
     /// An endpoint does not complete the TLS handshake that its backend asks for.
@@ -76,6 +78,7 @@ impl Fault {
             Self::InvalidBackend => "rule_not_served",
             Self::NoEndpoint => "no_endpoint",
             Self::ConnectionLimit => "connection_limit",
+            Self::BackendLimit => "backend_limit",
             Self::Connect => "connect",
             Self::EndpointTls => "backend_tls",
             Self::Idle => "idle",

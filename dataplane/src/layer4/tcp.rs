@@ -6,7 +6,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::route::{Fault, Record, choose};
-use crate::backend::{self, Backend, Connects, DialError, InFlight, Opening, Outcome, ProxyHeader};
+use crate::backend::{
+    self, Backend, Choice, Connects, DialError, Full, InFlight, Opening, Outcome, ProxyHeader,
+};
 use crate::net::{Cause, Conn, Relay, TlsSession};
 use crate::state::Shared;
 use crate::telemetry::report::ConnectionReport;
@@ -136,12 +138,31 @@ async fn connect(
     let (opening, dialer) = (&connection.opening, &shared.dialer);
     let proxy_header = ProxyHeader::new(backend, connection.client, connection.local);
     let mut connects = Connects::new(backend);
+    let mut admission = None;
     loop {
         record.tries += 1;
-        let endpoint = connects.choose(backend).ok_or(Fault::NoEndpoint)?;
+        let mut endpoint = connects.choose(backend).ok_or(Fault::NoEndpoint)?;
+        if let Some(capacity) = &backend.capacity {
+            let (failed, previous) = (&connects.failed, admission.take());
+            let choice = Choice { endpoint, is_pinned: false, failed, may_wait: true, previous };
+            let admitting = capacity.admit_connection(backend, choice, dialer);
+            // Boxed: few backends have limits.
+            let admitted =
+                Box::pin(wait(admitting, &connection.conn, dialer.connect_timeout(backend))).await?;
+            (endpoint, admission) = (admitted.0, Some(admitted.1));
+        }
         record.endpoint = Some(endpoint.address);
         let began = Instant::now();
-        match backend::connect_layer4(backend, &endpoint, is_passthrough, opening, proxy_header, dialer).await
+        match backend::connect_layer4(
+            backend,
+            &endpoint,
+            is_passthrough,
+            opening,
+            proxy_header,
+            admission.as_deref(),
+            dialer,
+        )
+        .await
         {
             Ok(conn) => {
                 record.connect = Some(began.elapsed());
@@ -152,6 +173,19 @@ async fn connect(
             Err(DialError::Tls(_)) => return Err(Fault::EndpointTls),
             Err(_) => return Err(Fault::Connect),
         }
+    }
+}
+
+/// Waits until the limits of a backend allow a connection. A route has no timeouts, so the wait has the `limit` of a connection attempt.
+async fn wait<T>(
+    admitting: impl Future<Output = Result<T, Full>>,
+    client: &Conn,
+    limit: Duration,
+) -> Result<T, Fault> {
+    tokio::select! {
+        biased;
+        admitted = tokio::time::timeout(limit, admitting) => admitted.ok().and_then(Result::ok).ok_or(Fault::BackendLimit),
+        () = client.broken() => Err(Fault::Reset),
     }
 }
 

@@ -24,5 +24,5 @@ pub(crate) use self::log_limit::{LogLimit, LogLimits};
 pub use self::overload::own_cgroups;
 pub(crate) use self::overload::{Overload, Step, memory_limit};
 pub(crate) use self::socket::{Socket, limit_unsent, notice_vanished};
-pub(crate) use self::stream::Conn;
+pub(crate) use self::stream::{Attachment, Conn};
 pub(crate) use self::write_buffer::WriteBuffer;

@@ -1,5 +1,6 @@
 //! The byte stream of a connection, cleartext or TLS, shared by its reading and its writing half.
 
+use std::any::Any;
 use std::fmt;
 use std::future::poll_fn;
 use std::io::{self, IoSlice};
@@ -32,7 +33,12 @@ struct Inner {
     fd: RawFd,
     /// The slot of a connection to an endpoint.
     _permit: Option<Permit>,
+    /// Dropped after the socket is closed.
+    attachment: Option<Attachment>,
 }
+
+/// What a higher layer keeps with a connection for as long as it is open.
+pub(crate) type Attachment = Arc<dyn Any + Send + Sync>;
 
 /// How much is read ahead to notice that the peer closes.
 const MAX_READ_AHEAD: usize = 16 * 1024;
@@ -74,7 +80,20 @@ impl Conn {
 
     fn new(transport: Transport, fd: RawFd, permit: Option<Permit>) -> Self {
         let io = Mutex::new(Buffered::new(transport));
-        Self(Arc::new(Inner { io, fd, _permit: permit }))
+        Self(Arc::new(Inner { io, fd, _permit: permit, attachment: None }))
+    }
+
+    /// Attaches something to a new connection. It has no effect on one that has clones.
+    pub(crate) fn with_attachment(mut self, attachment: Attachment) -> Self {
+        if let Some(inner) = Arc::get_mut(&mut self.0) {
+            inner.attachment = Some(attachment);
+        }
+        self
+    }
+
+    #[inline]
+    pub(crate) fn attachment(&self) -> Option<&(dyn Any + Send + Sync)> {
+        self.0.attachment.as_deref()
     }
 
     fn io(&self) -> MutexGuard<'_, Buffered> {
@@ -197,6 +216,12 @@ impl Conn {
     /// Waits until the peer closes the connection.
     pub(crate) async fn closed(&self) {
         poll_fn(|cx| self.poll_closed(cx)).await;
+    }
+
+    /// Waits until the peer has reset the connection or has vanished, which takes up to a second to notice. A peer that has only
+    /// closed its sending side may still wait for a response.
+    pub(crate) async fn broken(&self) {
+        poll_fn(|cx| self.io().poll_broken(cx)).await;
     }
 
     /// Ready when the peer has closed the connection.

@@ -2,6 +2,7 @@
 
 mod auth;
 mod bodies;
+mod capacity;
 mod compression;
 mod endpoints;
 mod forwarding;

@@ -104,8 +104,7 @@ impl Buffer {
     fn poll_frame(&mut self, cx: &mut Context<'_>) -> Poll<Option<Result<Bytes, h2::Error>>> {
         let frame = self.stream.poll_data(cx);
         if matches!(&frame, Poll::Ready(Some(Ok(frame))) if !frame.is_empty()) {
-            // One thread has the connection and its streams.
-            self.bodies.taken.store(self.bodies.taken.load(Relaxed).wrapping_add(1), Relaxed);
+            self.bodies.taken.fetch_add(1, Relaxed);
         }
         frame
     }

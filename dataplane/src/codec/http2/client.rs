@@ -33,7 +33,7 @@ pub(crate) struct StreamSlot {
     state: Arc<State>,
 }
 
-/// What a connection shares with its streams and its task. All of them are on one thread.
+/// What a connection shares with its streams and its task. Streams are reserved on one thread, or under a lock.
 struct State {
     /// The number of slots.
     streams: AtomicUsize,

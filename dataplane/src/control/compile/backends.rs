@@ -7,7 +7,7 @@ use postern_config::{self as config, BackendKey, BackendSettings, Balancing, Con
 
 use super::persistence;
 use crate::backend::resolver::HostAddresses;
-use crate::backend::{Backend, BackendIndex, Endpoint, RetryBudget};
+use crate::backend::{Backend, BackendIndex, Capacity, Endpoint, RetryBudget};
 use crate::state::Addresses;
 use crate::tls::{Credentials, EndpointTlsSettings};
 
@@ -102,9 +102,11 @@ impl Backends {
         let BackendIndex(index) = self.index(key);
         let before = Arc::clone(&self.all[index]);
         self.names.set(&Arc::from(&*before.name), wanted.map(drop));
-        let Some(next) = self.successor(key, &before, wanted.unwrap_or(&config::Backend::default())) else {
+        let Some(mut next) = self.successor(key, &before, wanted.unwrap_or(&config::Backend::default()))
+        else {
             return;
         };
+        Capacity::hand_over(&before, &mut next);
         self.count_addresses(&next, 1);
         self.count_addresses(&before, -1);
         self.all[index] = Arc::new(next);

@@ -326,6 +326,7 @@ async fn forward<'a>(
         protocol: backend_ref.protocol,
         is_tentative: false,
         login: None,
+        admission: None,
         backend,
         backend_index,
         rewrites,

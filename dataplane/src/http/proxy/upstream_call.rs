@@ -17,7 +17,8 @@ use super::upload::Upload;
 use crate::backend::persistence::Session;
 use crate::backend::upstream::Upstream;
 use crate::backend::{
-    self, Backend, BackendIndex, Caller, Connection, DialError, InFlight, LoginRequest, Purpose, Resends,
+    self, Admission, Backend, BackendIndex, Caller, Choice, Connection, DialError, InFlight, LoginRequest,
+    Purpose, Resends,
 };
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
@@ -43,6 +44,8 @@ pub(super) struct UpstreamCall<'a> {
     pub(super) is_tentative: bool,
     /// The login that the request belongs to, if it is bound to connections.
     pub(super) login: Option<LoginRequest>,
+    /// Counts the current attempt, if the backend has limits.
+    pub(super) admission: Option<Box<Admission>>,
     pub(super) rewrites: Rewrites,
     /// The time limit of one attempt (`timeouts.backendRequest`). Waiting for the client does not count.
     pub(super) limit: Option<Duration>,
@@ -83,9 +86,16 @@ impl UpstreamCall<'_> {
         loop {
             record.tries += 1;
             let kept = held.and_then(|held| self.backend.take(held));
-            let is_pinned = kept.is_some();
-            let endpoint =
+            let mut is_pinned = kept.is_some();
+            let mut endpoint =
                 kept.or_else(|| resends.connects.choose(&self.backend)).ok_or(Fault::NoEndpoint)?;
+            if self.backend.capacity.is_some() {
+                // The writer of a failed attempt would keep its connection open and counted.
+                record.upload.stop();
+                // Boxed: few backends have limits.
+                endpoint = Box::pin(self.admit(endpoint, is_pinned, &resends, downstream)).await?;
+                is_pinned &= held == Some(endpoint.address);
+            }
             record.endpoint = Some(endpoint.address);
             let path = self.rewrites.path_and_query.as_deref();
             let (mut span, trace) =
@@ -144,14 +154,41 @@ impl UpstreamCall<'_> {
             record.upload.stop();
             // Boxed: retries are rare, and their future would enlarge that of every request.
             let unwanted = outcome.ok().filter(|_| record.upload.is_sent());
-            Box::pin(self.pause(&mut retries, unwanted, downstream)).await?;
+            let admission = self.admission.take();
+            Box::pin(self.pause(&mut retries, unwanted, admission, downstream)).await?;
             self.refresh_backend();
             resends.connects.retry(&self.backend, failed);
         }
     }
 
     fn caller(&self) -> Caller<'_> {
-        Caller { login: self.login.as_ref(), is_tentative: self.is_tentative, ..self.context.caller() }
+        let (login, admission) = (self.login.as_ref(), self.admission.as_deref());
+        Caller { login, admission, is_tentative: self.is_tentative, ..self.context.caller() }
+    }
+
+    /// Waits until the limits of the backend allow an attempt, for no longer than an attempt may take. Returns its endpoint, which is
+    /// another than the `chosen` one if that is full. No endpoint is blamed for a failure here.
+    async fn admit(
+        &mut self,
+        chosen: InFlight,
+        is_pinned: bool,
+        resends: &Resends,
+        downstream: &mut Downstream,
+    ) -> Result<InFlight, Fault> {
+        let Some(capacity) = &self.backend.capacity else { return Ok(chosen) };
+        let (failed, previous) = (&resends.connects.failed, self.admission.take());
+        let choice = Choice { endpoint: chosen, is_pinned, failed, may_wait: true, previous };
+        let wanted = (self.protocol, resends.needs_own_connection(self.protocol));
+        self.deadlines.start_attempt(self.limit);
+        let (endpoint, admission) = tokio::select! {
+            biased;
+            admitted = capacity.admit_request(&self.backend, choice, wanted, self.caller()) => admitted?,
+            () = downstream.closed() => return Err(Fault::ClientGone),
+            () = self.deadlines.attempt_expired(), if self.limit.is_some() => return Err(Fault::Timeout),
+        };
+        self.deadlines.record_activity();
+        self.admission = Some(admission);
+        Ok(endpoint)
     }
 
     /// Takes over the endpoints that the backend has by now: a retry may be for one that is being replaced. As long as there
@@ -170,6 +207,7 @@ impl UpstreamCall<'_> {
         &self,
         retries: &mut Retries<'_>,
         unwanted: Option<Upstream>,
+        admission: Option<Box<Admission>>,
         downstream: &mut Downstream,
     ) -> Result<(), Fault> {
         let pause = retries.take();
@@ -180,6 +218,8 @@ impl UpstreamCall<'_> {
                 // A connection whose response is too long is closed.
                 let _ = timeout_at(until, retries.keep(upstream, self.context.limits())).await;
             }
+            // Other requests can use the backend during the pause.
+            drop(admission);
             if pause.is_none() {
                 return Err(Fault::RetryBudget);
             }
@@ -222,7 +262,8 @@ impl UpstreamCall<'_> {
     ) -> Result<Upstream, Fault> {
         let can_cancel = downstream.can_cancel();
         let connecting = backend::connect(&self.backend, endpoint, self.protocol, is_new, self.caller());
-        let connect_time = self.deadlines.connecting(self.context.limits());
+        let connect_time =
+            self.deadlines.connecting(self.context.shared.dialer.connect_timeout(&self.backend));
         let connection = tokio::select! {
             biased;
             connected = connecting => connected?,

@@ -137,6 +137,11 @@ impl Metrics {
                 "Connections to endpoints that are open or being opened",
                 open(&counts.endpoint_connections),
             ),
+            (
+                "postern_backend_pending_requests",
+                "Requests and forwarded connections that wait for the limits of a BackendPolicy",
+                counts.pending.load(Relaxed),
+            ),
             ("postern_connections", "Open client connections", open(&counts.connections)),
             ("postern_udp_sessions", "Open UDP sessions", open(&counts.udp_sessions)),
             (

@@ -13,7 +13,7 @@ mod tally;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -47,6 +47,7 @@ struct Counts {
     connects_failed: AtomicU64,
     endpoint_handshakes_failed: AtomicU64,
     mirrors_skipped: AtomicU64,
+    pending: AtomicI64,
     log_lines_dropped: AtomicU64,
     spans_lost: AtomicU64,
     handshake_errors: Mutex<BTreeMap<&'static str, u64>>,
@@ -124,6 +125,9 @@ thread_local! {
 /// Counts a request in progress until dropped. Must be dropped on the thread that created it.
 pub(crate) struct Active(());
 
+/// Counts a request or a connection that waits for the limits of its backend, until dropped.
+pub(crate) struct Pending<'a>(&'a AtomicI64);
+
 impl Metrics {
     /// Counts for a data plane with these connections: of clients, of UDP sessions and to endpoints.
     pub(crate) fn new(overload: Arc<Overload>, bodies: Arc<BodyBudget>, open: [Arc<Connections>; 3]) -> Self {
@@ -143,6 +147,7 @@ impl Metrics {
             connects_failed: AtomicU64::new(0),
             endpoint_handshakes_failed: AtomicU64::new(0),
             mirrors_skipped: AtomicU64::new(0),
+            pending: AtomicI64::new(0),
             log_lines_dropped: AtomicU64::new(0),
             spans_lost: AtomicU64::new(0),
             handshake_errors: Mutex::default(),
@@ -185,6 +190,12 @@ impl Metrics {
     pub(crate) fn active(&self) -> Active {
         update(|shard| shard.active_requests += 1);
         Active(())
+    }
+
+    /// Counts a request or a connection as pending until the returned guard is dropped.
+    pub(crate) fn pending(&self) -> Pending<'_> {
+        self.0.pending.fetch_add(1, Relaxed);
+        Pending(&self.0.pending)
     }
 
     /// Counts a finished request.
@@ -275,6 +286,12 @@ impl Metrics {
             tally.take_from(spare);
         }
         total
+    }
+}
+
+impl Drop for Pending<'_> {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Relaxed);
     }
 }
 

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 pub(super) use self::queue::MirrorBody;
 use self::queue::Queue;
 use crate::backend::upstream::Upstream;
-use crate::backend::{self, Backend, Caller, InFlight, Outcome, Purpose, Resends, User};
+use crate::backend::{self, Backend, Caller, Choice, InFlight, Outcome, Purpose, Resends, User};
 use crate::codec::RequestHeader;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
@@ -193,8 +193,28 @@ impl MirroredRequest {
         let login =
             self.context.caller().login_for(&self.backend, Purpose::Mirror, self.user, &self.head.headers);
         let caller = Caller { login: login.as_ref(), ..self.context.caller() };
-        let connection =
-            backend::connect(&self.backend, &self.slot.0, self.protocol, is_alone, caller).await?;
+        let admitted = match &self.backend.capacity {
+            Some(capacity) => {
+                // A copy never waits: it would take the place of a request that has a client.
+                let endpoint = self.slot.0.again();
+                let choice =
+                    Choice { endpoint, is_pinned: true, failed: &[], may_wait: false, previous: None };
+                Some(
+                    Box::pin(capacity.admit_request(
+                        &self.backend,
+                        choice,
+                        (self.protocol, is_alone),
+                        caller,
+                    ))
+                    .await?,
+                )
+            }
+            None => None,
+        };
+        let (endpoint, admission) =
+            admitted.as_ref().map_or((&self.slot.0, None), |(at, it)| (at, Some(&**it)));
+        let caller = Caller { admission, ..caller };
+        let connection = backend::connect(&self.backend, endpoint, self.protocol, is_alone, caller).await?;
         let head =
             RequestHead::new(&self.head, &self.host, &self.path_and_query, self.framing, self.trace.as_ref());
         let (mut upstream, writer) = Upstream::start(connection, &head)?;
