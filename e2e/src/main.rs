@@ -20,6 +20,7 @@ mod objects;
 mod observability;
 mod outages;
 mod parameters;
+mod policies;
 mod report;
 mod request;
 mod restore;
@@ -78,6 +79,8 @@ enum Suite {
     Outages(outages::Options),
     /// The effects of PosternParameters on data planes
     Parameters,
+    /// Validation and statuses of TrafficPolicy, BackendPolicy and HTTPFilter
+    Policies(policies::Options),
     /// A namespace that is saved in one cluster and restored into another: one half of it
     Restore(restore::Options),
     /// That the operator uses all of its rights, and gets along with few Secrets
@@ -124,6 +127,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Observability(options) => observability::run(&cluster, report, &options).await,
         Suite::Outages(options) => outages::run(&cluster, report, &options).await,
         Suite::Parameters => parameters::run(&cluster, report).await,
+        Suite::Policies(options) => policies::run(&cluster, report, &options).await,
         Suite::Restore(options) => restore::run(&cluster, report, &options).await,
         Suite::Rights => rights::run(&cluster, report).await,
         Suite::Sessions(options) => sessions::run(&cluster, report, &options).await,

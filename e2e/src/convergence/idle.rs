@@ -34,6 +34,11 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     for number in 0..GATEWAYS {
         cluster.address(namespace, &format!("web-{number}")).await?;
     }
+    check_rest(cluster, report, &format!("{GATEWAYS} new Gateways and {ROUTES} new routes")).await
+}
+
+/// Checks that the operator stops writing after the changes that `changes` names, and that nothing is written in the next minute.
+pub async fn check_rest(cluster: &Cluster, report: &mut Report, changes: &str) -> Result<(), Error> {
     // Kubernetes updates the status of a Deployment until its pods have been ready for `minReadySeconds`.
     let ours = ListParams::default().labels("app.kubernetes.io/managed-by=postern");
     for deployment in Api::<Deployment>::all(cluster.client.clone()).list(&ours).await? {
@@ -41,7 +46,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     }
     let is_quiet =
         operator::becomes_quiet(cluster, Duration::from_secs(10), Duration::from_secs(120)).await?;
-    let what = format!("the operator stops writing after {GATEWAYS} new Gateways and {ROUTES} new routes");
+    let what = format!("the operator stops writing after {changes}");
     report.check(what, is_quiet, "it still writes after 120 s");
 
     let before = Activity::read(cluster).await?;

@@ -1,7 +1,7 @@
 //! `convergence`: the operator writes nothing at rest, respects other controllers, and converges beside hostile manifests.
 
 mod coexistence;
-mod idle;
+pub mod idle;
 pub mod operator;
 mod poison;
 

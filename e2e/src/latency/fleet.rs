@@ -13,7 +13,8 @@ use crate::cluster::{Cluster, Error, poll};
 use crate::manifests::{self, CLASS};
 use crate::report::print_line;
 
-const PARAMETERS: &str = "
+/// The PosternParameters `fleet`, whose pods fit on no node.
+pub const PARAMETERS: &str = "
 apiVersion: postern.dev/v1alpha1
 kind: PosternParameters
 metadata: { name: fleet }
@@ -38,18 +39,29 @@ pub async fn start(cluster: &Cluster, count: usize) -> Result<(), Error> {
     }
     let channel = Channel::of(cluster, NAMESPACE, "web-postern").await?;
     for name in &names {
-        let token =
-            request_token(cluster, (NAMESPACE, &format!("{name}-postern")), Some(AUDIENCE), None).await?;
-        for replica in &channel.replicas {
-            let mut stream = channel.subscribe(*replica, Some(&token)).await??;
-            stream.snapshot().await??;
-            // The outer error only says that there was no update for a while.
-            tokio::spawn(async move { while !matches!(stream.snapshot().await, Ok(Err(_))) {} });
-        }
+        acknowledge(cluster, &channel, NAMESPACE, name).await?;
     }
     print_line(format_args!("{count} Gateways have their configuration after {:.0?}", began.elapsed()));
     // Let the controllers of Kubernetes catch up, which limit their own rate.
     sleep(Duration::from_secs(30)).await;
+    Ok(())
+}
+
+/// Subscribes for a Gateway at every replica of the operator, and acknowledges all updates in the background.
+pub async fn acknowledge(
+    cluster: &Cluster,
+    channel: &Channel,
+    namespace: &str,
+    gateway: &str,
+) -> Result<(), Error> {
+    let token =
+        request_token(cluster, (namespace, &format!("{gateway}-postern")), Some(AUDIENCE), None).await?;
+    for replica in &channel.replicas {
+        let mut stream = channel.subscribe(*replica, Some(&token)).await??;
+        stream.snapshot().await??;
+        // The outer error only says that there was no update for a while.
+        tokio::spawn(async move { while !matches!(stream.snapshot().await, Ok(Err(_))) {} });
+    }
     Ok(())
 }
 

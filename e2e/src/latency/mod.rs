@@ -2,7 +2,7 @@
 
 mod change;
 mod client;
-mod fleet;
+pub mod fleet;
 mod foreign;
 mod gateway;
 mod ingresses;

@@ -68,9 +68,9 @@ impl Fixture {
             }
         };
         let route = include_str!("fixture.yaml");
-        cluster
-            .apply(NAMESPACE, &format!("{gateway}\n---\n{route}{}", draining_echo(BACKEND, 8080, 2)))
-            .await?;
+        // Without a request, a pod gets next to no processor time while others start, and its requests time out.
+        let backend = draining_echo(BACKEND, 8080, 2) + "          resources: { requests: { cpu: 100m } }\n";
+        cluster.apply(NAMESPACE, &format!("{gateway}\n---\n{route}{backend}")).await?;
         let address = cluster.address(NAMESPACE, "web").await?.parse()?;
         let address = SocketAddr::new(address, 80);
         let fixture = Self { setup, cluster: cluster.clone(), address, tls: certificate.client };

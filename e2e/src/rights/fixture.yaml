@@ -78,3 +78,31 @@ metadata: { name: web }
 spec:
   targetRefs: [{ group: gateway.networking.k8s.io, kind: Gateway, name: web }]
   tracing: { mode: Disabled }
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata: { name: web }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: Gateway, name: web }]
+  compression: {}
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: { name: app }
+spec:
+  targetRefs: [{ group: "", kind: Service, name: app }]
+  limits: { requests: 100 }
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: { name: direct }
+spec: { type: DirectResponse, directResponse: {} }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: { name: direct }
+spec:
+  parentRefs: [{ name: web }]
+  rules:
+    - matches: [{ path: { value: /direct } }]
+      filters: [{ type: ExtensionRef, extensionRef: { group: postern.dev, kind: HTTPFilter, name: direct } }]

@@ -83,7 +83,7 @@ async fn newer_operator(cluster: &Cluster, report: &mut Report, replica: SocketA
     let maps = Api::<ConfigMap>::namespaced(cluster.client.clone(), NAMESPACE);
     maps.create(&PostParams::default(), &serde_json::from_value(bundle)?).await?;
     let address = format!("https://{}", operator.address);
-    let ip = data_plane(cluster, "with-next-operator", |pod| {
+    let ip = data_plane(cluster, NAMESPACE, "with-next-operator", |pod| {
         for variable in pod["containers"][0]["env"].as_array_mut().into_iter().flatten() {
             if variable["name"] == "POSTERN_CHANNEL" {
                 variable["value"] = address.as_str().into();
@@ -161,7 +161,8 @@ fn programmed(status: &Value) -> String {
 
 /// A data plane of an older version follows today's operator.
 async fn older_data_plane(cluster: &Cluster, report: &mut Report, image: &str) -> Result<(), Error> {
-    let ip = data_plane(cluster, "older", |pod| pod["containers"][0]["image"] = image.into()).await?;
+    let ip =
+        data_plane(cluster, NAMESPACE, "older", |pod| pod["containers"][0]["image"] = image.into()).await?;
     let status = async || Ok(get((ip, 80).into(), HOST, "/", &[]).await?.status);
     report.eventually("an older data plane serves the route", SLOW, 301, status).await?;
     route(cluster, 302).await?;
@@ -171,9 +172,14 @@ async fn older_data_plane(cluster: &Cluster, report: &mut Report, image: &str) -
     Ok(())
 }
 
-/// Runs a pod like those of the Gateway after a change to its spec, and returns its address once it is ready.
-async fn data_plane(cluster: &Cluster, name: &str, change: impl FnOnce(&mut Value)) -> Result<IpAddr, Error> {
-    let deployments = Api::<Deployment>::namespaced(cluster.client.clone(), NAMESPACE);
+/// Runs a pod like those of the Gateway `web` after a change to its spec, and returns its address once it has one.
+pub async fn data_plane(
+    cluster: &Cluster,
+    namespace: &str,
+    name: &str,
+    change: impl FnOnce(&mut Value),
+) -> Result<IpAddr, Error> {
+    let deployments = Api::<Deployment>::namespaced(cluster.client.clone(), namespace);
     let deployment = serde_json::to_value(deployments.get(WORKLOAD).await?)?;
     let mut spec = deployment["spec"]["template"]["spec"].clone();
     // They count the pods of the Deployment.
@@ -181,7 +187,7 @@ async fn data_plane(cluster: &Cluster, name: &str, change: impl FnOnce(&mut Valu
     change(&mut spec);
     // Neither the Service nor the Deployment of the Gateway selects it.
     let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": name }, "spec": spec });
-    let pods = Api::<Pod>::namespaced(cluster.client.clone(), NAMESPACE);
+    let pods = Api::<Pod>::namespaced(cluster.client.clone(), namespace);
     pods.create(&PostParams::default(), &serde_json::from_value(pod)?).await?;
     let has_address = |pod: &Pod| pod.status.as_ref().is_some_and(|status| status.pod_ip.is_some());
     let pod = wait_for(SLOW, &pods, name, has_address).await?;

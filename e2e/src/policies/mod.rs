@@ -1,0 +1,69 @@
+//! `policies`: TrafficPolicy, BackendPolicy and HTTPFilter on a real API server, with their validation and their statuses.
+
+mod fixture;
+mod fleet;
+mod idle;
+mod older;
+mod references;
+mod status;
+mod validation;
+
+use std::time::Duration;
+
+use clap::{Args, ValueEnum};
+
+use crate::cluster::{Cluster, Error};
+use crate::report::Report;
+
+/// Options of the suite.
+#[derive(Args)]
+pub struct Options {
+    /// The parts to run; all when none is named
+    #[arg(value_enum)]
+    parts: Vec<Part>,
+    /// An image with the data plane of a version without policies, for the part `older`
+    #[arg(long, value_name = "NAME:TAG")]
+    older: Option<String>,
+}
+
+/// One module each, in the order in which they run.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
+enum Part {
+    /// The API server refuses what the CRDs forbid
+    Validation,
+    /// Policies take effect, and their conditions say so
+    Status,
+    /// A deleted ConfigMap keeps its last content
+    References,
+    /// A data plane that does not know policies
+    Older,
+    /// Nothing is written beside 1,000 policies
+    Idle,
+    /// 40 Gateways under one policy
+    Fleet,
+}
+
+/// For a pod to start, or a change to arrive, on a busy machine.
+const TIMEOUT: Duration = Duration::from_secs(90);
+
+/// Runs the suite. Each part has a namespace of its own, and its failure does not stop the others.
+pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> Result<(), Error> {
+    let is_wanted = |part: &&Part| options.parts.is_empty() || options.parts.contains(part);
+    for part in Part::value_variants().iter().filter(is_wanted) {
+        let namespace = &format!("policies-{part:?}").to_lowercase();
+        let checks = async {
+            match part {
+                Part::Validation => validation::run(cluster, report, namespace).await,
+                Part::Status => status::run(cluster, report, namespace).await,
+                Part::References => references::run(cluster, report, namespace).await,
+                Part::Older => older::run(cluster, report, namespace, options.older.as_deref()).await,
+                Part::Idle => idle::run(cluster, report, namespace).await,
+                Part::Fleet => fleet::run(cluster, report, namespace).await,
+            }
+        };
+        if let Err(error) = cluster.with_namespace(namespace, checks).await {
+            report.check(format_args!("the part in {namespace} runs to its end"), false, error);
+        }
+    }
+    Ok(())
+}
