@@ -90,7 +90,7 @@ impl LocalReply {
     }
 
     /// Turns the response into one for gRPC and gRPC-Web clients, which expect a gRPC status in the headers and no body.
-    fn into_grpc(mut self, status: u16, message: &str, request: &HeaderMap) -> Self {
+    pub(crate) fn into_grpc(mut self, status: u16, message: &str, request: &HeaderMap) -> Self {
         self.headers.insert(header::CONTENT_TYPE, reply_content_type(request));
         self.headers.insert("grpc-status", status.into());
         if let Ok(message) = HeaderValue::from_str(message) {
@@ -102,7 +102,10 @@ impl LocalReply {
     /// Sends the response. Returns its status.
     pub(crate) async fn send(self, downstream: &mut Downstream, route: Option<&str>) -> u16 {
         let Self { status, mut headers, body, is_of_backend, .. } = self;
-        if !is_of_backend || downstream.request().method != Method::HEAD {
+        // RFC 9110 section 8.6: the length in a 304 would be that of the representation that the client has.
+        if status != StatusCode::NOT_MODIFIED
+            && (!is_of_backend || downstream.request().method != Method::HEAD)
+        {
             headers.insert(header::CONTENT_LENGTH, body.len().into());
         }
         let response = ResponseHead { route, ..ResponseHead::new(status, &headers) };

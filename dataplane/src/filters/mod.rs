@@ -9,6 +9,7 @@ mod external_auth;
 mod fail;
 pub(crate) mod grpc_web;
 mod header_modifier;
+mod own;
 mod path;
 mod preview;
 mod request_mirror;
@@ -186,9 +187,13 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) extensions: Extensions,
 }
 
-/// Compiles a filter. `backend` finds the backends that filters have themselves.
-fn compile(filter: &Filter, backend: &mut dyn FnMut(&BackendKey) -> BackendIndex) -> Box<dyn HttpFilter> {
-    match filter {
+/// Compiles a filter. `backend` finds the backends that filters have themselves. `None` for a credential, which does not run
+/// at its place in the list: see [`Filters::of_backend_ref`].
+fn compile(
+    filter: &Filter,
+    backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
+) -> Option<Box<dyn HttpFilter>> {
+    Some(match filter {
         Filter::RequestHeaderModifier(modifier) => Box::new(header_modifier::RequestHeaders::new(modifier)),
         Filter::ResponseHeaderModifier(modifier) => Box::new(header_modifier::ResponseHeaders::new(modifier)),
         Filter::RequestRedirect(redirect) => Box::new(request_redirect::Redirect::new(redirect)),
@@ -200,14 +205,34 @@ fn compile(filter: &Filter, backend: &mut dyn FnMut(&BackendKey) -> BackendIndex
         Filter::ExternalAuth(auth) => {
             Box::new(external_auth::ExternalAuth::new(auth, backend(&auth.backend)))
         }
+        Filter::RegexRewrite(rewrite) => own::regex::rewrite(rewrite),
+        Filter::RegexRedirect(redirect) => own::regex::redirect(redirect),
+        Filter::DirectResponse(response) => Box::new(own::DirectResponse::new(response)),
+        Filter::SetHeaders(headers) => Box::new(own::SetHeaders::new(headers)),
+        Filter::ResponseRewrite(rewrite) => Box::new(own::ResponseRewrite::new(rewrite)),
+        Filter::Credential(_) => return None,
         Filter::Fail(cause) => Box::new(fail::Fail::new(cause)),
-    }
+    })
 }
 
 impl Filters {
     /// Compiles filters that translation has validated. `backend` finds the backends that filters have themselves.
     pub(crate) fn compile(filters: &[Filter], backend: &mut dyn FnMut(&BackendKey) -> BackendIndex) -> Self {
-        Self::new(filters.iter().map(|filter| compile(filter, backend)).collect())
+        Self::new(filters.iter().filter_map(|filter| compile(filter, backend)).collect())
+    }
+
+    /// Compiles the filters of a backendRef, followed by the credentials of its rule and then its own. Those come last, so that no
+    /// mirror, authorization service or other filter gets them.
+    pub(crate) fn of_backend_ref(
+        filters: &[Filter],
+        of_rule: &[Filter],
+        backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
+    ) -> Self {
+        let credentials = of_rule.iter().chain(filters).filter_map(|filter| match filter {
+            Filter::Credential(credential) => Some(own::credential::compile(credential)),
+            _ => None,
+        });
+        Self::new(filters.iter().filter_map(|filter| compile(filter, backend)).chain(credentials).collect())
     }
 
     fn new(filters: Box<[Box<dyn HttpFilter>]>) -> Self {

@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 
 use http::request::Parts;
-use http::{Extensions, header};
+use http::{Extensions, HeaderMap, header};
 use postern_config::{Filter, Scheme};
 
 use super::{FilteredRequest, Filters};
@@ -36,6 +36,8 @@ pub struct Preview {
     pub host: Option<String>,
     /// The path and query that the backend sees, if they are not the requested ones.
     pub path_and_query: Option<String>,
+    /// The headers of the request as the filters have left them, without credentials.
+    pub headers: HeaderMap,
 }
 
 /// The response of a filter.
@@ -76,11 +78,15 @@ pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Previ
     };
     // Nothing is sent, so that it does not matter which backends the filters have.
     let reply = Filters::compile(filters, &mut |_| BackendIndex(0)).preview(&mut request);
+    // A credential can refuse a request. Its header is left out of the result.
+    let headers = request.head.headers.clone();
+    let reply = reply
+        .or_else(|| Filters::of_backend_ref(&[], filters, &mut |_| BackendIndex(0)).preview(&mut request));
     let Rewrites { host, path_and_query, .. } = request.rewrites;
     let path_and_query = path_and_query.map(|changed| raw_target::as_sent_text(&built, &changed));
     let response = reply.map(|reply| PreviewResponse {
         status: reply.status.as_u16(),
         location: reply.headers.get(header::LOCATION).and_then(|url| Some(url.to_str().ok()?.to_owned())),
     });
-    Some(Preview { response, host, path_and_query })
+    Some(Preview { response, host, path_and_query, headers })
 }

@@ -2,4 +2,5 @@
 //! `cargo t --test interop`.
 
 mod nginx_backend;
+mod nginx_filters;
 mod tls_clients;

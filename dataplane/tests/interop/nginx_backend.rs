@@ -24,14 +24,14 @@ const CONNECTIONS: usize = 10;
 const STREAMS: usize = 100;
 
 /// A process of nginx, which ends when this is dropped.
-struct Nginx {
+pub struct Nginx {
     address: SocketAddr,
     process: Child,
 }
 
 impl Nginx {
     /// Starts it with default settings, except for these directives. `folder` is for one test alone.
-    async fn start(folder: &str, directives: &str) -> Self {
+    pub async fn start(folder: &str, directives: &str) -> Self {
         let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(folder);
         fs::create_dir_all(&folder).expect("a folder for tests");
         let address = reserved_address();

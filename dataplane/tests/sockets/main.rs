@@ -14,4 +14,5 @@ mod limits;
 mod messages;
 mod multiplexing;
 mod observability;
+mod own_filters;
 mod plane;

@@ -250,7 +250,7 @@ pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ServiceKey>)
     let shares = backends.iter().map(|backend| {
         let mut share = share(config, &backend.target, backend.weight, total, unknown);
         // What is invalid cannot redirect.
-        if let (Some(_), Some(redirect)) = (&share.backend, redirect_of(&backend.filters)) {
+        if let (Some(_), Some(redirect)) = (&share.backend, fixed_answer(&backend.filters)) {
             (share.endpoints, share.preferred, share.answer) = (None, Preferred::default(), Some(redirect));
         }
         let filters = backend.filters.iter().map(ToString::to_string).collect();
@@ -340,24 +340,38 @@ fn addresses(backend: &Backend, balancing: Option<&Balancing>) -> Vec<String> {
     }
 }
 
-/// Returns the response to all requests of a rule, if the gateway responds itself: a redirect, or a failure.
+/// The reason of a redirect.
+pub const REDIRECTED: &str = "the request is redirected";
+/// The reason of any other response of a filter.
+pub const FILTER_RESPONDS: &str = "a filter responds";
+
+/// Returns the response to all requests of a rule, if the gateway responds itself: that of a filter, or a failure. A rule without
+/// backendRefs is taken to be for the requests that its RegexRedirect matches.
 pub fn answer(rule: &RouteRule) -> Option<Answer> {
+    let if_matched = filters(rule).iter().find_map(|filter| match filter {
+        Filter::RegexRedirect(to) => Some(Answer::new(to.status_code, REDIRECTED)),
+        _ => None,
+    });
+    fixed_answer(filters(rule)).or_else(|| failure(rule).map(|failure| if_matched.unwrap_or(failure)))
+}
+
+/// Returns the response to the requests of a rule that no filter responds to, if the rule cannot forward them.
+pub fn failure(rule: &RouteRule) -> Option<Answer> {
     match &rule.action {
         RuleAction::Fail(fault) => Some(Answer::fault(500, fault)),
-        RuleAction::Forward { filters, backends, .. } => {
-            let nowhere = || match backends.iter().all(|backend| backend.weight == 0) {
-                true if backends.is_empty() => Some(Answer::new(500, "the rule has no backendRefs")),
-                true => Some(Answer::new(500, "the weights of all backendRefs are 0")),
-                false => None,
-            };
-            redirect_of(filters).or_else(nowhere)
-        }
+        RuleAction::Forward { backends, .. } => match backends.iter().all(|backend| backend.weight == 0) {
+            true if backends.is_empty() => Some(Answer::new(500, "the rule has no backendRefs")),
+            true => Some(Answer::new(500, "the weights of all backendRefs are 0")),
+            false => None,
+        },
     }
 }
 
-fn redirect_of(filters: &[Filter]) -> Option<Answer> {
+/// Returns the response of the first filter that responds to all requests.
+fn fixed_answer(filters: &[Filter]) -> Option<Answer> {
     filters.iter().find_map(|filter| match filter {
-        Filter::RequestRedirect(to) => Some(Answer::new(to.status_code, "the request is redirected")),
+        Filter::RequestRedirect(to) => Some(Answer::new(to.status_code, REDIRECTED)),
+        Filter::DirectResponse(response) => Some(Answer::new(response.status_code, FILTER_RESPONDS)),
         _ => None,
     })
 }

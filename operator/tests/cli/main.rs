@@ -9,6 +9,7 @@ mod first_steps;
 mod installations;
 mod live;
 mod metrics;
+mod own_filters;
 mod parameters;
 mod platforms;
 mod proxy;

@@ -84,7 +84,7 @@ names! {
         QuotaExceeded,
         /// Data planes do not apply the current state of the policy yet.
         Reconciling,
-        /// A ConfigMap key that holds a body cannot be used.
+        /// An HTTPFilter, or the key of a ConfigMap or a Secret, cannot be used.
         ReferenceUnresolved,
         RefNotPermitted,
         /// Data planes of another release do not support it.
@@ -112,7 +112,11 @@ impl Reason {
     pub(crate) fn is_of_a_reference(self) -> bool {
         matches!(
             self,
-            Self::BackendNotFound | Self::InvalidKind | Self::RefNotPermitted | Self::UnsupportedProtocol
+            Self::BackendNotFound
+                | Self::InvalidKind
+                | Self::ReferenceUnresolved
+                | Self::RefNotPermitted
+                | Self::UnsupportedProtocol
         )
     }
 }

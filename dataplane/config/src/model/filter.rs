@@ -4,7 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{AppProtocol, BackendKey, ExternalAuth, Fault, Hostname};
+use crate::{
+    AppProtocol, BackendKey, Credential, DirectResponse, ExternalAuth, Fault, Hostname, RegexRedirect,
+    RegexRewrite, ResponseRewrite, SetHeaders,
+};
 
 /// A filter of a rule, of a backendRef or of a listener. Translation has validated it: names and values are legal in HTTP.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -24,6 +27,18 @@ pub enum Filter {
     RequestMirror(RequestMirror),
     /// Asks an authorization service whether a request may pass.
     ExternalAuth(ExternalAuth),
+    /// Changes the path with a regular expression.
+    RegexRewrite(RegexRewrite),
+    /// Responds with a redirect if the path matches a regular expression.
+    RegexRedirect(RegexRedirect),
+    /// Responds with a fixed response; nothing is forwarded.
+    DirectResponse(DirectResponse),
+    /// Sets headers from attributes of the request.
+    SetHeaders(SetHeaders),
+    /// Changes the URLs and the scope of cookies in a backend's response.
+    ResponseRewrite(ResponseRewrite),
+    /// Sends a secret header to the backend.
+    Credential(Credential),
     /// Answers 500. It stands for a filter of a listener that cannot be honored: without that, no request may pass.
     Fail(Fault),
 }
@@ -172,6 +187,12 @@ impl Filter {
             Self::Cors(settings) => ("CORS", settings),
             Self::RequestMirror(settings) => ("RequestMirror", settings),
             Self::ExternalAuth(settings) => ("ExternalAuth", settings),
+            Self::RegexRewrite(settings) => ("RegexRewrite", settings),
+            Self::RegexRedirect(settings) => ("RegexRedirect", settings),
+            Self::DirectResponse(settings) => ("DirectResponse", settings),
+            Self::SetHeaders(settings) => ("SetHeaders", settings),
+            Self::ResponseRewrite(settings) => ("ResponseRewrite", settings),
+            Self::Credential(settings) => ("Credential", settings),
             Self::Fail(fault) => ("answers 500", &fault.reason),
         }
     }

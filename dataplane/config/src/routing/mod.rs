@@ -34,6 +34,7 @@ pub mod path;
 mod query;
 mod rank;
 mod regex;
+mod rewrite;
 mod scan;
 mod table;
 
@@ -43,6 +44,7 @@ pub use host::host;
 pub use layer4::{Layer4Candidate, Layer4Table};
 pub use rank::{Advantage, HostnameRank, PathRank, Rank};
 pub use regex::check_regex;
+pub use rewrite::{InvalidRewrite, Redirector, RewriteError, Rewriter};
 pub use table::{ListenerTable, PortTable, RouteTable, TooLong};
 
 /// The parts of a request that routing considers.

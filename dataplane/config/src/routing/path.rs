@@ -54,7 +54,7 @@ fn without_parameters(path: &str) -> String {
     names.collect::<Vec<_>>().join("/")
 }
 
-fn normalize_escapes(path: &str) -> String {
+pub(super) fn normalize_escapes(path: &str) -> String {
     let mut out = String::with_capacity(path.len());
     let mut rest = path;
     while let Some(at) = rest.find('%') {

@@ -7,6 +7,7 @@ mod laws;
 mod layer4;
 mod precedence;
 mod refusal;
+mod rewrite;
 mod secrets;
 mod support;
 mod untrusted;

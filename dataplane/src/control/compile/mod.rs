@@ -180,7 +180,7 @@ impl Compiler {
                 let rule_filters = Filters::compile(filters, index);
                 let backend_ref = |backend: &config::BackendRef| {
                     let target = target(&backend.target, index);
-                    let filters = Filters::compile(&backend.filters, index);
+                    let filters = Filters::of_backend_ref(&backend.filters, filters, index);
                     let persistence = match &backend.target {
                         config::Target::Backend(key) => persistence(&backend.session_persistence, key),
                         config::Target::Invalid(_) => None,

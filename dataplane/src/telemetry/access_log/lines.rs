@@ -119,7 +119,9 @@ impl Lines {
 /// Writes the values of a header as one list, if the request has it. Its name is a token then, which needs no escapes.
 fn request_header(out: &mut Vec<u8>, headers: &HeaderMap, name: &str) {
     const MAX_LENGTH: usize = 256;
-    if !headers.contains_key(name)
+    // A filter's credential is marked as sensitive. Certificates have the same mark only for the sake of HPACK.
+    let is_certificate = || name.get(..11).is_some_and(|start| start.eq_ignore_ascii_case("client-cert"));
+    if headers.get(name).is_none_or(|value| value.is_sensitive() && !is_certificate())
         || CREDENTIAL_HEADERS.iter().any(|secret| secret.eq_ignore_ascii_case(name))
     {
         return;

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
 use kube::api::DynamicObject;
 use postern_translate::api::{Kind, ListenerSetSpec};
+use postern_translate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
 use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION, GATEWAY_LABEL};
 use postern_translate::{
@@ -146,8 +147,16 @@ fn trim_input(kind: &str, data: &mut Value) {
         "Namespace" => *data = Value::Object(Map::new()),
         "Secret" => {
             keep(data, &["data", "type"]);
+            let may_hold_credentials = data["type"] != TLS_SECRET_TYPE;
             if let Some(entries) = data.get_mut("data") {
-                keep(entries, &[&CERTIFICATE_ENTRIES[..], &[HEADERS_ENTRY]].concat());
+                // An HTTPFilter may name any entry that is short enough.
+                let is_credential = |entry: &Value| {
+                    may_hold_credentials
+                        && entry.as_str().is_some_and(|it| it.len() <= MAX_CREDENTIAL.div_ceil(3) * 4)
+                };
+                if let Some(entries) = entries.as_object_mut() {
+                    entries.retain(|name, entry| is_well_known_entry(name) || is_credential(entry));
+                }
                 // Four characters of Base64 are three bytes.
                 truncate(entries, (MAX_CERTIFICATE_ENTRY / 3 + 1) * 4);
             }
@@ -161,6 +170,11 @@ fn trim_input(kind: &str, data: &mut Value) {
         }
         _ => {}
     }
+}
+
+/// Returns whether translation reads the entry of a Secret by this name without being told to.
+pub(super) fn is_well_known_entry(name: &str) -> bool {
+    CERTIFICATE_ENTRIES.contains(&name) || name == HEADERS_ENTRY
 }
 
 /// Removes all fields of a mapping but these.
@@ -316,6 +330,17 @@ mod tests {
         assert_eq!(secret.data["data"]["password"], Value::Null);
         let key = secret.data["data"]["tls.key"].as_str().expect("a key");
         assert!(key.len() / 4 * 3 > MAX_CERTIFICATE_ENTRY && key.len() < 2 * MAX_CERTIFICATE_ENTRY);
+    }
+
+    #[test]
+    fn secrets_keep_short_entries_for_filters_unless_they_are_for_tls() {
+        let longest = STANDARD.encode("a".repeat(MAX_CREDENTIAL));
+        for (kind, is_kept) in [("Opaque", true), (TLS_SECRET_TYPE, false)] {
+            let secret = json!({ "metadata": { "name": "a" }, "type": kind, "data": { "token": longest } });
+            let mut secret: DynamicObject = serde_json::from_value(secret).expect("a Secret");
+            trim(WatchTarget { kind: "Secret", managed: false }, &mut secret);
+            assert_eq!(secret.data["data"]["token"] == longest, is_kept, "{kind}");
+        }
     }
 
     #[test]

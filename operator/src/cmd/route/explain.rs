@@ -5,16 +5,15 @@ use std::collections::BTreeSet;
 use postern_config::routing::{
     Candidate, ExplainedCandidate, Explanation, ListenerTable, PortTable, RouteTable,
 };
-use postern_config::{Config, Filter, ObjectKey, Port, RuleAction, Scheme};
-use postern_dataplane::{Preview, PreviewRequest};
+use postern_config::{Config, ObjectKey, Port, RuleAction, Scheme};
+use postern_dataplane::{Preview, PreviewResponse};
 
+use super::listener_filters::Filtered;
 use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
-use crate::describe::{self, Answer, Forwarded, Share};
+use crate::describe::{self, Answer, FILTER_RESPONDS, Forwarded, Share};
 use crate::input::slices::ServiceKey;
 use crate::standalone::addresses::OFFSET;
-
-const FILTER_RESPONDS: &str = "a filter responds";
 
 /// Explains what happens to the request at one Gateway.
 pub fn explain(
@@ -46,6 +45,14 @@ pub fn explain(
     if let Some(answer) = settings.and_then(|settings| describe::listener_answer(settings)) {
         return explained.answer(answer);
     }
+    let filtered = match Filtered::new(settings.map_or(&[][..], |it| &it.filters), request) {
+        Ok(filtered) => filtered,
+        Err(response) => {
+            let answer = filter_answer(&response);
+            return Explained { location: response.location, ..explained }.answer(answer);
+        }
+    };
+    let request = &filtered.request;
     let explanation = listener.explain(&request.routed());
     explained.candidates = candidates(&explanation);
     if explanation.is_refused {
@@ -67,18 +74,17 @@ pub fn explain(
     let rule = winner.rule().rule();
     explained.filters = describe::filters(rule).iter().map(ToString::to_string).collect();
     explained.backends = describe::shares(config, rule, unknown);
-    let Preview { response, host, path_and_query } = preview(describe::filters(rule), winner, request);
+    let Preview { response, host, path_and_query, .. } = filtered.preview(describe::filters(rule), winner);
     explained.forwarded = Forwarded::new(host, path_and_query);
     let answer = match response {
         // The first filter that responds decides: CORS answers a preflight request before a later redirect is reached.
-        Some(response) if response.location.is_none() => Some(Answer::new(response.status, FILTER_RESPONDS)),
         Some(response) => {
-            explained.location = response.location;
-            describe::answer(rule)
+            explained.location.clone_from(&response.location);
+            Some(filter_answer(&response))
         }
         None => {
-            preview_backends(&mut explained, winner, request);
-            describe::answer(rule)
+            preview_backends(&mut explained, winner, &filtered);
+            describe::failure(rule)
         }
     };
     match answer.or_else(|| no_backend(&explained.backends)) {
@@ -90,26 +96,18 @@ pub fn explain(
     }
 }
 
-/// Applies filters to the request.
-fn preview(filters: &[Filter], winner: &Candidate<()>, request: &ExplainRequest) -> Preview {
-    let Some(head) = request.head() else { return Preview::default() };
-    let request = PreviewRequest {
-        head: &head,
-        target: &request.target(),
-        scheme: request.scheme,
-        port: request.port,
-        after_prefix: winner.after_prefix(&request.path).map(str::len),
-    };
-    postern_dataplane::preview(filters, &request).unwrap_or_default()
+fn filter_answer(response: &PreviewResponse) -> Answer {
+    let is_redirect = response.location.is_some() && (300..400).contains(&response.status);
+    Answer::new(response.status, if is_redirect { describe::REDIRECTED } else { FILTER_RESPONDS })
 }
 
 /// Adds to each valid backendRef what its own filters make of the request, after those of the rule.
-fn preview_backends(explained: &mut Explained, winner: &Candidate<()>, request: &ExplainRequest) {
+fn preview_backends(explained: &mut Explained, winner: &Candidate<()>, filtered: &Filtered<'_>) {
     let RuleAction::Forward { filters, backends, .. } = &winner.rule().rule().action else { return };
     let shares = explained.backends.iter_mut().zip(backends);
     for (share, backend) in shares.filter(|(share, it)| share.backend.is_some() && !it.filters.is_empty()) {
         let both = [&filters[..], &backend.filters[..]].concat();
-        let Preview { response, host, path_and_query } = preview(&both, winner, request);
+        let Preview { response, host, path_and_query, .. } = filtered.preview(&both, winner);
         match response {
             Some(response) if response.location.is_none() => {
                 share.answer = Some(Answer::new(response.status, FILTER_RESPONDS));

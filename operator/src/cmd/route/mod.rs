@@ -2,6 +2,7 @@
 
 mod connection;
 mod explain;
+mod listener_filters;
 pub mod request;
 pub mod view;
 

@@ -3,6 +3,7 @@
 use postern_api::types::{FilterType, Listener};
 use postern_config::{Filter, RouteKind};
 
+use super::own::{self, Extensions};
 use super::{Context, Position, Problem, Resolve, lacks_response_headers, one, response_headers_warning};
 use crate::refusal::{Reason, Refusal};
 
@@ -20,15 +21,20 @@ pub(crate) struct PreRoutingFilters {
 }
 
 /// Translates the filters of a listener. Each is what it is in a rule of an HTTPRoute, and may be there several times.
-pub(crate) fn of_listener(spec: &Listener, backend: &Resolve<'_>) -> PreRoutingFilters {
-    let context = Context { position: Position::Rule, route: RouteKind::Http, matches: &[], backend };
+pub(crate) fn of_listener(
+    spec: &Listener,
+    backend: &Resolve<'_>,
+    extensions: &Extensions<'_>,
+) -> PreRoutingFilters {
+    let context =
+        Context { position: Position::Listener, route: RouteKind::Http, matches: &[], backend, extensions };
     let mut translated = PreRoutingFilters::default();
     let wanted = spec.filters.as_ref().map_or(&[][..], |filters| &filters.requests);
     translated.warning = lacks_response_headers(wanted).then(|| response_headers_warning("the listener"));
     for (index, filter) in wanted.iter().enumerate() {
         let because =
             |reason: Reason, why: &str| reason.because(format!("`filters.requests[{index}]`: {why}"));
-        if filter.kind != FilterType::ExternalAuth {
+        if filter.kind != FilterType::ExternalAuth && own::named(filter).is_none() {
             let why = format!("the filter {} is not supported in a listener: remove it", filter.kind);
             translated.refusal.get_or_insert(because(Reason::UnsupportedValue, &why));
         }

@@ -3,6 +3,7 @@
 mod external_auth;
 mod header_modifier;
 mod listener;
+pub(crate) mod own;
 
 use std::collections::BTreeSet;
 
@@ -26,6 +27,7 @@ use crate::refusal::{Reason, Refusal};
 pub(crate) enum Position {
     Rule,
     Backend,
+    Listener,
 }
 
 /// Follows a reference to a backend, as far as grants allow.
@@ -38,6 +40,7 @@ pub(crate) struct Context<'a> {
     /// The matches of the rule.
     pub(crate) matches: &'a [RouteMatch],
     pub(crate) backend: &'a Resolve<'a>,
+    pub(crate) extensions: &'a own::Extensions<'a>,
 }
 
 /// The filters of a rule or of a backendRef, in order, and what is wrong with them.
@@ -117,7 +120,7 @@ fn one(filter: &HttpFilter, context: &Context<'_>) -> Result<Filter, Problem> {
             let settings = filter.response_header_modifier.as_ref().ok_or_else(missing)?;
             Filter::ResponseHeaderModifier(header_modifier::translate(settings)?)
         }
-        FilterType::RequestRedirect if http && position == Position::Rule => {
+        FilterType::RequestRedirect if http && position != Position::Backend => {
             let settings = filter.request_redirect.as_ref().ok_or_else(missing)?;
             Filter::RequestRedirect(redirect(settings, matches)?)
         }
@@ -140,6 +143,9 @@ fn one(filter: &HttpFilter, context: &Context<'_>) -> Result<Filter, Problem> {
             unsupported(format!("the filter {} is not allowed in {place}: remove it", filter.kind))?
         }
         FilterType::ExtensionRef => {
+            if let Some(own) = (context.extensions)(filter, context.route, position) {
+                return Ok(own?);
+            }
             let field =
                 |name| filter.extension_ref.as_ref().and_then(|r| r.get(name)).and_then(|v| v.as_str());
             return Err(Problem::Rule(Reason::InvalidKind.because(format!(

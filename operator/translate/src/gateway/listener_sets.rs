@@ -9,6 +9,7 @@ use postern_config::ObjectKey;
 
 use super::listeners::OurListener;
 use super::{classes, conflicts, listeners, ports, tls_options};
+use crate::filters::own::OwnFilters;
 use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::{Changes, Inputs, Memo};
@@ -24,9 +25,10 @@ impl Stage for ListenerSets {
     type Changed = ();
 
     fn run(&mut self, context: &mut Context<'_>) {
+        let own_filters = context.results::<OwnFilters>();
         let Context { inputs, changes, translation, .. } = context;
         let refreshed = self.refresh(inputs, changes, changes.objects::<ListenerSet>(), |key| {
-            inputs.object::<ListenerSet>(key).map(|set| resolve(inputs, key, set))
+            inputs.object::<ListenerSet>(key).map(|set| resolve(inputs, own_filters, key, set))
         });
         refreshed.balance(self).for_each(|(set, more)| translation.notes.count(&set.notes, more));
     }
@@ -63,7 +65,12 @@ pub(crate) struct OurListenerSet {
 }
 
 /// Judges a ListenerSet by itself.
-fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> ListenerSetResult {
+fn resolve(
+    inputs: &Inputs<'_>,
+    own_filters: &OwnFilters,
+    key: &ObjectKey,
+    object: &Arc<ListenerSet>,
+) -> ListenerSetResult {
     let spec = &object.spec;
     let mut result =
         ListenerSetResult { object: object.clone(), refusal: None, listeners: Vec::new(), notes: Vec::new() };
@@ -84,7 +91,8 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> L
     }
     let parent = ParentKey::listener_set(key.clone());
     result.notes.extend(tls_options::ignored(&parent, &spec.listeners));
-    result.listeners = listeners::resolve(inputs, &parent, &gateway, gateway_spec, &spec.listeners);
+    result.listeners =
+        listeners::resolve(inputs, own_filters, &parent, &gateway, gateway_spec, &spec.listeners);
     limit(inputs, &gateway, gateway_spec, &mut result.listeners);
     result
 }

@@ -13,6 +13,7 @@ use postern_config::{
 use super::tls_options::{self, TlsOptions};
 use super::{clients, unsupported};
 use crate::filters::PreRoutingFilters;
+use crate::filters::own::{self, OwnFilters};
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::namespaces::AllowedNamespaces;
@@ -59,6 +60,7 @@ pub(crate) struct OurListener {
 /// name once.
 pub(crate) fn resolve(
     inputs: &Inputs<'_>,
+    own_filters: &OwnFilters,
     parent: &ParentKey,
     key: &ObjectKey,
     gateway: &GatewaySpec,
@@ -80,8 +82,9 @@ pub(crate) fn resolve(
         let (namespaces, bad_namespaces) = split(namespaces, AllowedNamespaces::None);
         let clients = clients.get(&spec.port).filter(|_| spec.protocol == ProtocolType::Https);
         let untrusted = clients.and_then(|clients| clients.validation.as_ref().err()).cloned();
+        let extensions = own::extensions(inputs, own_filters, from.namespace);
         let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter, warning } =
-            filters::of_listener(spec, &|reference| backend::resolve(inputs, from, reference));
+            filters::of_listener(spec, &|reference| backend::resolve(inputs, from, reference), &extensions);
         let insecure = unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter);
         let (options, bad_option) = split(tls_options::read(spec), TlsOptions::default());
         let insecure = insecure.or(bad_option);

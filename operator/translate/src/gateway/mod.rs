@@ -16,6 +16,7 @@ use postern_config::{CertificateKey, Config, ObjectKey};
 
 use self::listener_sets::{ListenerSets, OurListenerSet};
 use self::listeners::OurListener;
+use crate::filters::own::OwnFilters;
 use crate::inputs::parents::{Exposure, ParentKey, Parents};
 use crate::inputs::{Changes, Inputs, Memo, Refreshed};
 use crate::notes::Note;
@@ -115,9 +116,10 @@ impl Stage for GatewayListeners {
     type Changed = ();
 
     fn run(&mut self, context: &mut Context<'_>) {
+        let own_filters = context.results::<OwnFilters>();
         let Context { inputs, changes, .. } = context;
         self.refresh(inputs, changes, changes.objects::<Gateway>(), |key| {
-            inputs.object::<Gateway>(key).map(|gateway| listeners(inputs, key, &gateway.spec))
+            inputs.object::<Gateway>(key).map(|gateway| listeners(inputs, own_filters, key, &gateway.spec))
         });
     }
 
@@ -127,11 +129,16 @@ impl Stage for GatewayListeners {
 }
 
 /// Judges the listeners of a Gateway, if it is ours.
-fn listeners(inputs: &Inputs<'_>, key: &ObjectKey, spec: &GatewaySpec) -> Vec<Arc<OurListener>> {
+fn listeners(
+    inputs: &Inputs<'_>,
+    own_filters: &OwnFilters,
+    key: &ObjectKey,
+    spec: &GatewaySpec,
+) -> Vec<Arc<OurListener>> {
     if !classes::claim(inputs, key, spec) {
         return Vec::new();
     }
-    listeners::resolve(inputs, &ParentKey::gateway(key.clone()), key, spec, &spec.listeners)
+    listeners::resolve(inputs, own_filters, &ParentKey::gateway(key.clone()), key, spec, &spec.listeners)
 }
 
 /// Returns what follows from a Gateway with its ListenerSets, if it is ours.

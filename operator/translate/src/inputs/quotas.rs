@@ -9,7 +9,7 @@ use postern_api::ingress::{our_class, path_match};
 use postern_api::kinds::{AnyRoute, ObjectSet, Objects, RouteObject};
 use postern_api::types::{
     GatewaySpec, GrpcMethodMatchType, GrpcRouteMatch, HttpHeaderMatch, HttpRouteMatch, Ingress, IngressClass,
-    Kind, ListenerSetSpec, MatchType, PathMatchType,
+    Kind, ListenerSetSpec, MatchType, OwnFilter, OwnFilterSpec, PathMatchType,
 };
 use postern_config::{ObjectKey, PathMatch, RouteName};
 
@@ -58,6 +58,7 @@ impl Usage {
     pub(super) fn refresh(&mut self, quotas: &Quotas, [old, new]: [&ObjectSet; 2], changes: &mut Changes) {
         let mut changed = BTreeSet::new();
         let mut objects = BTreeSet::from_iter(changes.routes_and_parents());
+        objects.extend(changes.objects::<OwnFilter>().map(|key| (OwnFilterSpec::KIND, key)));
         if changes.objects::<IngressClass>().next().is_some() {
             // Any of them may have become ours, or another controller's.
             let ingresses = [old, new].into_iter().flat_map(|objects| objects.ingresses.keys());
@@ -111,6 +112,9 @@ fn amounts(objects: &ObjectSet, (kind, key): &ObjectRef) -> Amounts {
     let listeners = match *kind {
         GatewaySpec::KIND => objects.gateways.get(key).map(|it| &it.spec.listeners),
         ListenerSetSpec::KIND => objects.listener_sets.get(key).map(|it| &it.spec.listeners),
+        OwnFilterSpec::KIND => {
+            return objects.own_filters.get(key).map(|it| of_filter(it)).unwrap_or_default();
+        }
         <Ingress as Input>::KIND => {
             let ingress = objects.ingresses.get(key);
             return ingress.map_or_else(Amounts::default, |it| of_ingress(&objects.ingress_classes, it));
@@ -162,6 +166,11 @@ fn of_ingress(classes: &Objects<IngressClass>, ingress: &Ingress) -> Amounts {
     [default + rules.count(), default + paths.count(), expressions, 0]
 }
 
+/// Returns what an HTTPFilter amounts to. Data planes compile its expression once, however many rules name it.
+fn of_filter(filter: &OwnFilter) -> Amounts {
+    [0, 0, usize::from(filter.spec.regex_rewrite.is_some() || filter.spec.regex_redirect.is_some()), 0]
+}
+
 /// Counts the regular expressions.
 fn in_http_match(wanted: &HttpRouteMatch) -> usize {
     let path = wanted.path.as_ref().and_then(|path| path.kind.as_ref());
@@ -179,7 +188,7 @@ fn in_headers(wanted: &[HttpHeaderMatch]) -> usize {
     wanted.iter().filter(|header| header.kind == Some(MatchType::RegularExpression)).count()
 }
 
-/// Finds what a namespace has beyond its quotas. Listeners take nothing from routes, nor routes from listeners.
+/// Finds what a namespace has beyond its quotas. Routes, listeners and HTTPFilters take nothing from each other.
 fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts) -> Beyond {
     let routes = objects.routes().filter(|route| route.key.namespace == namespace);
     let routes = routes.map(|it| ((created(it.metadata), it.key, it.kind.as_str(), 0), of_route(&it)));
@@ -198,6 +207,10 @@ fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts) -> Beyond {
     });
     let mut beyond = rest(routes.chain(ingresses).collect(), limits);
     beyond.extend(rest(listeners.collect(), limits));
+    let filters = objects.own_filters.iter().filter(|(key, _)| key.namespace == namespace);
+    let filters =
+        filters.map(|(key, it)| ((created(&it.metadata), key, OwnFilterSpec::KIND, 0), of_filter(it)));
+    beyond.extend(rest(filters.filter(|(_, amounts)| *amounts != Amounts::default()).collect(), limits));
     beyond
 }
 

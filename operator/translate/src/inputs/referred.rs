@@ -34,9 +34,10 @@ pub struct Referred {
 
 impl Referred {
     /// The kinds whose objects decide what is referred to.
-    pub const KINDS: [&str; 8] = [
+    pub const KINDS: [&str; 9] = [
         "BackendTLSPolicy",
         "Gateway",
+        "HTTPFilter",
         "Ingress",
         "ListenerSet",
         "PosternParameters",
@@ -148,6 +149,7 @@ fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {
     };
     add("BackendTLSPolicy", &mut old.backend_tls_policies.changed_keys(&new.backend_tls_policies));
     add("Gateway", &mut old.gateways.changed_keys(&new.gateways));
+    add("HTTPFilter", &mut old.own_filters.changed_keys(&new.own_filters));
     add("Ingress", &mut old.ingresses.changed_keys(&new.ingresses));
     add("ListenerSet", &mut old.listener_sets.changed_keys(&new.listener_sets));
     add("PosternParameters", &mut old.parameters.changed_keys(&new.parameters));
@@ -172,6 +174,13 @@ fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)
                 found.certificates(tls.backend.iter().flat_map(|it| &it.client_certificate_ref));
                 let validations = tls.port_settings().flat_map(|(_, port)| &port.validation);
                 validations.for_each(|it| found.authorities(&it.ca_certificate_refs));
+            }
+        }
+        "HTTPFilter" => {
+            if let Some(spec) = objects.own_filters.get(key).map(|it| &it.spec) {
+                spec.credential.iter().for_each(|it| found.add(SECRET, None, &it.secret_ref.name));
+                let bodies = spec.direct_response.iter().flat_map(|it| &it.bodies);
+                bodies.flat_map(|it| &it.config_map_ref).for_each(|it| found.add(CONFIG_MAP, None, &it.name));
             }
         }
         "Ingress" => {

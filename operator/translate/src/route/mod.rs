@@ -14,6 +14,7 @@ use postern_api::types::RouteStatus;
 use postern_config::{CertificateKey, ObjectKey, RouteName};
 
 use self::rules::ServedRoute;
+use crate::filters::own::OwnFilters;
 use crate::ingress::live::{Ingresses, OurIngress, ingress_of};
 use crate::inputs::parents::{ParentKey, ParentListener};
 use crate::inputs::{Changes, Inputs, Memo, Refreshed};
@@ -30,12 +31,13 @@ impl Stage for RouteResults {
     /// Translates routes, and the hosts of Ingresses as routes.
     fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
         let (ingresses, of_ingresses) = (context.results::<Ingresses>(), context.changed::<Ingresses>());
+        let own_filters = context.results::<OwnFilters>();
         let Context { inputs, changes, translation, .. } = context;
         let new_ingresses = of_ingresses.results(ingresses).flat_map(|(_, ingress)| ingress);
         let changed = changes.routes().chain(new_ingresses.flat_map(OurIngress::routes));
         let refreshed = self.refresh(inputs, changes, changed, |name| match ingress_of(&name.key) {
-            Some(_) => RouteResult::of_ingress(inputs, ingresses, name),
-            None => inputs.route(name).map(|route| RouteResult::new(inputs, &route)),
+            Some(_) => RouteResult::of_ingress(inputs, own_filters, ingresses, name),
+            None => inputs.route(name).map(|route| RouteResult::new(inputs, own_filters, &route)),
         });
         refreshed.balance(self).for_each(|(route, more)| translation.notes.count(&route.notes, more));
         refreshed
@@ -80,7 +82,7 @@ pub(crate) struct RouteResult {
 
 impl RouteResult {
     /// Translates a route.
-    fn new(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> Self {
+    fn new(inputs: &Inputs<'_>, own_filters: &OwnFilters, route: &AnyRoute<'_>) -> Self {
         let (parents, notes) = attach::parents(inputs, route);
         if parents.is_empty() {
             return Self { notes, ..Self::default() };
@@ -90,7 +92,7 @@ impl RouteResult {
             let status = Some(Arc::new(status::unserved(controller, route, &parents, &refusal)));
             return Self { status, notes, ..Self::default() };
         }
-        let rules = rules::translate(inputs, route);
+        let rules = rules::translate(inputs, own_filters, route);
         let status = status::status(controller, route, &parents, &rules);
         let is_accepted = rules.refusal().is_none();
         let created = route.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
@@ -116,13 +118,18 @@ impl RouteResult {
     }
 
     /// Translates the route of a host of an Ingress; `None` if the Ingress has it no more.
-    fn of_ingress(inputs: &Inputs<'_>, ingresses: &Ingresses, name: &RouteName) -> Option<Self> {
+    fn of_ingress(
+        inputs: &Inputs<'_>,
+        own_filters: &OwnFilters,
+        ingresses: &Ingresses,
+        name: &RouteName,
+    ) -> Option<Self> {
         let key = ingress_of(&name.key)?;
         inputs.depend_on_ingress(&key);
         let ingress = ingresses.peek(&key)?.as_ref()?;
         let host = ingress.hosts.get(&name.key)?;
         let route = AnyRoute::new(&name.key, &host.route, RouteObject::HttpRoute(&host.route));
-        let Self { status, mut served, .. } = Self::new(inputs, &route);
+        let Self { status, mut served, .. } = Self::new(inputs, own_filters, &route);
         if host.is_solver {
             // Its listeners are those of the host's owner, who is not known yet.
             return Some(Self { status, served, ..Self::default() });

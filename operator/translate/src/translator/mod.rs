@@ -6,6 +6,7 @@ mod policy_tests;
 use postern_api::types::{BackendPolicy, TrafficPolicy};
 
 use crate::backend::x_backends::Destinations;
+use crate::filters::own::OwnFilters;
 use crate::gateway::listener_sets::ListenerSets;
 use crate::gateway::{GatewayListeners, Gateways};
 use crate::ingress::live::Ingresses;
@@ -18,8 +19,8 @@ use crate::route::owners::Owners;
 use crate::snapshot::Snapshot;
 use crate::stage::{AnyStage, Context, Stage};
 use crate::status::{
-    AffectedTargets, ClassStatuses, DescendantStatuses, Expiries, GrantNotes, IngressOutcomes, OwnStatuses,
-    ParentStatuses, RouteTotals,
+    AffectedTargets, ClassStatuses, DescendantStatuses, Expiries, FilterStatuses, GrantNotes,
+    IngressOutcomes, OwnStatuses, ParentStatuses, RouteTotals,
 };
 use crate::translation::Translation;
 
@@ -28,6 +29,8 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     // What XBackends and BackendTLSPolicies ask for, wherever they are used.
     stage::<Destinations>,
     stage::<TlsSettings>,
+    // What HTTPFilters ask for, likewise.
+    stage::<OwnFilters>,
     // The listeners of each Gateway and ListenerSet by themselves, and then together.
     stage::<GatewayListeners>,
     stage::<ListenerSets>,
@@ -48,6 +51,7 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<DescendantStatuses>,
     stage::<OwnStatuses<BackendPolicy>>,
     stage::<OwnStatuses<TrafficPolicy>>,
+    stage::<FilterStatuses>,
     stage::<AffectedTargets>,
     stage::<Expiries>,
     stage::<GrantNotes>,

@@ -10,4 +10,5 @@ mod inputs;
 mod invalid_targets;
 mod laws;
 mod manifest;
+mod own_filters;
 mod skew;

@@ -13,7 +13,7 @@ use crate::routing::budget::Budget;
 
 /// Maximum size in bytes of an expression that is compiled at all: several times what [`super::check_regex`] permits. What another
 /// release of the operator has accepted may be larger, and a rule that lost its expression would leave its requests to the next one.
-const MAX_SIZE: usize = 1 << 20;
+pub(super) const MAX_SIZE: usize = 1 << 20;
 
 /// Maximum size in bytes of an expression that is compiled to a table, which takes one step per byte and no scratch space.
 const MAX_TABLE_SIZE: usize = 32 << 10;

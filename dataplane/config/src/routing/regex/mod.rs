@@ -3,6 +3,7 @@
 mod engine;
 mod literals;
 mod memo;
+mod search;
 mod set;
 mod size;
 
@@ -17,6 +18,7 @@ use regex_syntax::hir::{Hir, Look};
 use self::engine::Engine;
 use self::literals::{Required, TrigramSet};
 pub(super) use self::memo::TextMemo;
+pub(super) use self::search::Search;
 pub(super) use self::set::RegexSet;
 use super::budget::Budget;
 use crate::SharedMap;
@@ -169,9 +171,13 @@ fn read(pattern: &str) -> Result<Ast, String> {
 
 /// Finds out what an expression means.
 fn translate(pattern: &str, written: &Ast) -> Result<Hir, String> {
+    Ok(Hir::concat(vec![Hir::look(Look::Start), unanchored(pattern, written)?, Hir::look(Look::End)]))
+}
+
+/// Finds out the same without adding anchors.
+fn unanchored(pattern: &str, written: &Ast) -> Result<Hir, String> {
     let hir = TranslatorBuilder::new().unicode(false).utf8(false).build().translate(pattern, written);
-    let hir = hir.map_err(|error| last_line(&error.to_string()))?;
-    Ok(Hir::concat(vec![Hir::look(Look::Start), hir, Hir::look(Look::End)]))
+    hir.map_err(|error| last_line(&error.to_string()))
 }
 
 /// Returns the last line of a parser message, which states the error; the lines before it draw its place.

@@ -36,6 +36,11 @@ pub(super) fn check(expression: &Ast) -> Result<(), String> {
     Ok(())
 }
 
+/// Returns an estimate of the number of states of an expression.
+pub(super) fn states(expression: &Ast) -> usize {
+    SeenFlags::default().size(expression) / STATE
+}
+
 /// The flags that were set to the left of a part. Those of a group that has ended count, too, which makes sizes larger at most.
 #[derive(Default)]
 struct SeenFlags {

@@ -22,6 +22,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 
 use super::reflector::{Event, Parsed, WatchEvent};
+use super::trim::is_well_known_entry;
 use super::{ClusterState, WatchTarget};
 use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
@@ -273,7 +274,10 @@ fn size(object: &AnyObject) -> usize {
     match object {
         AnyObject::Secret(secret) => {
             let entries: usize = secret.data.iter().flatten().map(|(_, entry)| entry.0.len()).sum();
-            entries + secret.type_.as_ref().map_or(0, String::len)
+            // Whoever writes a Secret chooses how many other entries it has, and how long their names are.
+            let others = secret.data.iter().flatten().filter(|(name, _)| !is_well_known_entry(name));
+            let names: usize = others.map(|(name, _)| name.len() + size_of::<(String, Vec<u8>)>()).sum();
+            entries + names + secret.type_.as_ref().map_or(0, String::len)
         }
         AnyObject::ConfigMap(map) => {
             // Whoever writes a ConfigMap chooses how many other entries it has, and how long their names are.

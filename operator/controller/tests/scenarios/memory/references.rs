@@ -315,3 +315,30 @@ async fn oldest_secrets_are_served_within_the_budget_of_their_namespace() {
     refer_to(&cluster, &["newest", "two"]);
     shop.until("there is room", |it| served(it) == ["newest", "two"] && kept(it) == served(it)).await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn credential_of_a_filter_is_fetched_and_goes_with_its_secret() {
+    let cluster = cluster();
+    cluster.put(
+        "{apiVersion: v1, kind: Secret, metadata: {name: api, namespace: shop}, stringData: {token: abc}}",
+    );
+    let shop = Shop::start(&cluster, |_| {}).await;
+    cluster.put(
+        "{apiVersion: postern.dev/v1alpha1, kind: HTTPFilter, metadata: {name: token, namespace: shop},
+          spec: {type: Credential, credential: {secretRef: {name: api, key: token}}}}",
+    );
+    let reference = json!({ "group": "postern.dev", "kind": "HTTPFilter", "name": "token" });
+    cluster.change("httproutes", "shop", "app", |it| {
+        it["spec"]["rules"][0]["filters"] = json!([{ "type": "ExtensionRef", "extensionRef": reference }]);
+    });
+    let sends = |it: &DesiredState| {
+        postern_config::with_secrets_exposed(|| json!(config(it).routes).to_string())
+            .0
+            .contains(r#""value":"abc""#)
+    };
+    shop.until("the route has the credential", sends).await;
+    let status = |cluster: &Cluster| cluster.get("httpfilters", "shop", "token")["status"].to_string();
+    shop.running.until("the filter has a status", |it| status(it).contains("The filter is valid")).await;
+    cluster.remove("secrets", "shop", "api");
+    shop.until("the route has lost it", |it| !sends(it) && says(it, "ReferenceUnresolved")).await;
+}

@@ -14,6 +14,7 @@ use postern_config::{
 };
 
 use crate::backend::session_persistence;
+use crate::filters::own::{self, Extensions, OwnFilters};
 use crate::filters::{Context, Position};
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
@@ -118,7 +119,7 @@ pub(crate) fn numbered(refusals: &[(usize, Refusal)]) -> String {
 }
 
 /// Translates the rules of a route. They are the same for every parent.
-pub(crate) fn translate(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> Rules {
+pub(crate) fn translate(inputs: &Inputs<'_>, own_filters: &OwnFilters, route: &AnyRoute<'_>) -> Rules {
     let drafts = match route.object {
         RouteObject::GrpcRoute(route) => grpc::drafts(inputs, &route.spec),
         RouteObject::HttpRoute(route) => http::drafts(inputs, &route.spec),
@@ -133,7 +134,9 @@ pub(crate) fn translate(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> Rules {
         }
     };
     let mut rules = Rules::new(ServedRules::Http(Vec::new()));
-    let served = drafts.into_iter().map(|draft| draft.resolve(inputs, route, &mut rules)).collect();
+    let extensions = own::extensions(inputs, own_filters, &route.key.namespace);
+    let served =
+        drafts.into_iter().map(|draft| draft.resolve(inputs, &extensions, route, &mut rules)).collect();
     Rules { served: ServedRules::Http(served), ..rules }
 }
 
@@ -162,14 +165,26 @@ impl RuleDraft<'_> {
     }
 
     /// Resolves filters and backends. Adds what is wrong with the rule to `rules`.
-    fn resolve(mut self, inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules) -> RouteRule {
+    fn resolve(
+        mut self,
+        inputs: &Inputs<'_>,
+        extensions: &Extensions<'_>,
+        route: &AnyRoute<'_>,
+        rules: &mut Rules,
+    ) -> RouteRule {
         if self.matches.is_empty() {
             self.matches.push(RouteMatch::default());
         }
         let backend = |reference: &ObjectReference| backend(inputs, route, reference);
         let mut unresolved = Vec::new();
         let mut filters = |draft: &mut Self, filters: &[HttpFilter], position| {
-            let context = Context { position, route: route.kind, matches: &draft.matches, backend: &backend };
+            let context = Context {
+                position,
+                route: route.kind,
+                matches: &draft.matches,
+                backend: &backend,
+                extensions,
+            };
             let translated = filters::translate(filters, &context);
             draft.refusals.extend(translated.refusals);
             unresolved.extend(translated.unresolved);
@@ -204,6 +219,7 @@ impl RuleDraft<'_> {
                 session_persistence: session_persistence.clone(),
             });
         }
+        self.refusals.extend(own::check_order(&rule_filters, &backends).err());
         let mut all_filters = wanted_backends.iter().map(|it| &it.filters[..]).chain([wanted_filters]);
         if self.refusals.is_empty() && all_filters.any(filters::lacks_response_headers) {
             rules.without_response_headers.push(self.index);

@@ -49,7 +49,11 @@ fn of_gateway<'o>(observed: &'o Observed, gateway: &ObjectKey) -> Option<&'o Obs
 }
 
 /// Returns the objects of a kind for which [`reconciling`] may return something else than it did with the observations `before`.
-pub(super) fn concerned(context: &Context<'_>, kind: &str, before: &Observed) -> BTreeSet<ObjectKey> {
+pub(in crate::status) fn concerned(
+    context: &Context<'_>,
+    kind: &str,
+    before: &Observed,
+) -> BTreeSet<ObjectKey> {
     let reached = &context.translation.policy_generations;
     let gateways = match (before, context.observed) {
         (Observed::Assumed, Observed::Assumed) => Vec::new(),

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
 
-use crate::pairs;
+use crate::{own_filters, pairs};
 
 const GROUP: &str = "gateway.networking.k8s.io/v1";
 const NAMESPACES: &[&str] = &["a", "b"];
@@ -31,29 +31,39 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
     let policies = prop::collection::vec((select(NAMESPACES), policies), 0..6);
     let classes = prop::collection::vec(class(), 0..3);
     let others = prop::collection::vec(prop_oneof![3 => other().boxed(), 1 => ingress().boxed()], 0..6);
-    (gateways, sets, routes, services, grants, parameters, policies, (classes, others)).prop_map(
-        |(gateways, sets, routes, services, grants, parameters, policies, (classes, others))| {
-            let mut objects = named("w", gateways);
-            objects.extend(named("l", sets));
-            objects.extend(named("t", policies));
-            objects.extend(named("r", routes));
-            let services = named("s", services);
-            objects.extend(services.iter().map(slice));
-            objects.extend(services);
-            objects.extend(named("g", grants));
-            objects.extend(named("p", parameters));
-            let mut names = BTreeSet::new();
-            let clustered = classes.into_iter().chain(others);
-            objects.extend(clustered.filter(|object| {
-                let metadata = &object["metadata"];
-                names.insert(
-                    [&object["kind"], &metadata["namespace"], &metadata["name"]].map(Value::to_string),
-                )
-            }));
-            objects.iter_mut().for_each(pairs::fill);
-            objects
-        },
+    (
+        gateways,
+        sets,
+        routes,
+        services,
+        grants,
+        parameters,
+        policies,
+        (classes, others, own_filters::objects()),
     )
+        .prop_map(
+            |(gateways, sets, routes, services, grants, parameters, policies, (classes, others, filters))| {
+                let mut objects = named("w", gateways);
+                objects.extend(named("l", sets));
+                objects.extend(named("t", policies));
+                objects.extend(named("r", routes));
+                let services = named("s", services);
+                objects.extend(services.iter().map(slice));
+                objects.extend(services);
+                objects.extend(named("g", grants));
+                objects.extend(named("p", parameters));
+                let mut names = BTreeSet::new();
+                let clustered = classes.into_iter().chain(others).chain(filters);
+                objects.extend(clustered.filter(|object| {
+                    let metadata = &object["metadata"];
+                    names.insert(
+                        [&object["kind"], &metadata["namespace"], &metadata["name"]].map(Value::to_string),
+                    )
+                }));
+                objects.iter_mut().for_each(pairs::fill);
+                objects
+            },
+        )
 }
 
 /// Statuses, which nothing follows from.
@@ -295,7 +305,8 @@ fn x_backend() -> impl Strategy<Value = Value> {
 fn listener() -> impl Strategy<Value = Value> {
     let protocol = select(&["HTTP", "HTTP", "HTTP", "HTTPS", "TLS", "TCP", "ODD"][..]);
     let from = select(&["All", "Same", "None", "Selector"][..]);
-    let filter = prop::option::weighted(0.2, filter_with_backend());
+    let filter =
+        prop::option::weighted(0.3, prop_oneof![2 => filter_with_backend(), 1 => own_filters::reference()]);
     (select(&[80, 81, 443][..]), protocol, select(HOSTS), from, filter).prop_map(
         |(port, protocol, hostname, from, filter)| {
             let mut listener = json!({ "port": port, "protocol": protocol, "hostname": hostname,
@@ -364,7 +375,8 @@ fn rule() -> impl Strategy<Value = (&'static str, Vec<Value>, Option<Value>)> {
         json!({ "group": "multicluster.x-k8s.io", "kind": "ServiceImport", "name": format!("s{number}"), "port": 80 })
     });
     let backend = prop_oneof![4 => service, 1 => external, 1 => imported];
-    let filter = prop::option::weighted(0.3, filter_with_backend());
+    let filter =
+        prop::option::weighted(0.5, prop_oneof![3 => filter_with_backend(), 2 => own_filters::reference()]);
     (select(&["/one", "/two", "/three"][..]), prop::collection::vec(backend, 0..3), filter)
 }
 

@@ -2,6 +2,7 @@
 
 pub mod given;
 pub mod graphs;
+mod own_filters;
 pub mod own_kinds;
 pub mod pairs;
 pub mod render;

@@ -1,0 +1,104 @@
+//! The filters that an HTTPFilter can be. Translation has validated them.
+
+mod display;
+
+use serde::{Deserialize, Serialize};
+
+use crate::{Body, HeaderValue, RequestAttribute, SecretText};
+
+/// A rewrite of the path that earlier filters have left. [`Rewriter`](crate::routing::Rewriter) applies it.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct RegexRewrite {
+    /// The expression, every match of which is replaced.
+    pub pattern: String,
+    /// The replacement, with `\1` to `\9` for captures. It may end with a query.
+    pub substitution: String,
+}
+
+/// A redirect of the requests whose path matches an expression. [`Redirector`](crate::routing::Redirector) applies it.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct RegexRedirect {
+    /// The expression that is searched in the path.
+    pub pattern: String,
+    /// An absolute URL or a path, with `\1` to `\9` for the captures of the first match.
+    pub location: String,
+    /// 301, 302, 303, 307 or 308.
+    pub status_code: u16,
+    /// Whether the query of the request is appended.
+    pub keep_query: bool,
+}
+
+/// A fixed response.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct DirectResponse {
+    /// From 200 to 599.
+    pub status_code: u16,
+    /// The headers. A name may be there several times.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub headers: Vec<HeaderValue>,
+    /// The body in each of its formats; empty if there is no body.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bodies: Vec<Body>,
+}
+
+/// Headers whose values are attributes of the request. A header is removed if the request lacks its attribute.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct SetHeaders {
+    /// Headers of the request to the backend.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub request: Vec<AttributeHeader>,
+    /// Headers of the response.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub response: Vec<AttributeHeader>,
+}
+
+/// A header whose value is an attribute of the request.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AttributeHeader {
+    /// The name, in lower case.
+    pub name: String,
+    /// The attribute.
+    pub from: RequestAttribute,
+}
+
+/// Rewrites of the headers of a backend's response. In each list, the first entry that matches applies.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct ResponseRewrite {
+    /// Prefixes of the URL in `Location` and `Refresh`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub location: Vec<Replacement>,
+    /// Whole values of the `Domain` of cookies, without a leading dot. An empty replacement removes the attribute.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cookie_domain: Vec<Replacement>,
+    /// Prefixes of the `Path` of cookies.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cookie_path: Vec<Replacement>,
+}
+
+/// A text and its replacement, both in visible ASCII.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Replacement {
+    /// The text to replace.
+    pub from: String,
+    /// The replacement.
+    pub to: String,
+}
+
+/// A header with a secret value for the backend. It is added after all other filters, so that none of them sees it.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Credential {
+    /// The name of the header, in lower case.
+    pub header: String,
+    /// The whole value of the header.
+    pub value: SecretText,
+    /// Where the value is from, for people: `key token of Secret shop/api`.
+    pub origin: String,
+}

@@ -1,0 +1,59 @@
+//! Translates Credential. No message quotes the content of the Secret.
+
+use postern_api::types::{CredentialSettings, KeyReference, Secret};
+use postern_config::{Credential, ObjectKey, SecretText};
+
+use super::{headers, invalid, text};
+use crate::inputs::Inputs;
+use crate::refusal::{Reason, Refusal};
+
+/// The longest entry of a Secret that can be a credential, in bytes.
+pub const MAX_CREDENTIAL: usize = 16 * 1024;
+/// The type of Secrets that cannot hold a credential. The operator keeps only their certificates and keys, and no key stores.
+pub const TLS_SECRET_TYPE: &str = "kubernetes.io/tls";
+
+pub(super) fn translate(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    wanted: &CredentialSettings,
+) -> Result<Credential, Refusal> {
+    let header = headers::name("credential.header", wanted.header.as_deref().unwrap_or("authorization"))?;
+    let prefix = text("credential.prefix", wanted.prefix.as_deref().unwrap_or_default())?.trim_ascii_start();
+    if http::HeaderValue::from_str(prefix).is_err() {
+        return invalid("`credential.prefix` has control characters: remove them".into());
+    }
+    let KeyReference { name, key } = &wanted.secret_ref;
+    let secret = ObjectKey::new(namespace, name.as_str());
+    let value = read(inputs, &secret, key).map_err(|why| {
+        Reason::ReferenceUnresolved.because(format!("`credential.secretRef`: Secret `{secret}` {why}"))
+    })?;
+    Ok(Credential {
+        header,
+        value: SecretText::new(format!("{prefix}{value}")),
+        origin: format!("key {key} of Secret {secret}"),
+    })
+}
+
+/// Returns an entry of a Secret without the whitespace around it, such as the newline that ends a file. Fails with the predicate
+/// of a sentence about the Secret.
+fn read<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str, String> {
+    let missing = || inputs.why_missing::<Secret>(name, inputs.settings.why_no_secret(name));
+    let secret = inputs.get::<Secret>(name).ok_or_else(missing)?;
+    if secret.type_.as_deref() == Some(TLS_SECRET_TYPE) {
+        return Err(format!(
+            "has the type {TLS_SECRET_TYPE}: put the credential into a Secret of type Opaque"
+        ));
+    }
+    // Files may have it in `stringData`, which the API server would have folded into `data`.
+    let text = secret.string_data.as_ref().and_then(|data| data.get(key)).map(String::as_bytes);
+    let bytes = text.or_else(|| secret.data.as_ref()?.get(key).map(|bytes| bytes.0.as_slice()));
+    // The operator drops longer entries, so it cannot tell them from missing ones.
+    let bytes = bytes.filter(|bytes| bytes.len() <= MAX_CREDENTIAL).ok_or_else(|| {
+        format!("has no key `{key}` with a value of at most {} KiB: add it", MAX_CREDENTIAL / 1024)
+    })?;
+    match str::from_utf8(bytes.trim_ascii()) {
+        Ok("") => Err(format!("has an empty value in `{key}`: put the credential there")),
+        Ok(value) if http::HeaderValue::from_str(value).is_ok() => Ok(value),
+        _ => Err(format!("holds a value in `{key}` that a header cannot carry: use one line of text")),
+    }
+}

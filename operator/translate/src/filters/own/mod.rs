@@ -1,0 +1,193 @@
+//! Translates HTTPFilters, once for all rules and listeners that name them with `ExtensionRef`.
+
+pub mod credential;
+mod headers;
+mod reference;
+mod response;
+
+use postern_api::types::{
+    Kind, OwnFilter, OwnFilterSpec, OwnFilterType, RegexRedirectSettings, RegexRewriteSettings,
+};
+use postern_config::routing::{InvalidRewrite, Redirector, Rewriter};
+use postern_config::{Filter, ObjectKey, RegexRedirect, RegexRewrite, with_secrets_exposed};
+
+pub(crate) use self::reference::{Extensions, check_order, extensions, named};
+use crate::inputs::{Changes, Inputs, Memo};
+use crate::refusal::{Reason, Refusal};
+use crate::stage::{Context, Stage};
+
+/// The most entries of each list in a filter.
+const MAX_ENTRIES: usize = 64;
+/// The longest pattern, template, header name, header value or other text in a filter, in bytes.
+const MAX_TEXT: usize = 4096;
+
+/// What all HTTPFilters ask for.
+pub(crate) type OwnFilters = Memo<ObjectKey, TranslatedFilter>;
+
+impl Stage for OwnFilters {
+    /// The filters that came, went or were translated anew.
+    type Changed = Vec<ObjectKey>;
+
+    fn run(&mut self, context: &mut Context<'_>) -> Vec<ObjectKey> {
+        let Context { inputs, changes, .. } = context;
+        let refreshed = self.refresh(inputs, changes, changes.objects::<OwnFilter>(), |key| {
+            inputs.get::<OwnFilter>(key).map(|spec| TranslatedFilter::new(inputs, key, spec))
+        });
+        refreshed.keys().cloned().collect()
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
+
+/// What an HTTPFilter asks for.
+#[derive(Debug)]
+pub(crate) struct TranslatedFilter {
+    /// The filter as data planes get it, or why it cannot be used. The reason is `ReferenceUnresolved` if that is because of a
+    /// Secret or a ConfigMap.
+    pub(crate) filter: Result<Filter, Refusal>,
+    /// Why the earlier content of a ConfigMap is in use.
+    pub(crate) stale: Option<Refusal>,
+    /// The bytes that it adds to a route or a listener on the channel.
+    size: usize,
+}
+
+impl TranslatedFilter {
+    fn new(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Self {
+        let mut stale = None;
+        let filter = check(inputs, key, spec).and_then(|()| translate(inputs, key, spec, &mut stale));
+        let size =
+            |filter: &Filter| with_secrets_exposed(|| serde_json::to_vec(filter)).0.map_or(0, |it| it.len());
+        Self { size: filter.as_ref().map_or(0, size), filter, stale }
+    }
+}
+
+/// Refuses a filter with unknown fields or with the settings of another type, and one beyond the quota of expressions.
+fn check(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Result<(), Refusal> {
+    if let Some(field) = spec.unknown.keys().next() {
+        return invalid(format!("the field `{field}` is not known: remove it"));
+    }
+    let present = [
+        (OwnFilterType::RegexRewrite, spec.regex_rewrite.is_some()),
+        (OwnFilterType::RegexRedirect, spec.regex_redirect.is_some()),
+        (OwnFilterType::DirectResponse, spec.direct_response.is_some()),
+        (OwnFilterType::SetHeaders, spec.set_headers.is_some()),
+        (OwnFilterType::ResponseRewrite, spec.response_rewrite.is_some()),
+        (OwnFilterType::Credential, spec.credential.is_some()),
+    ];
+    if let Some((other, _)) =
+        present.into_iter().find(|(kind, is_present)| *is_present && *kind != spec.r#type)
+    {
+        return invalid(format!(
+            "`{}` cannot be set for type {:?}: move it to an HTTPFilter of its own",
+            field(other),
+            spec.r#type
+        ));
+    }
+    inputs.admit(OwnFilterSpec::KIND, key, 0).map_err(|refusal| {
+        refusal.reason.because(format!(
+            "namespace `{}` has more than {} HTTPFilters with a regular expression, and only the oldest are served: remove \
+             some, or ask the Postern administrator to raise the chart value `quotas.expressions`",
+            key.namespace, inputs.settings.quotas.expressions
+        ))
+    })
+}
+
+fn translate(
+    inputs: &Inputs<'_>,
+    key: &ObjectKey,
+    spec: &OwnFilterSpec,
+    stale: &mut Option<Refusal>,
+) -> Result<Filter, Refusal> {
+    let (kind, namespace) = (spec.r#type, key.namespace.as_str());
+    let missing = || Reason::Invalid.because(format!("the type {kind:?} needs `{}`: add it", field(kind)));
+    Ok(match kind {
+        OwnFilterType::RegexRewrite => {
+            Filter::RegexRewrite(rewrite(spec.regex_rewrite.as_ref().ok_or_else(missing)?)?)
+        }
+        OwnFilterType::RegexRedirect => {
+            Filter::RegexRedirect(redirect(spec.regex_redirect.as_ref().ok_or_else(missing)?)?)
+        }
+        OwnFilterType::DirectResponse => {
+            let wanted = spec.direct_response.as_ref().ok_or_else(missing)?;
+            Filter::DirectResponse(response::direct(inputs, namespace, wanted, stale)?)
+        }
+        OwnFilterType::SetHeaders => {
+            Filter::SetHeaders(headers::translate(spec.set_headers.as_ref().ok_or_else(missing)?)?)
+        }
+        OwnFilterType::ResponseRewrite => {
+            Filter::ResponseRewrite(response::rewrite(spec.response_rewrite.as_ref().ok_or_else(missing)?)?)
+        }
+        OwnFilterType::Credential => {
+            let wanted = spec.credential.as_ref().ok_or_else(missing)?;
+            Filter::Credential(credential::translate(inputs, namespace, wanted)?)
+        }
+    })
+}
+
+/// Returns the field that has the settings of a type.
+fn field(kind: OwnFilterType) -> &'static str {
+    match kind {
+        OwnFilterType::RegexRewrite => "regexRewrite",
+        OwnFilterType::RegexRedirect => "regexRedirect",
+        OwnFilterType::DirectResponse => "directResponse",
+        OwnFilterType::SetHeaders => "setHeaders",
+        OwnFilterType::ResponseRewrite => "responseRewrite",
+        OwnFilterType::Credential => "credential",
+    }
+}
+
+fn rewrite(wanted: &RegexRewriteSettings) -> Result<RegexRewrite, Refusal> {
+    let rewrite = RegexRewrite {
+        pattern: text("regexRewrite.pattern", &wanted.pattern)?.into(),
+        substitution: text("regexRewrite.substitution", &wanted.substitution)?.into(),
+    };
+    Rewriter::check(&rewrite).map_err(|error| unusable("regexRewrite", &error))?;
+    Ok(rewrite)
+}
+
+fn redirect(wanted: &RegexRedirectSettings) -> Result<RegexRedirect, Refusal> {
+    let status_code = wanted.status_code.unwrap_or(302);
+    if !matches!(status_code, 301 | 302 | 303 | 307 | 308) {
+        return invalid(format!(
+            "`regexRedirect.statusCode` is {status_code}: use 301, 302, 303, 307 or 308"
+        ));
+    }
+    let redirect = RegexRedirect {
+        pattern: text("regexRedirect.pattern", &wanted.pattern)?.into(),
+        location: text("regexRedirect.location", &wanted.location)?.into(),
+        status_code,
+        keep_query: wanted.keep_query.unwrap_or(true),
+    };
+    Redirector::check(&redirect).map_err(|error| unusable("regexRedirect", &error))?;
+    Ok(redirect)
+}
+
+fn unusable(settings: &str, InvalidRewrite { field, problem }: &InvalidRewrite) -> Refusal {
+    Reason::Invalid.because(format!("`{settings}.{field}` cannot be used: {problem}"))
+}
+
+/// Returns the text of a field, unless it is too long.
+fn text<'a>(field: &str, text: &'a str) -> Result<&'a str, Refusal> {
+    if text.len() > MAX_TEXT {
+        return invalid(format!("`{field}` is longer than {MAX_TEXT} bytes: shorten it"));
+    }
+    Ok(text)
+}
+
+/// Translates the entries of a list, unless there are too many. `translate` gets the path of each: `setHeaders.request[0]`.
+fn entries<E, T>(
+    field: &str,
+    entries: &[E],
+    mut translate: impl FnMut(&str, &E) -> Result<T, Refusal>,
+) -> Result<Vec<T>, Refusal> {
+    if entries.len() > MAX_ENTRIES {
+        return invalid(format!("`{field}` has {} entries: use at most {MAX_ENTRIES}", entries.len()));
+    }
+    entries.iter().enumerate().map(|(index, entry)| translate(&format!("{field}[{index}]"), entry)).collect()
+}
+
+fn invalid<T>(message: String) -> Result<T, Refusal> {
+    Err(Reason::Invalid.because(message))
+}

@@ -1,0 +1,126 @@
+//! Follows `ExtensionRef`s to HTTPFilters, and decides where each type can be used.
+
+use std::cell::Cell;
+
+use postern_api::types::{FilterType, HttpFilter, Kind, OwnFilter, OwnFilterSpec};
+use postern_config::{BackendRef, Filter, ObjectKey, PathModifier, RequestRedirect, RouteKind, UrlRewrite};
+
+use super::OwnFilters;
+use crate::filters::{Position, incompatible, unsupported};
+use crate::inputs::Inputs;
+use crate::refusal::{Reason, Refusal};
+use crate::snapshot::Absence;
+
+/// The most bytes that HTTPFilters may add to one route or listener. Each reference adds a copy, and a resource that is too large
+/// for the channel would fail as a whole.
+const MAX_TOTAL_SIZE: usize = 2 << 20;
+
+/// Returns the filter that an `ExtensionRef` names, for use at one place; `None` if it names no HTTPFilter.
+pub(crate) type Extensions<'a> =
+    dyn Fn(&HttpFilter, RouteKind, Position) -> Option<Result<Filter, Refusal>> + 'a;
+
+/// Returns the name of the HTTPFilter that a filter refers to; `None` if it is any other filter.
+pub(crate) fn named(filter: &HttpFilter) -> Option<&str> {
+    let reference = filter.extension_ref.as_ref().filter(|_| filter.kind == FilterType::ExtensionRef)?;
+    let is_own = reference["group"] == OwnFilterSpec::GROUP && reference["kind"] == OwnFilterSpec::KIND;
+    is_own.then(|| reference["name"].as_str().unwrap_or_default())
+}
+
+/// Returns the [`Extensions`] of one route or one listener in `namespace`. They add up the size of the filters that it names.
+pub(crate) fn extensions(
+    inputs: &Inputs<'_>,
+    filters: &OwnFilters,
+    namespace: &str,
+) -> impl Fn(&HttpFilter, RouteKind, Position) -> Option<Result<Filter, Refusal>> {
+    let total = Cell::new(0);
+    move |wanted, route, position| {
+        let key = ObjectKey::new(namespace, named(wanted)?);
+        let mut fields = wanted.extension_ref.as_ref()?.as_object()?.keys();
+        if let Some(field) = fields.find(|field| !["group", "kind", "name"].contains(&field.as_str())) {
+            return Some(unsupported(format!(
+                "the field `{field}` of `extensionRef` is not known: remove it"
+            )));
+        }
+        Some(follow(inputs, filters, &key).and_then(|(filter, size)| {
+            if let Some((kind, place, fix)) = misplaced(filter, route, position) {
+                return unsupported(format!(
+                    "HTTPFilter `{key}` has the type {kind}, which is not allowed in {place}: {fix}"
+                ));
+            }
+            if total.get() + size > MAX_TOTAL_SIZE {
+                return unsupported(format!(
+                    "with HTTPFilter `{key}`, the filters of this object exceed {} MiB, counting each reference: shorten \
+                     their bodies, or move rules to another route",
+                    MAX_TOTAL_SIZE >> 20
+                ));
+            }
+            total.set(total.get() + size);
+            Ok(filter.clone())
+        }))
+    }
+}
+
+/// Returns a filter with its size on the channel, or why the reference to it cannot be followed.
+fn follow<'a>(
+    inputs: &Inputs<'_>,
+    filters: &'a OwnFilters,
+    key: &ObjectKey,
+) -> Result<(&'a Filter, usize), Refusal> {
+    let Some(translated) = filters.get(inputs, key) else {
+        let absence = inputs.absent_kinds.get(OwnFilterSpec::KIND).unwrap_or(&Absence::NotInstalled);
+        let why = inputs.why_missing::<OwnFilter>(key, absence.why());
+        return Err(Reason::BackendNotFound.because(format!("HTTPFilter `{key}` {why}")));
+    };
+    match &translated.filter {
+        Ok(filter) => Ok((filter, translated.size)),
+        Err(refusal) => {
+            Err(Reason::ReferenceUnresolved.because(format!("HTTPFilter `{key}`: {}", refusal.message)))
+        }
+    }
+}
+
+/// Returns the type of a filter, its place and the fix, if it is not allowed there.
+fn misplaced(
+    filter: &Filter,
+    route: RouteKind,
+    position: Position,
+) -> Option<(&'static str, &'static str, &'static str)> {
+    Some(match (filter, route, position) {
+        (Filter::RegexRedirect(_), RouteKind::Grpc, _) => ("RegexRedirect", "a GRPCRoute", "remove it"),
+        (Filter::ResponseRewrite(_), RouteKind::Grpc, _) => ("ResponseRewrite", "a GRPCRoute", "remove it"),
+        (Filter::RegexRedirect(_), _, Position::Backend) => {
+            ("RegexRedirect", "a backendRef", "move it to the rule")
+        }
+        (Filter::DirectResponse(_), _, Position::Backend) => {
+            ("DirectResponse", "a backendRef", "move it to the rule")
+        }
+        // Whoever may attach a route would get the secret.
+        (Filter::Credential(_), _, Position::Listener) => {
+            ("Credential", "a listener", "move it to the rules whose backends need it")
+        }
+        _ => return None,
+    })
+}
+
+/// Refuses a rule in which a filter replaces the matched prefix after a RegexRewrite, which leaves no prefix to find.
+pub(crate) fn check_order(of_rule: &[Filter], backends: &[BackendRef]) -> Result<(), Refusal> {
+    let replaces_prefix = |filter: &Filter| match filter {
+        Filter::UrlRewrite(UrlRewrite { path, .. })
+        | Filter::RequestRedirect(RequestRedirect { path, .. }) => {
+            matches!(path, Some(PathModifier::ReplacePrefixMatch(_)))
+        }
+        _ => false,
+    };
+    let is_misordered = |of_backend: &[Filter]| {
+        let filters = of_rule.iter().chain(of_backend);
+        filters.skip_while(|filter| !matches!(filter, Filter::RegexRewrite(_))).any(replaces_prefix)
+    };
+    if is_misordered(&[]) || backends.iter().any(|backend| is_misordered(&backend.filters)) {
+        return incompatible(
+            "ReplacePrefixMatch cannot follow an HTTPFilter of type RegexRewrite: put it first, or replace the prefix in the \
+             RegexRewrite"
+                .into(),
+        );
+    }
+    Ok(())
+}

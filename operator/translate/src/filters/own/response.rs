@@ -1,0 +1,85 @@
+//! Translates DirectResponse and ResponseRewrite.
+
+use postern_api::types::{DirectResponseSettings, ResponseRewriteSettings, TextReplacement};
+use postern_config::{DirectResponse, HeaderValue, Replacement, ResponseRewrite};
+
+use super::{entries, headers, invalid, text};
+use crate::inputs::Inputs;
+use crate::policy::bodies;
+use crate::refusal::Refusal;
+
+/// Translates a DirectResponse. Sets `stale` if the earlier content of a ConfigMap is in use.
+pub(super) fn direct(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    wanted: &DirectResponseSettings,
+    stale: &mut Option<Refusal>,
+) -> Result<DirectResponse, Refusal> {
+    let (status_code, has_body) = (wanted.status_code.unwrap_or(200), !wanted.bodies.is_empty());
+    if !(200..600).contains(&status_code) {
+        return invalid(format!("`directResponse.statusCode` is {status_code}: use 200 to 599"));
+    }
+    if has_body && matches!(status_code, 204 | 205 | 304) {
+        return invalid(format!(
+            "a response with status {status_code} cannot have a body: remove `directResponse.bodies`"
+        ));
+    }
+    let headers = entries("directResponse.headers", &wanted.headers, |field, header| {
+        let name = headers::name(&format!("{field}.name"), &header.name)?;
+        let value = text(&format!("{field}.value"), &header.value)?.trim_ascii();
+        if has_body && name == "content-type" {
+            return invalid(format!(
+                "`{field}` sets Content-Type: remove it, and use `contentType` in `bodies`"
+            ));
+        }
+        if http::HeaderValue::from_str(value).is_err() {
+            return invalid(format!("`{field}.value` has control characters: remove them"));
+        }
+        Ok(HeaderValue { name, value: value.into() })
+    })?;
+    let translated = bodies::translate(inputs, namespace, "directResponse.bodies", &wanted.bodies);
+    *stale = translated.stale;
+    Ok(DirectResponse { status_code, headers, bodies: translated.bodies? })
+}
+
+pub(super) fn rewrite(wanted: &ResponseRewriteSettings) -> Result<ResponseRewrite, Refusal> {
+    let ResponseRewriteSettings { location, cookie_domain, cookie_path } = wanted;
+    if location.is_empty() && cookie_domain.is_empty() && cookie_path.is_empty() {
+        return invalid(
+            "`responseRewrite` has no entry: add one to `location`, `cookieDomain` or `cookiePath`".into(),
+        );
+    }
+    Ok(ResponseRewrite {
+        location: entries("responseRewrite.location", location, |field, it| prefix(field, it, ""))?,
+        cookie_domain: entries("responseRewrite.cookieDomain", cookie_domain, domain)?,
+        cookie_path: entries("responseRewrite.cookiePath", cookie_path, |field, it| prefix(field, it, ";"))?,
+    })
+}
+
+/// Translates the replacement of a prefix. Without any text in its place, the rest of a path could become a URL.
+fn prefix(field: &str, wanted: &TextReplacement, forbidden: &str) -> Result<Replacement, Refusal> {
+    Ok(Replacement {
+        from: visible(&format!("{field}.from"), &wanted.from, forbidden)?,
+        to: visible(&format!("{field}.to"), &wanted.to, forbidden)?,
+    })
+}
+
+/// Translates the replacement of a domain. A leading dot has no meaning in cookies (RFC 6265 section 5.2.3).
+fn domain(field: &str, wanted: &TextReplacement) -> Result<Replacement, Refusal> {
+    let [from, to] = [&wanted.from, &wanted.to].map(|domain| domain.strip_prefix('.').unwrap_or(domain));
+    Ok(Replacement {
+        from: visible(&format!("{field}.from"), from, ";")?,
+        to: if to.is_empty() { String::new() } else { visible(&format!("{field}.to"), to, ";")? },
+    })
+}
+
+/// Returns a text that is not empty, and has only visible ASCII characters that are not `forbidden`.
+fn visible(field: &str, value: &str, forbidden: &str) -> Result<String, Refusal> {
+    if text(field, value)?.is_empty() {
+        return invalid(format!("`{field}` is empty: give it a value"));
+    }
+    match value.chars().find(|it| !it.is_ascii_graphic() || forbidden.contains(*it)) {
+        Some(character) => invalid(format!("`{field}` contains {character:?}: remove or encode it")),
+        None => Ok(value.into()),
+    }
+}
