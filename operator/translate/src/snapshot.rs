@@ -9,8 +9,6 @@ use postern_api::types::{Gateway, GatewayClassSpec, GatewayStatusAddress};
 use postern_config::{ObjectKey, ResourceKey, RouteName, SharedMap};
 use serde_json::Value;
 
-use crate::last_good::Contents;
-
 /// The controller name that we go by.
 pub const CONTROLLER_NAME: &str = "postern.dev/gateway-controller";
 
@@ -28,8 +26,11 @@ pub struct Snapshot {
     /// Why the Service that finds the pods of an XBackend cannot be made, by XBackend.
     pub obstacles: BTreeMap<ObjectKey, String>,
     /// What stands in for the response bodies that ConfigMaps no longer have: see [`LastGood`](crate::LastGood).
-    pub last_good: Contents,
+    pub last_good: LastContents,
 }
+
+/// The last usable content of ConfigMap keys, by ConfigMap and key.
+pub type LastContents = SharedMap<(ObjectKey, String), Arc<str>>;
 
 /// The generations of the objects of Postern's own kinds that reach one Gateway, by kind and name.
 pub type PolicyGenerations = SharedMap<(&'static str, ObjectKey), i64>;

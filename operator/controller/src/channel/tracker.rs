@@ -382,7 +382,8 @@ mod tests {
             let config =
                 Config { backends: [(key, Arc::new(Backend::default()))].into(), ..Config::default() };
             let config = VersionedConfig::new(&config);
-            DesiredConfig { config, generation: Some(generation), ..DesiredConfig::default() }
+            let policies = [(("TrafficPolicy", gateway.clone()), 1 + number as i64)].into();
+            DesiredConfig { config, generation: Some(generation), policies, ..DesiredConfig::default() }
         };
         let (sender, acknowledged) = watch::channel(Acknowledgements::default());
         let tracker = Tracker::new(sender, Telemetry::default());
@@ -395,6 +396,8 @@ mod tests {
         for number in 1..3 * MAX_VERSIONS {
             tracker.set_desired(&vec![(gateway.clone(), Some(Arc::new(desired(number, 1))))]);
             assert_eq!(generation(), Some(1), "after {number} changes");
+            let policy = acknowledged.borrow()[&gateway].policies.values().next().copied();
+            assert_eq!(policy, Some(1), "it has not followed the edits of the policy");
         }
         for number in 1_000..=1_000 + MAX_VERSIONS {
             tracker.set_desired(&vec![(gateway.clone(), Some(Arc::new(desired(number, 2))))]);

@@ -14,6 +14,7 @@ mod generated;
 mod ingresses;
 mod memory;
 mod outages;
+mod own_policies;
 mod parameters;
 mod pods;
 mod policies;

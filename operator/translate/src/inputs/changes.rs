@@ -14,8 +14,7 @@ use super::quotas::Usage;
 use super::slices::Slices;
 use super::targets::{Target, Targets};
 use super::{Dependency, Input, Inputs, Refreshed};
-use crate::last_good::Contents;
-use crate::snapshot::{Absence, Observed, ObservedGateway, Settings, Snapshot};
+use crate::snapshot::{Absence, LastContents, Observed, ObservedGateway, Settings, Snapshot};
 
 /// The previous snapshot with its indexes, and the changes that are still to be translated.
 #[derive(Debug, Default)]
@@ -23,7 +22,7 @@ pub(crate) struct Previous {
     settings: Option<(Settings, BTreeMap<&'static str, Absence>)>,
     objects: ObjectSet,
     observed: SharedMap<ObjectKey, ObservedGateway>,
-    last_good: Contents,
+    last_good: LastContents,
     pub(super) parents: Parents,
     parsed: Parsed,
     usage: Usage,

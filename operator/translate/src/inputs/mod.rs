@@ -4,6 +4,7 @@
 mod changes;
 mod dependency;
 pub(crate) mod grants;
+pub(crate) mod last_good;
 mod memo;
 pub(crate) mod namespaces;
 pub(crate) mod parents;
@@ -38,9 +39,8 @@ use targets::{Target, TargetEntry, Targets};
 
 use self::grants::{Grants, Reference, Referrer, TargetKind};
 use self::parents::{ParentKey, ParentListener, Parents};
-use crate::last_good::Contents;
 use crate::refusal::Refusal;
-use crate::snapshot::{Absence, Observed, Settings, Snapshot};
+use crate::snapshot::{Absence, LastContents, Observed, Settings, Snapshot};
 
 /// Everything that translation reads. Of what was observed, that is only what decides who is ours and what workloads are called:
 /// the rest is for statuses.
@@ -51,7 +51,7 @@ pub(crate) struct Inputs<'a> {
     pub(crate) absent_kinds: &'a BTreeMap<&'static str, Absence>,
     objects: &'a ObjectSet,
     observed: &'a Observed,
-    last_good: &'a Contents,
+    last_good: &'a LastContents,
     /// Empty until the stage of Gateways has run.
     parents: Parents,
     previous_parents: Parents,

@@ -8,7 +8,6 @@ mod attach;
 pub(crate) mod backend;
 pub(crate) mod backend_tls;
 pub(crate) mod backend_traffic;
-pub(crate) mod bodies;
 mod scope;
 mod target;
 pub(crate) mod traffic;

@@ -189,10 +189,12 @@ policies:
   BackendPolicy shop/own-port:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is in effect"
+      Accepted: "True/Accepted: The policy is valid"
+      Programmed: "True/Programmed: The data plane applies the policy"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendPolicy shop/traffic-port:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is in effect"
+      Accepted: "True/Accepted: The policy is valid"
+      Programmed: "True/Programmed: The data plane applies the policy"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

@@ -89,12 +89,12 @@ policies:
   BackendPolicy shop/newer:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "False/Conflicted: Policy `shop/older` also sets `connection` for port `http` of Service `shop/cart`, and takes precedence because it is older or comes first by name: remove `connection` from one of the two policies. The other settings of this policy apply"
+      Accepted: "False/Conflicted: Policy `shop/older` also sets `connection` for the same target, and takes precedence because it is older or comes first by name: keep each setting in only one of the two. The rest of the policy applies"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendPolicy shop/older:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "False/Invalid: `loadBalancing` is ignored, because `loadBalancing.slowStart` is `soon`: use a duration such as 500ms, 10s or 1m30s. `health` is ignored, because `health.minHealthy` is `half`: use a whole percentage from 0% to 100%"
+      Accepted: "False/Invalid: `loadBalancing` is ignored, because `loadBalancing.slowStart` is `soon`: use a duration such as 500ms, 10s or 1m30s. `health` is ignored, because `health.minHealthy` is `half`: use a whole percentage from 0% to 100%. The rest of the policy applies"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendPolicy shop/renamed:
   - ancestor: Gateway shop/web
@@ -104,5 +104,6 @@ policies:
   BackendPolicy shop/service:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is in effect"
+      Accepted: "True/Accepted: The policy is valid"
+      Programmed: "True/PartiallyProgrammed: The policy applies in part: policy `shop/older` sets `connection` at a lower level"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

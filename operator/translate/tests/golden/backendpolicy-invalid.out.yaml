@@ -90,5 +90,5 @@ policies:
   BackendPolicy shop/invalid-7:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "False/Invalid: `health` is ignored, because `health.passive.maxEjected` is `101%`: use a whole percentage from 0% to 100%"
+      Accepted: "False/Invalid: `health` is ignored, because `health.passive.maxEjected` is `101%`: use a whole percentage from 0% to 100%. The rest of the policy applies"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

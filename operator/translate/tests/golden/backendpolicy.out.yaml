@@ -193,17 +193,20 @@ policies:
   BackendPolicy shop/defaults:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is in effect"
+      Accepted: "True/Accepted: The policy is valid"
+      Programmed: "True/Programmed: The data plane applies the policy"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendPolicy shop/dns:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is in effect"
+      Accepted: "True/Accepted: The policy is valid"
+      Programmed: "True/Programmed: The data plane applies the policy"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   BackendPolicy shop/everything:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is in effect"
+      Accepted: "True/Accepted: The policy is valid"
+      Programmed: "True/Programmed: The data plane applies the policy"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   XBackend shop/api:
   - ancestor: Gateway shop/web

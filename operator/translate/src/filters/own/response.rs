@@ -4,8 +4,8 @@ use postern_api::types::{DirectResponseSettings, ResponseRewriteSettings, TextRe
 use postern_config::{DirectResponse, HeaderValue, Replacement, ResponseRewrite};
 
 use super::{entries, headers, invalid, text};
+use crate::bodies;
 use crate::inputs::Inputs;
-use crate::policy::bodies;
 use crate::refusal::Refusal;
 
 /// Translates a DirectResponse. Sets `stale` if the earlier content of a ConfigMap is in use.

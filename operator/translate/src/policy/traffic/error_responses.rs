@@ -9,9 +9,9 @@ use postern_config::{ErrorAction, ErrorResponse, ErrorSource, StatusRange};
 
 use super::bounded;
 use crate::backend;
+use crate::bodies::{self, Bodies};
 use crate::inputs::Inputs;
 use crate::inputs::grants::{Referrer, SERVICE};
-use crate::policy::bodies::{self, Bodies};
 use crate::refusal::{Reason, Refusal};
 
 /// The most bytes in all bodies of one policy. The limit is not one of the Gateway, so that no policy takes room from another.

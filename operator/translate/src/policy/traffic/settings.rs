@@ -11,8 +11,8 @@ use postern_api::types::{
 use postern_config::{Compression, DefaultRetry, DefaultTimeouts, Encoding, HeaderModifier, Retry, Timeouts};
 
 use super::bounded;
+use crate::bodies::is_media_name;
 use crate::filters::translate_header_modifier;
-use crate::policy::bodies::is_media_name;
 
 pub(super) fn timeouts(wanted: &PolicyTimeouts) -> Result<DefaultTimeouts, String> {
     let timeout = |field: &str, text: &Option<String>| {

@@ -25,6 +25,7 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
         2 => tls_policy().boxed(),
         2 => traffic_policy().boxed(),
         4 => backend_policy().boxed(),
+        4 => crate::traffic_policies::policy(crate::traffic_policies::OF_GRAPHS).boxed(),
         1 => x_backend().boxed(),
         1 => telemetry_policy().boxed(),
     ];

@@ -6,6 +6,7 @@ mod own_filters;
 pub mod own_kinds;
 pub mod pairs;
 pub mod render;
+pub mod traffic_policies;
 
 use postern_translate::kinds::AnyObject;
 use serde_json::Value;

@@ -1,6 +1,7 @@
 //! Laws of translation: the order of objects changes nothing, neither does what was translated before, and a broken object
 //! changes no other one.
 
+mod policies;
 mod quotas;
 mod referred;
 mod rivals;
@@ -289,7 +290,7 @@ fn key(object: &Value) -> ObjectKey {
     ObjectKey::new(text("namespace"), text("name"))
 }
 
-/// The backends of the listeners' filters.
+/// The backends that no route names: those of the listeners' filters, collectors, and the Services of error pages.
 fn of_listeners(config: &Config) -> impl Iterator<Item = &BackendKey> {
     config
         .listeners
@@ -297,6 +298,7 @@ fn of_listeners(config: &Config) -> impl Iterator<Item = &BackendKey> {
         .flat_map(|listener| &listener.filters)
         .filter_map(Filter::backend)
         .chain(config.collectors())
+        .chain(config.traffic_policies.values().flat_map(|policy| policy.backends()))
 }
 
 /// A config without a route and the backends that only it needs.
@@ -304,6 +306,9 @@ fn without(config: &Config, route: &RouteName) -> Config {
     let mut config = config.clone();
     config.routes.remove(route);
     config.layer4_routes.remove(route);
+    config.route_policies.remove(route);
+    let named = policies::named(&config);
+    config.traffic_policies.retain(|name, _| named.contains(name));
     let http = config.routes.values().flat_map(|route| route.rules.iter().flat_map(RouteRule::backends));
     let layer4 = config.layer4_routes.values().flat_map(|route| route.backends());
     let needed: Vec<_> = http.chain(layer4).chain(of_listeners(&config)).cloned().collect();

@@ -2,15 +2,13 @@
 
 use std::sync::Arc;
 
-use postern_api::kinds::ObjectSet;
-use postern_api::types::{BodyVariant, ConfigMap, KeyReference, Kind, OwnFilterSpec, TrafficPolicySpec};
+use postern_api::types::{BodyVariant, ConfigMap, KeyReference};
 use postern_config::{Body, ObjectKey};
 
 use crate::inputs::Inputs;
+use crate::inputs::last_good::MAX_BODY;
 use crate::refusal::{Reason, Refusal, joined};
 
-/// The longest body, in bytes.
-pub const MAX_BODY: usize = 64 * 1024;
 /// The most formats of one response.
 const MAX_VARIANTS: usize = 8;
 /// The longest `contentType`, in bytes.
@@ -75,26 +73,6 @@ pub(crate) fn translate(
     Bodies { bodies, stale: joined(&stale) }
 }
 
-/// Returns the objects that can have bodies and differ between two sets, by kind and name.
-pub(crate) fn changed_referrers<'a>(
-    old: &'a ObjectSet,
-    new: &'a ObjectSet,
-) -> impl Iterator<Item = (&'static str, &'a ObjectKey)> {
-    let policies =
-        old.traffic_policies.changed_keys(&new.traffic_policies).map(|key| (TrafficPolicySpec::KIND, key));
-    policies.chain(old.own_filters.changed_keys(&new.own_filters).map(|key| (OwnFilterSpec::KIND, key)))
-}
-
-/// Returns the ConfigMap keys that an object takes bodies from.
-pub(crate) fn named_by<'a>(objects: &'a ObjectSet, kind: &str, key: &ObjectKey) -> Vec<&'a KeyReference> {
-    let policy = objects.traffic_policies.get(key).filter(|_| kind == TrafficPolicySpec::KIND);
-    let of_policy =
-        policy.into_iter().flat_map(|it| it.spec.error_responses.iter().flatten()).flat_map(|it| &it.bodies);
-    let filter = objects.own_filters.get(key).filter(|_| kind == OwnFilterSpec::KIND);
-    let of_filter = filter.into_iter().flat_map(|it| &it.spec.direct_response).flat_map(|it| &it.bodies);
-    of_policy.chain(of_filter).flat_map(|body| &body.config_map_ref).collect()
-}
-
 /// Returns the present content of a ConfigMap key, or why it cannot be used.
 fn of_config_map<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str, String> {
     let problem = match inputs.get::<ConfigMap>(name).map(|data| data.as_ref()?.get(key)) {
@@ -117,6 +95,6 @@ fn is_media_type(text: &str) -> bool {
 }
 
 /// Returns whether a text is the name of a media type or subtype (RFC 6838 section 4.2).
-pub(super) fn is_media_name(text: &str) -> bool {
+pub(crate) fn is_media_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"!#$&-^_.+".contains(&byte))
 }

@@ -3,22 +3,20 @@
 //! Translation itself remembers nothing. Whoever translates repeatedly keeps a [`LastGood`], and puts its contents into each snapshot.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use postern_api::kinds::{ObjectSet, Objects};
-use postern_api::types::ConfigMap;
-use postern_config::{ObjectKey, SharedMap};
+use postern_api::types::{ConfigMap, KeyReference, Kind, OwnFilterSpec, TrafficPolicySpec};
+use postern_config::ObjectKey;
 
-use crate::policy::bodies::{self, MAX_BODY};
+use crate::snapshot::LastContents;
 
+/// The longest response body, in bytes.
+pub const MAX_BODY: usize = 64 * 1024;
 /// The most bytes that are remembered for one namespace of keys that are gone. No quota covers them any more.
 const MAX_REMEMBERED: usize = 8 << 20;
 
 /// A ConfigMap and a key in its data.
 type Entry = (ObjectKey, String);
-
-/// The last usable content of ConfigMap keys.
-pub type Contents = SharedMap<Entry, Arc<str>>;
 
 /// Follows a changing set of objects, and keeps the last usable content of each ConfigMap key for as long as something refers to it.
 #[derive(Debug, Default)]
@@ -27,14 +25,14 @@ pub struct LastGood {
     objects: ObjectSet,
     /// How many references there are to each key.
     references: BTreeMap<Entry, usize>,
-    contents: Contents,
+    contents: LastContents,
     /// The sizes of the contents that their ConfigMaps no longer have.
     stale: BTreeMap<Entry, usize>,
 }
 
 impl LastGood {
     /// Follows the changes since the last call, and returns the contents for [`Snapshot::last_good`](crate::snapshot::Snapshot).
-    pub fn follow(&mut self, objects: &ObjectSet) -> Contents {
+    pub fn follow(&mut self, objects: &ObjectSet) -> LastContents {
         let now = ObjectSet {
             traffic_policies: objects.traffic_policies.clone(),
             own_filters: objects.own_filters.clone(),
@@ -43,9 +41,9 @@ impl LastGood {
         };
         let before = std::mem::replace(&mut self.objects, now);
         let mut outdated = BTreeSet::new();
-        for (kind, key) in bodies::changed_referrers(&before, objects) {
+        for (kind, key) in changed_referrers(&before, objects) {
             let entries = |objects| {
-                let named = bodies::named_by(objects, kind, key).into_iter();
+                let named = named_by(objects, kind, key).into_iter();
                 named.map(|it| (ObjectKey::new(key.namespace.as_str(), it.name.as_str()), it.key.clone()))
             };
             for entry in entries(objects) {
@@ -88,4 +86,24 @@ impl LastGood {
         let rest = self.stale.range((ObjectKey::new(namespace, ""), String::new())..);
         rest.take_while(|((map, _), _)| map.namespace == namespace).map(|(_, size)| size).sum()
     }
+}
+
+/// Returns the objects that can have bodies and differ between two sets, by kind and name.
+fn changed_referrers<'a>(
+    old: &'a ObjectSet,
+    new: &'a ObjectSet,
+) -> impl Iterator<Item = (&'static str, &'a ObjectKey)> {
+    let policies =
+        old.traffic_policies.changed_keys(&new.traffic_policies).map(|key| (TrafficPolicySpec::KIND, key));
+    policies.chain(old.own_filters.changed_keys(&new.own_filters).map(|key| (OwnFilterSpec::KIND, key)))
+}
+
+/// Returns the ConfigMap keys that an object takes bodies from.
+fn named_by<'a>(objects: &'a ObjectSet, kind: &str, key: &ObjectKey) -> Vec<&'a KeyReference> {
+    let policy = objects.traffic_policies.get(key).filter(|_| kind == TrafficPolicySpec::KIND);
+    let of_policy =
+        policy.into_iter().flat_map(|it| it.spec.error_responses.iter().flatten()).flat_map(|it| &it.bodies);
+    let filter = objects.own_filters.get(key).filter(|_| kind == OwnFilterSpec::KIND);
+    let of_filter = filter.into_iter().flat_map(|it| &it.spec.direct_response).flat_map(|it| &it.bodies);
+    of_policy.chain(of_filter).flat_map(|body| &body.config_map_ref).collect()
 }
