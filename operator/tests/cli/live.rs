@@ -346,6 +346,21 @@ fn check_finds_what_keeps_an_installation_from_working() {
 }
 
 #[test]
+fn check_asks_for_the_rights_on_policies_only_where_there_are_some() {
+    let policy = "\n---\napiVersion: postern.dev/v1alpha1\nkind: TrafficPolicy\nmetadata: {name: small, namespace: shop}\n\
+                  spec: {targetSelectors: [{kind: Gateway}], compression: {}}\n";
+    for (manifests, is_needed) in [(manifests(), false), (manifests() + policy, true)] {
+        let cluster =
+            Cluster::start("check-policies", &manifests, |action| !action.ends_with(" trafficpolicies"));
+        let output = run(&format!("check --cluster --kubeconfig {}", cluster.kubeconfig.display()), "");
+        let says = String::from_utf8_lossy(&output.stdout);
+        for right in ["list and watch `trafficpolicies`", "patch `trafficpolicies/status`"] {
+            assert_eq!(says.contains(&format!("lacks permission to {right}")), is_needed, "{right}: {says}");
+        }
+    }
+}
+
+#[test]
 fn check_says_what_it_may_not_see() {
     let only_one = Cluster::start("check-rights", &manifests(), |path| {
         path.contains("/namespaces/shop/") && !path.contains("secrets")

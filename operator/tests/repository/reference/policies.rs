@@ -1,8 +1,10 @@
 //! The page of TrafficPolicy, BackendPolicy and HTTPFilter, from the schemas of their CRDs.
 
+use postern_config::{Compression, Encoding};
 use serde_json::Value;
 
 use super::parameters::{Field, fields, spec_in};
+use super::sources::Sources;
 use super::{check_page, table, template, wrapped};
 
 /// The kinds with the names of their CRDs' files.
@@ -55,5 +57,32 @@ fn every_field_has_a_description_and_every_optional_one_a_default() {
             incomplete.is_empty(),
             "describe these fields of {kind}, and end with `Default: ..`: {incomplete:#?}"
         );
+    }
+}
+
+#[test]
+fn stated_defaults_are_those_of_the_code() {
+    let sources = Sources::read();
+    // Manifests have 1Ki and 1024 where pages have 1 KiB and 1,024.
+    let value = |placeholder| {
+        vec![sources.value(placeholder).expect(placeholder).replace([' ', ','], "").replace("iB", "i")]
+    };
+    let defaults = [
+        ("compression.encodings", vec![format!("[{}]", Encoding::ALL.map(Encoding::as_str).join(", "))]),
+        ("compression.minBytes", value("policy/traffic.rs DEFAULT_MIN_BYTES bytes")),
+        ("compression.types", Compression::DEFAULT_TYPES.map(String::from).into()),
+        ("connection.idleTimeout", value("settings/mod.rs upstream_idle_time")),
+        ("health.active.failures", value("policy/backend/health.rs DEFAULT_FAILURES")),
+        ("health.active.interval", value("policy/backend/health.rs DEFAULT_INTERVAL")),
+        ("health.active.successes", value("policy/backend/health.rs DEFAULT_SUCCESSES")),
+        ("health.active.timeout", value("policy/backend/health.rs DEFAULT_CHECK_TIME")),
+        ("limits.pending", value("policy/backend/capacity.rs DEFAULT_PENDING")),
+    ];
+    let specs = KINDS.map(|(_, plural)| spec_in(plural));
+    let fields = Vec::from_iter(specs.iter().flat_map(|spec| fields("", spec)));
+    for (path, real) in defaults {
+        let stated = fields.iter().find(|field| field.path == path).and_then(Field::stated_default);
+        let stated = Vec::from_iter(stated.unwrap_or_default().split('`').skip(1).step_by(2));
+        assert_eq!(stated, real, "the default that {path} states, and that of the code");
     }
 }

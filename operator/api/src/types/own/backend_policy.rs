@@ -104,8 +104,9 @@ pub struct LoadBalancingSettings {
     /// The algorithm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub algorithm: Option<BalancingAlgorithm>,
-    /// The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. A
-    /// request that has none of them is balanced by `LeastRequest`. Default: none.
+    /// The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`.
+    /// They are the same as in `setHeaders` of an HTTPFilter. A request that has none of them is balanced by `LeastRequest`.
+    /// Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::attributes")]
     pub hash_on: Vec<String>,

@@ -156,7 +156,9 @@ pub struct HeaderFromAttribute {
     /// The name of the header.
     #[schemars(schema_with = "values::header_name")]
     pub name: String,
-    /// The attribute, such as `client.address` or `url.path`.
+    /// The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`,
+    /// `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or
+    /// `http.request.cookie.NAME`.
     #[schemars(schema_with = "values::attribute")]
     pub from: String,
 }

@@ -176,8 +176,9 @@ pub struct CompressionSettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::size")]
     pub min_bytes: Option<Quantity>,
-    /// The media types that are compressed, such as `text/*`, `application/json` or `application/*+json`. Default: common text
-    /// formats.
+    /// The media types that are compressed. `*` stands for any subtype. Default: `text/*`, `application/json`,
+    /// `application/*+json`, `application/x-ndjson`, `application/javascript`, `application/x-javascript`, `application/xml`,
+    /// `application/*+xml`, `application/yaml`, `application/wasm`, `image/svg+xml`, `font/otf` and `font/ttf`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::media_ranges")]
     pub types: Option<Vec<String>>,
@@ -260,7 +261,7 @@ pub struct ErrorPageService {
     /// The name of the Service.
     #[schemars(schema_with = "values::object_name")]
     pub name: String,
-    /// The namespace of the Service, which needs a ReferenceGrant. Default: the policy's namespace.
+    /// The namespace of the Service. Another namespace needs a ReferenceGrant. Default: the policy's namespace.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::namespace")]
     pub namespace: Option<String>,
