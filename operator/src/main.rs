@@ -39,6 +39,7 @@ fn run(command: Command) -> Result<Verdict, Failure> {
         Command::Status(args) => cmd::status::run(&args),
         Command::Route(args) => cmd::route::run(&args),
         Command::Table(args) => cmd::table::run(&args),
+        Command::Policy(args) => cmd::policy::run(&args),
         Command::Lint(args) => cmd::lint::run(&args),
         Command::Test(args) => cmd::test::run(&args),
         Command::Diff(args) => cmd::diff::run(&args),

@@ -37,6 +37,7 @@ pub enum Command {
     Status(cmd::status::Args),
     Route(cmd::route::Args),
     Table(cmd::table::Args),
+    Policy(cmd::policy::Args),
     Lint(cmd::lint::Args),
     Test(cmd::test::Args),
     Diff(cmd::diff::Args),

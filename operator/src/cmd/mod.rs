@@ -8,6 +8,7 @@ pub mod init;
 pub mod lint;
 pub mod man;
 pub mod operator;
+pub mod policy;
 pub mod route;
 pub mod serve;
 pub mod status;

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use postern_config::routing::{Candidate, Layer4Candidate, Layer4Table, ListenerTable, RouteTable};
-use postern_config::{Config, ObjectKey, Port, RouteMatch};
+use postern_config::{Port, RouteMatch};
 use serde::Serialize;
 
+use crate::describe::policy::{Policies, Setting};
 use crate::describe::{self, Answer, Share};
 use crate::input::name::GatewayName;
 use crate::input::origin::Origin;
@@ -40,7 +41,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let plans = input.plans(gateway.as_ref())?;
     let tables: Vec<_> = plans
         .iter()
-        .flat_map(|(gateway, config)| tables(gateway, config, &input.unknown_endpoints))
+        .flat_map(|(gateway, config)| {
+            tables(&Policies::new(&input.snapshot.objects, gateway, config), &input.unknown_endpoints)
+        })
         .collect();
     output::print(args.output, || &tables, || text(&tables))?;
     Ok(input.verdict(input.has_errors))
@@ -83,6 +86,9 @@ struct Entry {
     backends: Vec<Share>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     timeouts: Vec<String>,
+    /// The policies that decide a setting of the rule or of its backends, as `KIND/NAMESPACE/NAME`.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    policies: BTreeSet<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<Answer>,
     #[serde(skip)]
@@ -96,36 +102,38 @@ struct ConnectionEntry {
     hostname: String,
     route: String,
     backends: Vec<Share>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    policies: BTreeSet<String>,
 }
 
-fn tables(gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ServiceKey>) -> Vec<Table> {
+fn tables(policies: &Policies<'_>, unknown: &BTreeSet<ServiceKey>) -> Vec<Table> {
+    let config = policies.config;
     let routes = RouteTable::build(config, |_, _, _| ());
     let layer4 = Layer4Table::build(config, |_, _| ());
     let listeners =
         routes.ports().flat_map(|(port, table)| table.listeners().map(move |listener| (port, listener)));
     let connections = |listener: &ListenerTable<()>| {
         let candidates = layer4.candidates(listener.name());
-        candidates.into_iter().filter_map(|it| connection_entry(config, unknown, it)).collect()
+        candidates.into_iter().filter_map(|it| connection_entry(policies, unknown, it)).collect()
     };
     listeners
         .map(|(port, listener)| Table {
             connections: connections(listener),
-            ..table(gateway, config, unknown, port, listener)
+            ..table(policies, unknown, port, listener)
         })
         .collect()
 }
 
 fn table(
-    gateway: &ObjectKey,
-    config: &Config,
+    policies: &Policies<'_>,
     unknown: &BTreeSet<ServiceKey>,
     port: Port,
     listener: &ListenerTable<()>,
 ) -> Table {
-    let settings = config.listeners.get(&**listener.name());
+    let settings = policies.config.listeners.get(&**listener.name());
     let protocol = settings.map(|settings| &settings.protocol);
     Table {
-        gateway: gateway.to_string(),
+        gateway: policies.gateway.to_string(),
         listener: listener.name().to_string(),
         port,
         protocol: protocol.map_or("", describe::protocol),
@@ -133,24 +141,36 @@ fn table(
         tls_options: settings.map_or_else(Vec::new, |settings| describe::tls_options(settings)),
         hostname: describe::hostname(listener.hostname()),
         filters: settings.map_or_else(Vec::new, |settings| describe::listener_filters(settings)),
-        entries: listener.candidates().map(|candidate| entry(config, unknown, candidate)).collect(),
+        entries: listener.candidates().map(|it| entry(policies, unknown, listener.name(), it)).collect(),
         connections: Vec::new(),
     }
 }
 
 fn connection_entry(
-    config: &Config,
+    policies: &Policies<'_>,
     unknown: &BTreeSet<ServiceKey>,
     candidate: &Layer4Candidate<()>,
 ) -> Option<ConnectionEntry> {
+    let route = policies.config.layer4_routes.get(&*candidate.name)?;
+    let settings = Vec::from_iter(route.backends().flat_map(|key| policies.of_backend(key)));
     Some(ConnectionEntry {
         hostname: describe::hostname(candidate.hostname()),
         route: candidate.name.to_string(),
-        backends: describe::layer4_shares(config, config.layer4_routes.get(&*candidate.name)?, unknown),
+        backends: describe::layer4_shares(policies.config, route, unknown),
+        policies: deciders(settings.iter()),
     })
 }
 
-fn entry(config: &Config, unknown: &BTreeSet<ServiceKey>, candidate: &Candidate<()>) -> Entry {
+fn deciders<'a>(settings: impl Iterator<Item = &'a Setting>) -> BTreeSet<String> {
+    settings.filter_map(|it| Some(format!("{}/{}", it.kind(), it.policy.as_ref()?))).collect()
+}
+
+fn entry(
+    policies: &Policies<'_>,
+    unknown: &BTreeSet<ServiceKey>,
+    listener: &str,
+    candidate: &Candidate<()>,
+) -> Entry {
     let rule = candidate.rule().rule();
     Entry {
         hostname: describe::hostname(candidate.hostname()),
@@ -159,8 +179,9 @@ fn entry(config: &Config, unknown: &BTreeSet<ServiceKey>, candidate: &Candidate<
         rule: rule.index,
         r#match: candidate.match_index(),
         filters: describe::filters(rule).iter().map(ToString::to_string).collect(),
-        backends: describe::shares(config, rule, unknown),
+        backends: describe::shares(policies.config, rule, unknown),
         timeouts: describe::timeouts(rule),
+        policies: deciders(policies.applied(listener, Some((candidate.route(), rule))).all_settings()),
         answer: describe::answer(rule),
         label: describe::rule(candidate.route(), rule.index),
     }
@@ -185,7 +206,12 @@ fn table_text(table: &Table) -> String {
         columns.row(["#", "HOST", "ROUTE", "FORWARDED TO"]);
         for (index, entry) in connections.iter().enumerate() {
             let number = (index + 1).to_string();
-            columns.row([&number, &entry.hostname, &entry.route, &shares(&entry.backends)]);
+            columns.row([
+                &number,
+                &entry.hostname,
+                &entry.route,
+                &(shares(&entry.backends) + &marks(&entry.policies)),
+            ]);
         }
         return format!("{}\n{}", paint(TITLE, title), columns.render());
     }
@@ -194,12 +220,29 @@ fn table_text(table: &Table) -> String {
         let filters = if entry.filters.is_empty() { "-".into() } else { entry.filters.join("; ") };
         let conditions = describe::conditions(&entry.matches);
         let number = (index + 1).to_string();
-        columns.row([&number, &entry.hostname, &conditions, &entry.label, &filters, &target(entry)]);
+        columns.row([
+            &number,
+            &entry.hostname,
+            &conditions,
+            &entry.label,
+            &filters,
+            &(target(entry) + &marks(&entry.policies)),
+        ]);
     }
     if entries.is_empty() {
         return format!("{}\n  no routes\n", paint(TITLE, title));
     }
     format!("{}\n{}", paint(TITLE, title), columns.render())
+}
+
+/// Returns `; policies shop/defaults, shop/sticky`, or nothing if there are none.
+fn marks(policies: &BTreeSet<String>) -> String {
+    let names = BTreeSet::from_iter(policies.iter().filter_map(|it| Some(it.split_once('/')?.1)));
+    match names.len() {
+        0 => String::new(),
+        1 => format!("; policy {}", describe::first_few(names)),
+        _ => format!("; policies {}", describe::first_few(names)),
+    }
 }
 
 /// Formats the backends with their shares and timeouts, or the response that Postern sends itself.

@@ -2,6 +2,7 @@
 
 mod balancing;
 pub mod certificate;
+pub mod policy;
 pub mod sample;
 
 use std::collections::BTreeSet;
@@ -20,7 +21,21 @@ use postern_translate::workload::pod_selector_name;
 use serde::Serialize;
 
 use self::balancing::Preferred;
+use self::policy::Setting;
 use crate::input::slices::ServiceKey;
+
+/// The most names that one message lists.
+const MAX_NAMED: usize = 5;
+
+/// Returns `a, b, c, d, e and 7 more`.
+pub fn first_few(names: impl IntoIterator<Item = impl ToString>) -> String {
+    let mut names = names.into_iter();
+    let first = Vec::from_iter(names.by_ref().take(MAX_NAMED).map(|name| name.to_string())).join(", ");
+    match names.count() {
+        0 => first,
+        more => format!("{first} and {more} more"),
+    }
+}
 
 /// Returns `shop/app rule 0`, as in the header `x-postern-route`. Routes other than HTTPRoutes have their kind in front.
 pub fn rule(route: &RouteName, index: usize) -> String {
@@ -167,6 +182,9 @@ pub struct Share {
     /// The limit on its retries; absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retry_budget: Option<RetryBudget>,
+    /// The settings of its BackendPolicies, where one request or connection is explained.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<Setting>,
     /// The response, if the gateway responds itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Answer>,
@@ -309,6 +327,7 @@ fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BT
         tls,
         proxy_protocol: resource.and_then(|backend| backend.proxy_protocol),
         retry_budget,
+        settings: Vec::new(),
         answer,
     }
 }

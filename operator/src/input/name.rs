@@ -1,9 +1,10 @@
-//! Finds the Gateway that a command line names, with or without its namespace.
+//! Finds the Gateway or other objects that a command line names, with or without their namespace.
 
 use std::fmt;
 use std::str::FromStr;
 
 use postern_config::ObjectKey;
+use postern_translate::kinds::KindInfo;
 
 use super::Input;
 use super::folder::{Forgotten, forgotten_file};
@@ -36,7 +37,7 @@ impl fmt::Display for GatewayName {
 }
 
 /// Splits the name of an object at its slashes. Fails if a part is empty, or if it is a manifest file that lacks its `-f`.
-pub fn parts(text: &str) -> Result<Vec<&str>, &'static str> {
+fn parts(text: &str) -> Result<Vec<&str>, &'static str> {
     if forgotten_file(text) == Forgotten::Manifest {
         return Err("this is a file, not the name of an object");
     }
@@ -90,4 +91,56 @@ impl GatewayName {
             }
         }
     }
+}
+
+/// An argument that names objects, split at its slashes.
+///
+/// `gateway/web` can be a kind and a name, or a namespace and a name. It selects both, since `gateway` is a common namespace.
+#[derive(Clone, Debug)]
+pub struct Selector(Vec<String>);
+
+impl FromStr for Selector {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let parts = parts(text)?;
+        if parts.len() > 3 {
+            return Err("use NAME, NAMESPACE/NAME, KIND, KIND/NAME or KIND/NAMESPACE/NAME");
+        }
+        Ok(Self(parts.into_iter().map(String::from).collect()))
+    }
+}
+
+impl Selector {
+    /// Returns whether it names an object.
+    pub fn matches(&self, info: &KindInfo, key: &ObjectKey) -> bool {
+        match &self.0[..] {
+            [word] => *word == key.name || is_kind(word, info),
+            [first, name] => *name == key.name && (*first == key.namespace || is_kind(first, info)),
+            [kind, namespace, name] => {
+                is_kind(kind, info) && (namespace, name) == (&key.namespace, &key.name)
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns whether it is nothing but the name of this kind.
+    pub fn is_kind(&self, info: &KindInfo) -> bool {
+        matches!(&self.0[..], [word] if is_kind(word, info))
+    }
+
+    /// Returns it followed by a slash and another one.
+    pub fn join(&self, other: &Self) -> Self {
+        Self([&self.0[..], &other.0].concat())
+    }
+}
+
+impl fmt::Display for Selector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.join("/"))
+    }
+}
+
+fn is_kind(word: &str, info: &KindInfo) -> bool {
+    word.eq_ignore_ascii_case(info.kind) || word.eq_ignore_ascii_case(&info.plural())
 }

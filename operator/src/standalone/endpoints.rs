@@ -8,7 +8,8 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::ServicePort;
 use k8s_openapi::api::discovery::v1::{Endpoint, EndpointConditions, EndpointPort, EndpointSlice};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_config::{BackendKind, ObjectKey};
+use postern_config::{BackendKind, ObjectKey, SharedMap};
+use postern_translate::Plan;
 use postern_translate::api::{PolicyTargetReference, XBackendProtocol};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::CONTROLLER_NAME;
@@ -219,6 +220,20 @@ impl ServiceEndpoints {
 }
 
 /// Compares port names; no name is the same as an empty one.
+/// Takes the `tls` of BackendPolicies from the backends that are at one of these addresses, which speak cleartext. Unlike with
+/// BackendTLSPolicies, the objects cannot say this: a policy has other settings, and may select its targets by labels.
+pub fn remove_policy_tls(plans: &mut SharedMap<ObjectKey, Plan>, addresses: &[SocketAddr]) {
+    plans.for_each_mut(|_, plan| {
+        let settings = plan.config.backend_settings.clone();
+        for (key, _) in settings.iter().filter(|(_, settings)| settings.origins.contains_key("tls")) {
+            let backend = Arc::make_mut(&mut plan.config).backends.get_mut(key);
+            if let Some(backend) = backend.filter(|it| it.endpoints.iter().any(|it| addresses.contains(it))) {
+                Arc::make_mut(backend).tls = None;
+            }
+        }
+    });
+}
+
 fn same_name(a: &Option<String>, b: &Option<String>) -> bool {
     a.as_deref().unwrap_or_default() == b.as_deref().unwrap_or_default()
 }

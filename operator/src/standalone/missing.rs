@@ -7,12 +7,9 @@ use postern_translate::Plan;
 use postern_translate::snapshot::Snapshot;
 
 use super::certificate::missing_secrets;
-use crate::describe::service_of;
+use crate::describe::{first_few, service_of};
 use crate::input::slices;
 use crate::output::{self, TITLE, paint};
-
-/// Maximum number of objects that one warning names.
-const MAX_NAMED: usize = 5;
 
 /// Returns warnings about backends without endpoints and about missing certificates.
 pub fn warnings(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>) -> Vec<String> {
@@ -57,13 +54,6 @@ fn without_endpoints(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>) ->
             "add --dev for echo backends, or --backend {first}=http://127.0.0.1:PORT for your own process"
         ),
     ))
-}
-
-fn first_few(names: &[String]) -> String {
-    match names.split_at_checked(MAX_NAMED) {
-        Some((first, more)) if !more.is_empty() => format!("{} and {} more", first.join(", "), more.len()),
-        _ => names.join(", "),
-    }
 }
 
 fn warning(fact: &str, hint: &str) -> String {

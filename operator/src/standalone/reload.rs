@@ -18,7 +18,7 @@ use super::addresses::PortConflict;
 use super::admin::{Pages, SharedPages};
 use super::certificate::SelfSigned;
 use super::data_planes::{AppliedPlans, DataPlanes};
-use super::endpoints::ServiceEndpoints;
+use super::endpoints::{ServiceEndpoints, remove_policy_tls};
 use super::sources::LoadedFiles;
 use super::{echo, missing};
 use crate::input::{self, slices};
@@ -105,13 +105,13 @@ impl Reloader {
         snapshot.settings.all_parameters = self.all_parameters;
         snapshot.last_good = self.last_good.follow(&snapshot.objects);
         lines.extend(self.add_stand_ins(&mut snapshot).await);
-        let plans = postern_translate::translate(&snapshot).plans;
+        let plans = self.translate(&snapshot).plans;
         if self.dev.is_none() {
             lines.extend(missing::warnings(&snapshot, &plans));
         }
         let served = self.gateways.lock().await.apply(&plans).await?;
         snapshot.observed = Observed::Known(observed(&snapshot.objects, &plans, &served));
-        let translation = postern_translate::translate(&snapshot);
+        let translation = self.translate(&snapshot);
         self.publish(&snapshot, &translation, &served);
         lines.extend(input::note_messages(&translation.notes));
         lines.extend(serve_messages(&translation, &served));
@@ -121,6 +121,15 @@ impl Reloader {
             open: count(|applied| applied.open.len()),
             failed: count(|applied| applied.failed.len()),
         })
+    }
+
+    /// Translates the objects, for backends of `--backend` and `--dev` that speak cleartext.
+    fn translate(&self, snapshot: &Snapshot) -> Translation {
+        let mut translation = postern_translate::translate(snapshot);
+        let echoes = self.dev.iter().flat_map(|dev| dev.echoes.values());
+        let addresses = self.endpoints.iter().flat_map(|it| &it.addresses).chain(echoes);
+        remove_policy_tls(&mut translation.plans, &Vec::from_iter(addresses.copied()));
+        translation
     }
 
     /// Adds the objects that `--backend` and `--dev` provide, and returns messages about them.

@@ -12,6 +12,7 @@ mod metrics;
 mod own_filters;
 mod parameters;
 mod platforms;
+mod policies;
 mod proxy;
 mod serve;
 #[cfg(target_os = "linux")]

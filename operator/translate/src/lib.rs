@@ -33,6 +33,7 @@ pub use crate::ingress::live::ingress_of;
 pub use crate::inputs::last_good::{LastGood, MAX_BODY};
 pub use crate::inputs::parents::listener_set_of;
 pub use crate::inputs::referred::Referred;
+pub use crate::inputs::selectors::selects;
 pub use crate::notes::{Note, Notes};
 pub use crate::parameters::variables::Variables;
 pub use crate::releases::minor_version;

@@ -23,8 +23,9 @@ pub struct Effect {
 
 /// Returns the routing tables of a configuration with the effects of its rules and routes.
 ///
-/// Each backend has the same endpoint in them: pods come and go, which is no change of the manifests.
-pub fn tables(config: &Config) -> (RouteTable<Effect>, Layer4Table<Effect>) {
+/// Each backend has the same endpoint in them: pods come and go, which is no change of the manifests. With `has_policies`, the
+/// timeouts and retries of rules are left to the comparison of settings.
+pub fn tables(config: &Config, has_policies: bool) -> (RouteTable<Effect>, Layer4Table<Effect>) {
     let mut config = config.clone();
     let endpoints = vec![SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0))];
     config.backends.for_each_mut(|_, backend| {
@@ -32,15 +33,18 @@ pub fn tables(config: &Config) -> (RouteTable<Effect>, Layer4Table<Effect>) {
     });
     // Nor are their families and hints.
     config.balancing.retain(|_, balancing| balancing.is_cluster_ip);
-    let rules = RouteTable::build(&config, |_, _, rule| Effect::of_rule(&config, rule));
+    let rules = RouteTable::build(&config, |_, _, rule| Effect::of_rule(&config, rule, has_policies));
     (rules, Layer4Table::build(&config, |_, route| Effect::of_layer4_route(&config, route)))
 }
 
 impl Effect {
-    fn of_rule(config: &Config, rule: &RouteRule) -> Self {
+    fn of_rule(config: &Config, rule: &RouteRule, has_policies: bool) -> Self {
         let mut rule = rule.clone();
-        if let RuleAction::Forward { backends, .. } = &mut rule.action {
+        if let RuleAction::Forward { backends, timeouts, retry, .. } = &mut rule.action {
             reduce(backends, |backend| &mut backend.weight);
+            if has_policies {
+                (*timeouts, *retry) = Default::default();
+            }
         }
         let rule = &rule;
         let shares = describe::shares(config, rule, &BTreeSet::new());
@@ -130,7 +134,7 @@ fn settings<'a>(
 }
 
 /// Writes each value with its path.
-fn flatten(value: &Value, path: &str, settings: &mut BTreeSet<String>) {
+pub fn flatten(value: &Value, path: &str, settings: &mut BTreeSet<String>) {
     match value {
         Value::Object(fields) => {
             let dot = if path.is_empty() { "" } else { "." };

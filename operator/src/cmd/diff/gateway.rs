@@ -4,16 +4,21 @@ use postern_config::routing::compare::{
     self, ConnectionDifference, Connections, Decision, Difference, ListenerPair,
 };
 use postern_config::routing::{Candidate, Layer4Candidate, RouteTable};
-use postern_config::{Config, ObjectKey, Scheme};
+use postern_config::{Config, Scheme};
 
 use super::effect::{self, Effect};
+use super::settings;
 use super::view::{Change, Example, GatewayView, ListenerChange, Taken, UndecidedHosts};
 use crate::describe;
+use crate::describe::policy::Policies;
 use crate::describe::sample::{self, Sample};
 
 /// Returns what changes between two configurations of a Gateway.
-pub fn compare(gateway: &ObjectKey, old: &Config, new: &Config) -> GatewayView {
-    let ((old_rules, old_routes), (new_rules, new_routes)) = (effect::tables(old), effect::tables(new));
+pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
+    let [old, new] = versions.each_ref().map(|it| it.config);
+    let has_policies = settings::has_traffic_policies(versions);
+    let [(old_rules, old_routes), (new_rules, new_routes)] =
+        [old, new].map(|it| effect::tables(it, has_policies));
     let mut comparison = compare::compare(&old_rules, &new_rules);
     comparison.differences.sort_by_key(order);
     let mut changes: Vec<Change> = Vec::new();
@@ -31,10 +36,17 @@ pub fn compare(gateway: &ObjectKey, old: &Config, new: &Config) -> GatewayView {
     let connections = compare::compare_connections(&before, &after);
     changes.extend(connections.iter().map(|difference| connection_change([new, old], difference)));
     let listeners = comparison.listeners.iter().filter_map(|pair| listener_change(old, new, pair));
+    let (settings, undecided) = settings::compare(versions, &comparison.listeners);
+    for hosts in undecided {
+        if !comparison.undecided.iter().any(|it| (it.port, &it.hostname) == (hosts.port, &hosts.hostname)) {
+            comparison.undecided.push(hosts);
+        }
+    }
     GatewayView {
-        gateway: gateway.to_string(),
+        gateway: versions[1].gateway.to_string(),
         listeners: listeners.collect(),
         changes,
+        settings,
         undecided: comparison.undecided.iter().map(UndecidedHosts::new).collect(),
     }
 }

@@ -2,6 +2,7 @@
 
 mod effect;
 mod gateway;
+mod settings;
 mod view;
 
 use std::collections::BTreeSet;
@@ -10,6 +11,7 @@ use std::path::{Path, PathBuf};
 use postern_config::{Config, ObjectKey};
 
 use self::view::GatewayView;
+use crate::describe::policy::Policies;
 use crate::input::live::access::{Access, READ_TIMEOUT};
 use crate::input::source::Files;
 use crate::input::{self, Input, live};
@@ -17,8 +19,8 @@ use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
 const HELP: &str = "\
-Each change is shown with an example request, and with the rule and backends before and after. As with diff(1), the exit code \
-is 1 if there are differences.
+Each change is shown with an example request, and with the rule and backends before and after. A changed policy setting \
+is shown once, with the rules that it changes. As with diff(1), the exit code is 1 if there are differences.
 
 Examples:
   postern diff old.yaml new.yaml
@@ -72,11 +74,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let gateways: BTreeSet<&ObjectKey> = plans.filter(shows).collect();
     let none = Config::default();
     let compare = |gateway: &ObjectKey| {
-        let [old, new] = [&old, &new].map(|input| {
+        gateway::compare(&[&old, &new].map(|input| {
             let plan = input.translation.plans.get(gateway);
-            plan.map_or(&none, |plan| &*plan.config)
-        });
-        gateway::compare(gateway, old, new)
+            Policies::new(&input.snapshot.objects, gateway, plan.map_or(&none, |plan| &*plan.config))
+        }))
     };
     let views: Vec<GatewayView> = gateways.into_iter().map(compare).filter(|view| !view.is_empty()).collect();
     output::print(

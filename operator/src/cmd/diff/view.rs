@@ -1,9 +1,14 @@
 //! The differences of a Gateway as JSON, YAML, text or Markdown.
 
-use postern_config::Port;
+use std::collections::BTreeSet;
+
 use postern_config::routing::compare::Undecided;
+use postern_config::{BackendKey, Port};
 use serde::Serialize;
 
+use super::effect::flatten;
+use crate::describe::first_few;
+use crate::describe::policy::Setting;
 use crate::describe::sample::Sample;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
 
@@ -20,6 +25,9 @@ pub struct GatewayView {
     pub listeners: Vec<ListenerChange>,
     /// In the order of hosts and rules.
     pub changes: Vec<Change>,
+    /// The settings of policies that change, in the order of the API.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<SettingChange>,
     /// Hosts that may have further changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undecided: Vec<UndecidedHosts>,
@@ -49,6 +57,31 @@ pub struct Change {
     pub because: String,
     /// One for each match of the rules.
     pub examples: Vec<Example>,
+}
+
+/// A setting that changes in the same way for some rules or backends.
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SettingChange {
+    pub name: &'static str,
+    /// Absent if it is not set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub old: Option<Setting>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub new: Option<Setting>,
+    /// The rules that take the requests now.
+    pub rules: BTreeSet<String>,
+    /// Whether it changes for requests that match no rule.
+    pub is_for_unmatched_requests: bool,
+    /// The listeners on which a setting of a TrafficPolicy changes.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub listeners: BTreeSet<String>,
+    /// The backends for which a setting of a BackendPolicy changes.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub backends: BTreeSet<BackendKey>,
+    /// A request of one of the rules.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub example: Option<Example>,
 }
 
 /// A rule or route, and what it answers.
@@ -84,7 +117,10 @@ pub struct UndecidedHosts {
 impl GatewayView {
     /// Returns whether nothing changes.
     pub fn is_empty(&self) -> bool {
-        self.listeners.is_empty() && self.changes.is_empty() && self.undecided.is_empty()
+        self.listeners.is_empty()
+            && self.changes.is_empty()
+            && self.settings.is_empty()
+            && self.undecided.is_empty()
     }
 
     fn text(&self) -> String {
@@ -106,6 +142,9 @@ impl GatewayView {
             text += &format!("\n  listener for port {port}, hostname {hostname}\n{}", sides(&old, &new));
         }
         for change in &self.changes {
+            text += &format!("\n{}", change.text());
+        }
+        for change in &self.settings {
             text += &format!("\n{}", change.text());
         }
         for UndecidedHosts { port, hostname, because } in &self.undecided {
@@ -132,6 +171,47 @@ impl Change {
         let sides = sides(&self.old.text(), &self.new.text());
         format!("{}{more}{sides}  {}\n", examples.collect::<String>(), paint(DIM, &self.because))
     }
+}
+
+impl SettingChange {
+    fn text(&self) -> String {
+        let place = match self.backends.is_empty() {
+            true => format!(
+                "on listener{} {}",
+                if self.listeners.len() == 1 { "" } else { "s" },
+                first_few(&self.listeners)
+            ),
+            false => format!("of {}", first_few(&self.backends)),
+        };
+        let rules = match self.rules.len() {
+            0 => None,
+            1 => Some(first_few(&self.rules)),
+            count => Some(format!("{count} rules: {}", first_few(&self.rules))),
+        };
+        let unmatched = self.is_for_unmatched_requests.then(|| "requests that match no rule".to_owned());
+        let reached = Vec::from_iter(unmatched.into_iter().chain(rules)).join(", and ");
+        let reached = if reached.is_empty() {
+            reached
+        } else {
+            format!("  {}\n", paint(DIM, format!("for {reached}")))
+        };
+        let [old, new] = [(&self.old, &self.new), (&self.new, &self.old)]
+            .map(|(it, other)| it.as_ref().map_or("not set".into(), |it| setting_beside(it, other.as_ref())));
+        let example = self.example.as_ref().map_or(String::new(), |it| format!("  {}\n", it.text()));
+        format!("  {} {place}\n{example}{}{reached}", self.name, sides(&old, &new))
+    }
+}
+
+/// Returns a setting for people, with the fields that tell it from another one if its description does not.
+fn setting_beside(setting: &Setting, other: Option<&Setting>) -> String {
+    let mut parts = setting.described.description.clone();
+    if let Some(other) = other.filter(|other| other.described.description == parts) {
+        let (mut own, mut others) = (BTreeSet::new(), BTreeSet::new());
+        flatten(&setting.described.value, "", &mut own);
+        flatten(&other.described.value, "", &mut others);
+        parts.extend(own.difference(&others).cloned());
+    }
+    format!("{}, from {}", parts.join("; "), setting.origin())
 }
 
 impl Taken {

@@ -6,6 +6,7 @@ mod external_auth;
 mod grants;
 mod hostnames;
 mod matches;
+mod policies;
 mod sessions;
 mod ties;
 
@@ -84,7 +85,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut findings = matches::check(&linted, &audited);
     findings.extend(ties::check(&linted, &audited));
-    let others: [fn(&Linted) -> Vec<Finding>; 6] = [
+    let others: [fn(&Linted) -> Vec<Finding>; 7] = [
+        policies::check,
         expressions::check,
         hostnames::check,
         certificates::check,

@@ -72,6 +72,7 @@ pub fn explain(
         return explained.answer(Answer::new(400, because));
     }
     let rule = winner.rule().rule();
+    explained.rule = Some((winner.route().clone(), rule.index));
     explained.filters = describe::filters(rule).iter().map(ToString::to_string).collect();
     explained.backends = describe::shares(config, rule, unknown);
     let Preview { response, host, path_and_query, .. } = filtered.preview(describe::filters(rule), winner);

@@ -4,6 +4,7 @@ mod connection;
 mod explain;
 mod listener_filters;
 pub mod request;
+mod settings;
 pub mod view;
 
 use http::Method;
@@ -14,6 +15,7 @@ use self::connection::ExplainConnection;
 use self::explain::{connection_refused, explain};
 use self::request::{ExplainRequest, Header};
 use self::view::{Asked, Explained};
+use crate::describe::policy::Policies;
 use crate::input::Input;
 use crate::input::folder::{Forgotten, forgotten_file};
 use crate::input::name::GatewayName;
@@ -22,8 +24,8 @@ use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
 const HELP: &str = "\
-No request is sent. The output lists each candidate rule with the reason why it matches or not, and then the filters and backends \
-of the winner. The exit code is 1 unless the request is forwarded or redirected.
+No request is sent. The output lists each candidate rule with the reason why it matches or not, and then the filters, backends \
+and policy settings of the winner. The exit code is 1 unless the request is forwarded or redirected.
 
 Examples:
   postern route -f quickstart.yaml http://cafe.localhost/menu
@@ -78,7 +80,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
             let connection = ExplainConnection::new(args.tcp, args.udp, args.sni.as_deref());
             match select_gateway(&input, named.as_ref(), connection.port, &connection.server_name)? {
                 Choice::Gateway(gateway, config) => {
-                    connection.explain(gateway, config, &input.unknown_endpoints)
+                    let mut explained = connection.explain(gateway, config, &input.unknown_endpoints);
+                    let policies = Policies::new(&input.snapshot.objects, gateway, config);
+                    settings::add_to_backends(&mut explained, &policies);
+                    explained
                 }
                 Choice::None(because) => Explained::new(connection.asked()).refuse(because),
             }
@@ -130,7 +135,15 @@ pub fn ask(
     request: &ExplainRequest,
 ) -> Result<Explained, Failure> {
     Ok(match select_gateway(input, gateway, request.port.into(), &request.host)? {
-        Choice::Gateway(gateway, config) => explain(gateway, config, &input.unknown_endpoints, request),
+        Choice::Gateway(gateway, config) => {
+            let mut explained = explain(gateway, config, &input.unknown_endpoints, request);
+            settings::apply(
+                &mut explained,
+                &Policies::new(&input.snapshot.objects, gateway, config),
+                request,
+            );
+            explained
+        }
         Choice::None(because) => Explained::new(Asked::request(request)).refuse(because),
     })
 }

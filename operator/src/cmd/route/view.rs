@@ -1,10 +1,13 @@
 //! Renders an explanation as JSON, YAML or text.
 
+use std::collections::BTreeMap;
+
 use postern_config::routing::{ListenerTable, Verdict};
-use postern_config::{Config, Hostname, Port, Transport};
+use postern_config::{Config, Hostname, Port, RouteName, Transport};
 use serde::Serialize;
 
 use super::request::ExplainRequest;
+use crate::describe::policy::Setting;
 use crate::describe::{self, Answer, Forwarded, Share};
 use crate::output::columns::Columns;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
@@ -22,6 +25,9 @@ pub struct Explained {
     pub candidates: Vec<CandidateView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub winner: Option<Winner>,
+    /// The route and the index of the rule that handles the request.
+    #[serde(skip)]
+    pub rule: Option<(RouteName, usize)>,
     pub filters: Vec<String>,
     /// What the rule's filters change in the request that the backend sees.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -36,6 +42,18 @@ pub struct Explained {
     /// How often and when a request that failed is sent again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retry: Option<String>,
+    /// The settings that TrafficPolicies have for the request.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<Setting>,
+    /// The rule's own `timeouts` and `retry`, in the form of settings.
+    #[serde(skip)]
+    pub own_settings: Vec<Setting>,
+    /// The values that the Gateway gives the response headers that a TrafficPolicy names. A header without values is removed.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub response_headers: BTreeMap<String, Vec<String>>,
+    /// The error response that `answer` takes the place of.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replaced: Option<Replaced>,
     /// The response that Postern sends itself; absent if the request is forwarded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Answer>,
@@ -44,6 +62,16 @@ pub struct Explained {
     pub refused: Option<String>,
     /// Whether the request is forwarded or redirected.
     pub is_served: bool,
+}
+
+/// An error response that a TrafficPolicy replaces.
+#[derive(Serialize)]
+pub struct Replaced {
+    /// The status of the error.
+    pub status: u16,
+    pub policy: String,
+    /// What the client gets instead.
+    pub with: String,
 }
 
 /// What is explained.
@@ -183,12 +211,17 @@ impl Explained {
             listener: None,
             candidates: Vec::new(),
             winner: None,
+            rule: None,
             filters: Vec::new(),
             forwarded: None,
             location: None,
             backends: Vec::new(),
             timeouts: Vec::new(),
             retry: None,
+            settings: Vec::new(),
+            own_settings: Vec::new(),
+            response_headers: BTreeMap::new(),
+            replaced: None,
             answer: None,
             refused: None,
             is_served: false,
@@ -244,11 +277,15 @@ impl Explained {
         if let Some(retry) = &self.retry {
             text += &format!("retry: {retry}\n");
         }
+        text += &self.setting_lines();
         if let Some(answer) = &self.answer {
-            let status = paint(if answer.is_redirect() { GOOD } else { BAD }, answer.short());
-            let because = match &self.location {
-                Some(location) => format!("location {location}"),
-                None => answer.because.clone(),
+            let status = paint(if self.is_served { GOOD } else { BAD }, answer.short());
+            let because = match (&self.replaced, &self.location) {
+                (Some(Replaced { status, policy, with }), _) => {
+                    format!("{}; TrafficPolicy {policy} replaces the {status} with {with}", answer.because)
+                }
+                (None, Some(location)) => format!("location {location}"),
+                (None, None) => answer.because.clone(),
             };
             text += &format!("answer: {status}, {because}\n");
         }
@@ -256,6 +293,17 @@ impl Explained {
             text += &format!("answer: {}, {because}\n", paint(BAD, "none"));
         }
         text
+    }
+
+    fn setting_lines(&self) -> String {
+        let mut columns = Columns::new(2);
+        self.settings.iter().for_each(|it| it.add_rows(&mut columns, it.name, &it.full_origin()));
+        let title = if self.settings.is_empty() { "" } else { "settings:\n" };
+        let headers = self.response_headers.iter().map(|(name, values)| match &values[..] {
+            [] => format!("{name} is removed"),
+            values => format!("{name}: {}", values.join(", ")),
+        });
+        format!("{title}{}{}", columns.render(), filter_lines("response headers", Some(&headers.collect())))
     }
 
     fn candidate_lines(&self) -> String {
@@ -289,6 +337,11 @@ impl Explained {
                 .iter()
                 .for_each(|version| columns.line(format!("PROXY protocol: {version}")));
             share.retry_budget.iter().for_each(|budget| columns.line(format!("retries: {budget}")));
+            // `tls` has its line above.
+            for setting in share.settings.iter().filter(|it| it.name != "tls") {
+                let value = setting.described.description.join("; ");
+                columns.line(format!("{}: {value}  {}", setting.name, paint(DIM, setting.full_origin())));
+            }
             share.filters.iter().for_each(|filter| columns.line(filter.as_str()));
             share.forwarded.iter().for_each(|changes| columns.line(format!("forward as {changes}")));
             if let Some(persistence) = &share.session_persistence {

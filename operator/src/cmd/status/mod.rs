@@ -4,8 +4,8 @@ mod select;
 mod view;
 mod watch;
 
-use self::select::Selector;
 use crate::input::Input;
+use crate::input::name::Selector;
 use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Verdict};
 use crate::output::{self, Format, WARN, paint};

@@ -1,51 +1,15 @@
 //! Narrows the input of `status` to the objects that its arguments name.
 
-use std::str::FromStr;
-
 use postern_config::ObjectKey;
 use postern_translate::kinds::{KINDS, KindInfo};
 
+use crate::input::name::Selector;
 use crate::input::origin::Origin;
 use crate::input::{Input, name};
 use crate::output::failure::Message;
 
-/// An argument that names objects, split at its slashes.
-///
-/// `gateway/web` can be a kind and a name, or a namespace and a name. It selects both, since `gateway` is a common namespace.
-#[derive(Clone, Debug)]
-pub struct Selector(Vec<String>);
-
-impl FromStr for Selector {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let parts = name::parts(text)?;
-        if parts.len() > 3 {
-            return Err("use NAME, NAMESPACE/NAME, KIND, KIND/NAME or KIND/NAMESPACE/NAME");
-        }
-        Ok(Self(parts.into_iter().map(String::from).collect()))
-    }
-}
-
-impl Selector {
-    fn matches(&self, info: &KindInfo, key: &ObjectKey) -> bool {
-        match &self.0[..] {
-            [word] => *word == key.name || is_kind(word, info),
-            [first, name] => *name == key.name && (*first == key.namespace || is_kind(first, info)),
-            [kind, namespace, name] => {
-                is_kind(kind, info) && (namespace, name) == (&key.namespace, &key.name)
-            }
-            _ => false,
-        }
-    }
-
-    fn is_bare_kind(&self) -> bool {
-        matches!(&self.0[..], [word] if KINDS.iter().any(|info| is_shown(info) && is_kind(word, info)))
-    }
-}
-
-fn is_kind(word: &str, info: &KindInfo) -> bool {
-    word.eq_ignore_ascii_case(info.kind) || word.eq_ignore_ascii_case(&info.plural())
+fn is_bare_kind(selector: &Selector) -> bool {
+    KINDS.iter().any(|info| is_shown(info) && selector.is_kind(info))
 }
 
 fn is_shown(info: &KindInfo) -> bool {
@@ -55,10 +19,8 @@ fn is_shown(info: &KindInfo) -> bool {
 /// Reads `httproute menu orders` as kubectl does: as names of one kind.
 fn with_leading_kind(selectors: &[Selector]) -> Vec<Selector> {
     match selectors {
-        [kind, names @ ..]
-            if kind.is_bare_kind() && !names.is_empty() && !names.iter().any(Selector::is_bare_kind) =>
-        {
-            names.iter().map(|name| Selector([&kind.0[..], &name.0].concat())).collect()
+        [kind, names @ ..] if is_bare_kind(kind) && !names.is_empty() && !names.iter().any(is_bare_kind) => {
+            names.iter().map(|name| kind.join(name)).collect()
         }
         _ => selectors.to_vec(),
     }
@@ -92,10 +54,10 @@ pub fn narrow(input: &mut Input, selectors: &[Selector], origin: &Origin) -> Res
     let has_object = |selector: &Selector| {
         all.iter().any(|(info, key)| origin.shows(&key.namespace) && selector.matches(info, key))
     };
-    let Some(unmatched) = selectors.iter().find(|it| !it.is_bare_kind() && !has_object(it)) else {
+    let Some(unmatched) = selectors.iter().find(|it| !is_bare_kind(it) && !has_object(it)) else {
         return Ok(());
     };
-    let text = unmatched.0.join("/");
+    let text = unmatched.to_string();
     let place = origin.namespace().map_or(format!("the {}", input.place()), |it| format!("namespace `{it}`"));
     let hint =
         name::stray_path_hint(&text).unwrap_or_else(|| "leave out the name to list all objects".into());

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use postern_config::{ObjectKey, RouteKind};
 use postern_translate::api::{
-    AncestorStatus, Condition, GatewayStatus, Listener, ListenerSetStatus, ListenerStatus, ParentReference,
-    ParentStatus,
+    AncestorStatus, Condition, GatewayStatus, Listener, ListenerSetStatus, ListenerStatus, OWN_GROUP,
+    ParentReference, ParentStatus,
 };
-use postern_translate::kinds::{AnyDescendant, AnyRoute, KINDS, ObjectSet, Role};
+use postern_translate::kinds::{AnyDescendant, AnyRoute, KINDS, KindInfo, ObjectSet, Role};
 use postern_translate::{Statuses, Translation};
 
 use crate::output::columns::Columns;
@@ -159,25 +159,34 @@ fn descendant_table<'a>(
     statuses: &Statuses,
 ) -> String {
     let title = kind.to_uppercase();
-    let mut table = Table::new([&title, "GATEWAY", "TARGETS", "ACCEPTED", "RESOLVEDREFS"]);
+    // Only Postern's own kinds have this condition.
+    let is_own = KindInfo::find(kind).is_some_and(|info| info.group == OWN_GROUP);
+    let last = |cell: String| if is_own { cell } else { String::new() };
+    let mut table =
+        Table::new([&title, "GATEWAY", "TARGETS", "ACCEPTED", "RESOLVEDREFS", &last("PROGRAMMED".into())]);
     for descendant in descendants {
         let name = descendant.key.to_string();
         let targets = descendant.target_refs.iter().map(|target| match target.section() {
             Some(section) => format!("{}:{section}", target.name),
             None => target.name.clone(),
         });
-        let targets = Vec::from_iter(targets).join(",");
+        let selectors =
+            descendant.target_selectors.iter().map(|selector| format!("{}(selector)", selector.kind));
+        let targets = Vec::from_iter(targets.chain(selectors)).join(",");
         let targets = if targets.is_empty() { "-".into() } else { targets };
         let status = statuses.descendants.get(&(descendant.kind, descendant.key.clone()));
         let ancestors = status.map_or(&[][..], |status| &status.ancestors);
         for AncestorStatus { ancestor_ref, conditions, .. } in ancestors {
             let gateway = parent_name(ancestor_ref, &descendant.key.namespace);
             let (accepted, resolved) = (shown(conditions, "Accepted"), shown(conditions, "ResolvedRefs"));
-            table.row([&name, &gateway, &targets, &accepted, &resolved], conditions);
+            table.row(
+                [&name, &gateway, &targets, &accepted, &resolved, &last(shown(conditions, "Programmed"))],
+                conditions,
+            );
         }
         // No Gateway of ours sends requests to its targets.
         if ancestors.is_empty() {
-            table.row([&name, "-", &targets, "-", "-"], &[]);
+            table.row([&name, "-", &targets, "-", "-", &last("-".into())], &[]);
         }
     }
     table.render()
@@ -219,7 +228,7 @@ struct Table {
 impl Table {
     fn new<const N: usize>(title: [&str; N]) -> Self {
         let mut columns = Columns::new(0);
-        let title = title.map(|name| paint(TITLE, name));
+        let title = title.map(|name| if name.is_empty() { String::new() } else { paint(TITLE, name) });
         columns.row(title.each_ref().map(String::as_str));
         Self { columns, is_empty: true }
     }

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use http::Method;
 use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
+use super::settings;
 use crate::cmd::route::request::{ExplainRequest, Header, method};
 use crate::cmd::route::view::Explained;
 
@@ -41,13 +43,16 @@ pub struct Expected {
     pub path: Option<String>,
     /// The host that the backend sees.
     pub host: Option<String>,
+    /// Parts of the settings that are in force, by their names in policies. `null` expects that there is no such setting.
+    #[serde(default)]
+    pub settings: BTreeMap<String, Value>,
 }
 
 /// A part of an answer that is not the expected one.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 pub struct Difference {
     /// The name of the part, as in the test.
-    pub part: &'static str,
+    pub part: String,
     /// What the test says.
     pub expected: String,
     /// What it is.
@@ -73,13 +78,15 @@ impl Case {
 impl Expected {
     /// Returns whether nothing is expected, which would always hold.
     pub fn is_empty(&self) -> bool {
-        let Self { route, backend, status, location, path, host } = self;
-        [route, backend, location, path, host].iter().all(|part| part.is_none()) && status.is_none()
+        let Self { route, backend, status, location, path, host, settings } = self;
+        [route, backend, location, path, host].iter().all(|part| part.is_none())
+            && status.is_none()
+            && settings.is_empty()
     }
 
     /// Returns what is not as expected.
     pub fn differences(&self, request: &ExplainRequest, explained: &Explained) -> Vec<Difference> {
-        let Self { route, backend, status, location, path, host } = self.clone();
+        let Self { route, backend, status, location, path, host, .. } = self.clone();
         let status = status.map(|status| status.to_string());
         let expected = [route, backend, status, location, path, host];
         let parts = ["route", "backend", "status", "location", "path", "host"].into_iter();
@@ -91,9 +98,9 @@ impl Expected {
                 ("route", Some(rule)) => rule.clone(),
                 _ => found.join(", "),
             };
-            Some(Difference { part, expected, found })
+            Some(Difference { part: part.into(), expected, found })
         });
-        differing.collect()
+        differing.chain(settings::differences(&self.settings, self.backend.as_deref(), explained)).collect()
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod case;
 mod junit;
+mod settings;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -29,6 +30,7 @@ tests is a YAML list, and each test needs at least one field under `expect`:
       backend: cafe/menu-v2:8080             # one of the rule's backends
       path: /menu                            # the path and query that the backend gets
       host: cafe.localhost                   # the host that the backend gets
+      settings: {requestBody: null}          # policy settings, such as {max: 1Mi}, or null for none
   - request: GET http://cafe.localhost/carte
     expect:
       status: 301                            # a redirect or error from the Gateway itself
@@ -111,6 +113,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 fn parse(text: &str) -> Result<Vec<Case>, String> {
     let cases: Vec<Case> =
         serde_saphyr::from_str(text).map_err(|error| error.without_snippet().to_string())?;
+    cases.iter().try_for_each(|case| settings::check_names(&case.expect.settings))?;
     match cases.iter().find(|case| case.expect.is_empty()) {
         Some(case) => Err(format!(
             "`{}` expects nothing: set `route`, `backend` or `status` under `expect`",

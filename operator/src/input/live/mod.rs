@@ -20,7 +20,7 @@ use kube::core::discovery::ApiResource;
 use kube::{Client, ResourceExt};
 use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
-use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ReferenceGrantSpec};
+use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, OwnFilterSpec, ReferenceGrantSpec};
 use postern_translate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
 use postern_translate::workload::pod_selector_name;
@@ -128,6 +128,7 @@ async fn list_all(
             None => _ = reading.absent_kinds.insert(info.kind, Absence::NotInstalled),
         }
     }
+    let mut listed_objects = Vec::new();
     for (info, listed) in join_all(lists).await {
         let (objects, limit) = listed.map_err(|error| unanswered(info.kind, &error))?;
         let absence = match limit {
@@ -137,8 +138,10 @@ async fn list_all(
         };
         reading.absent_kinds.extend(absence.map(|absence| (info.kind, absence)));
         reading.limits.extend(limit.map(|limit| (info.kind, limit)));
-        objects.into_iter().for_each(|object| reading.insert(info, object));
+        listed_objects.extend(objects.into_iter().map(|object| (info, object)));
     }
+    // After all limits are known, because `insert` asks for them.
+    listed_objects.into_iter().for_each(|(info, object)| reading.insert(info, object));
     let (settings, warnings) = operators.settings(controller_name.as_deref(), &reading.objects);
     let crds = Some(found.crds).filter(|crds| !crds.is_empty());
     (reading.settings, reading.operator_warnings) =
@@ -157,7 +160,11 @@ impl Reading {
     fn insert(&mut self, info: &'static KindInfo, mut object: DynamicObject) {
         (object.types, object.metadata.managed_fields) = (None, None);
         let (namespace, name) = (object.namespace().unwrap_or_default(), object.name_any());
-        let value = serde_json::to_value(&object).expect("what was JSON can be JSON again");
+        let mut value = serde_json::to_value(&object).expect("what was JSON can be JSON again");
+        // Nothing can stand in for a filter, and a missing one would make its rule fail.
+        if !self.may_read(OwnFilterSpec::KIND, &namespace) {
+            references::remove_own_filters(&mut value);
+        }
         let mut found = BTreeSet::new();
         references::find(&value["spec"], &namespace, &mut found);
         let status = value["status"].to_string();
@@ -209,8 +216,10 @@ impl Reading {
         references.retain(|reference| self.objects.get(reference.kind, &reference.key).is_none());
         let (config_map_references, others): (Vec<_>, Vec<_>) =
             references.into_iter().partition(|reference| reference.kind == "ConfigMap");
+        let invalid_credentials = stand_ins::invalid_credentials(&self.objects);
         self.unreadable = others
             .into_iter()
+            .filter(|reference| !invalid_credentials.contains(reference))
             .filter(|Reference { kind, key, .. }| match *kind {
                 "Secret" => !self.invalid_certificates.contains(key),
                 kind => !self.may_read(kind, &key.namespace),
@@ -262,12 +271,19 @@ impl Reading {
                 | "ServiceImport" => "references to objects that you cannot read are assumed to be valid",
                 "EndpointSlice" => "the endpoints of some Services are unknown",
                 "GatewayClass" => "every Gateway is assumed to belong to Postern",
+                "HTTPFilter" => "rules are shown without the filters that you cannot read",
                 "Namespace" => {
                     "namespace selectors can match only the name of a namespace, not its other labels"
                 }
                 _ => "objects that you cannot read are left out",
             };
             output::as_warning(limit.message(kind, consequence))
+        }));
+        let pages = self.unreadable.iter().filter(|it| it.kind == "ConfigMap" && it.entry.is_some());
+        lines.extend(BTreeSet::from_iter(pages.map(|it| &it.key)).into_iter().map(|key| {
+            output::as_warning(format!(
+                "you lack permission to read ConfigMap {key}: its bodies are shown as empty"
+            ))
         }));
         lines
     }

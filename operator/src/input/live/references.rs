@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
+use postern_translate::api::{Kind, OwnFilterSpec};
 use postern_translate::kinds::{KindInfo, Scope};
 use serde_json::Value;
 
@@ -16,6 +17,9 @@ const FIELDS: [(&str, &str); 6] = [
     ("parametersRef", ""),
 ];
 
+/// The fields that name one entry of an object in the same namespace, with its kind.
+const ENTRY_FIELDS: [(&str, &str); 2] = [("configMapRef", "ConfigMap"), ("secretRef", "Secret")];
+
 /// A reference to an object of a kind that we read.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Reference {
@@ -25,6 +29,8 @@ pub struct Reference {
     pub key: ObjectKey,
     /// The port of a Service.
     pub port: Option<u16>,
+    /// The key in the data of a ConfigMap or Secret, where the user chooses it.
+    pub entry: Option<String>,
 }
 
 /// A reference into another namespace, which a ReferenceGrant there has to permit.
@@ -53,7 +59,11 @@ pub fn find(value: &Value, namespace: &str, found: &mut BTreeSet<Reference>) {
                         kind: "Secret",
                         key: ObjectKey::new(namespace, secret),
                         port: None,
+                        entry: None,
                     });
+                }
+                if let Some((_, kind)) = ENTRY_FIELDS.iter().find(|(field, _)| field == name) {
+                    found.extend(reference(field, kind, namespace).filter(|it| it.entry.is_some()));
                 }
                 find(field, namespace, found);
             }
@@ -69,7 +79,20 @@ fn reference(value: &Value, kind: &str, namespace: &str) -> Option<Reference> {
         Scope::Namespaced => value["namespace"].as_str().unwrap_or(namespace),
     };
     let port = value["port"].as_u64().and_then(|port| u16::try_from(port).ok());
-    Some(Reference { kind: info.kind, key: ObjectKey::new(namespace, value["name"].as_str()?), port })
+    let entry = value["key"].as_str().map(String::from);
+    Some(Reference { kind: info.kind, key: ObjectKey::new(namespace, value["name"].as_str()?), port, entry })
+}
+
+/// Removes the filters that refer to HTTPFilters from anywhere in a value.
+pub fn remove_own_filters(value: &mut Value) {
+    match value {
+        Value::Array(items) => {
+            items.retain(|item| item["extensionRef"]["kind"] != OwnFilterSpec::KIND);
+            items.iter_mut().for_each(remove_own_filters);
+        }
+        Value::Object(fields) => fields.values_mut().for_each(remove_own_filters),
+        _ => {}
+    }
 }
 
 #[cfg(test)]

@@ -14,12 +14,14 @@ use postern_translate::api::{
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
 use serde_json::{Value, json};
 
-use super::references::{Crossing, Reference};
+use super::references::{self, Crossing, Reference};
 
 /// Adds an object for each reference, as far as its kind can be made up.
 pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Reference>) {
     let mut ports: BTreeMap<(&'static str, &ObjectKey), BTreeSet<u16>> = BTreeMap::new();
-    for Reference { kind, key, port } in unreadable {
+    let mut entries: BTreeMap<(&'static str, &ObjectKey), BTreeSet<&str>> = BTreeMap::new();
+    for Reference { kind, key, port, entry } in unreadable {
+        entries.entry((*kind, key)).or_default().extend(entry.as_deref());
         ports.entry((*kind, key)).or_default().extend(port);
     }
     let pair = LazyCell::new(|| {
@@ -44,6 +46,13 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
             }
             _ => continue,
         };
+        for entry in entries.remove(&(kind, key)).unwrap_or_default() {
+            object["data"][entry] = "".into();
+            if kind == "Secret" {
+                // A credential cannot be empty, or be in a Secret for TLS.
+                (object["type"], object["data"][entry]) = ("Opaque".into(), STANDARD.encode("unread").into());
+            }
+        }
         object["metadata"] = json!({ "namespace": key.namespace, "name": key.name });
         insert(objects, kind, &object);
     }
@@ -99,6 +108,23 @@ pub fn invalid_certificates(objects: &ObjectSet) -> BTreeSet<ObjectKey> {
             let namespace = reference.namespace.as_deref().unwrap_or(&key.namespace);
             ObjectKey::new(namespace, reference.name.as_str())
         }));
+    }
+    invalid
+}
+
+/// Returns the Secret keys of the HTTPFilters whose references the cluster calls unresolved: nothing can stand in for them.
+pub fn invalid_credentials(objects: &ObjectSet) -> BTreeSet<Reference> {
+    let mut invalid = BTreeSet::new();
+    for (key, filter) in &objects.own_filters {
+        let mut conditions = filter.status.iter().flat_map(|it| &it.ancestors).flat_map(|it| &it.conditions);
+        let is_unresolved = |it: &Condition| {
+            it.kind == "ResolvedRefs"
+                && it.status == ConditionStatus::False
+                && it.observed_generation == filter.metadata.generation
+        };
+        if conditions.any(is_unresolved) {
+            references::find(&json!(filter.spec.credential), &key.namespace, &mut invalid);
+        }
     }
     invalid
 }

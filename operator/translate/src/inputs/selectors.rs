@@ -38,6 +38,11 @@ pub(super) fn matches(selector: &TargetSelector, object: &ObjectMeta) -> bool {
         && selector.match_expressions.iter().all(|it| is_valid(it) && holds(it))
 }
 
+/// Returns whether a selector selects an object of this kind, if the object is in the policy's namespace.
+pub fn selects(selector: &TargetSelector, object_kind: &str, object: &ObjectMeta) -> bool {
+    kind(selector).is_some_and(|kind| kind.as_str() == object_kind) && matches(selector, object)
+}
+
 /// Objects by name, each with its metadata unless it is gone.
 type Found<'a> = Vec<(&'a ObjectKey, Option<&'a ObjectMeta>)>;
 

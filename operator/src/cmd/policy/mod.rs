@@ -1,0 +1,120 @@
+//! `postern policy`: the settings that are in force for each rule, and the rules that one policy reaches.
+
+mod view;
+
+use postern_config::{ObjectKey, RouteName};
+use postern_translate::api::{BackendPolicySpec, Kind, OwnFilterSpec, TrafficPolicySpec};
+use postern_translate::kinds::KindInfo;
+
+use crate::describe::policy::Policies;
+use crate::describe::policy::entries::Applied;
+use crate::input::Input;
+use crate::input::name::{GatewayName, Selector};
+use crate::input::origin::Origin;
+use crate::output::failure::{Failure, Message, Verdict};
+use crate::output::{self, Format};
+
+/// The kinds that `--affected-by` takes.
+const KINDS: [&str; 3] = [TrafficPolicySpec::KIND, BackendPolicySpec::KIND, OwnFilterSpec::KIND];
+
+const HELP: &str = "\
+For each rule, the output has the settings of its TrafficPolicies, those of the BackendPolicies of its backends, and its \
+HTTPFilters. Each setting names the policy that decides it, and the policies that it overrides. Listeners with equal settings are \
+shown together. A setting that is invalid is not in force: `postern status` says why.
+
+Examples:
+  postern policy -f manifests/
+  # One route of one Gateway in a cluster
+  postern policy --cluster cafe/web --route cafe/orders
+  # The rules that a policy reaches, and where it is overridden
+  postern policy --cluster --affected-by trafficpolicy/cafe/defaults";
+
+/// Show the policy settings that are in force for each rule, and where each comes from
+#[derive(clap::Args)]
+#[command(after_help = HELP)]
+pub struct Args {
+    #[command(flatten)]
+    origin: Origin,
+    /// Show only this Gateway, as NAME or NAMESPACE/NAME
+    gateway: Option<GatewayName>,
+    /// Show only the rules of this route
+    #[arg(long, value_name = "[KIND/][NAMESPACE/]NAME")]
+    route: Option<Selector>,
+    /// Show only the rules that this TrafficPolicy, BackendPolicy or HTTPFilter reaches, with the settings that it has
+    #[arg(long, value_name = "[KIND/][NAMESPACE/]NAME")]
+    affected_by: Option<Selector>,
+    /// Output format. json and yaml print a list of rules
+    #[arg(short, long, value_enum, default_value_t)]
+    output: Format,
+}
+
+/// The object that `--affected-by` names.
+struct Asked {
+    kind: &'static str,
+    /// `namespace/name`
+    name: String,
+}
+
+/// Prints the settings. The verdict is `Findings` if an object did not load.
+pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    let input = args.origin.load()?;
+    let gateway = args.gateway.as_ref().map(|name| name.find(&input, args.origin.namespace())).transpose()?;
+    let asked = args.affected_by.as_ref().map(|selector| Asked::find(&input, selector)).transpose()?;
+    let plans = input.plans(gateway.as_ref())?.into_iter();
+    let objects = &input.snapshot.objects;
+    let mut entries =
+        Vec::from_iter(plans.flat_map(|(gateway, config)| Policies::new(objects, gateway, config).entries()));
+    if let Some(selector) = &args.route {
+        let is_wanted = |RouteName { kind, key }: &RouteName| {
+            KindInfo::find(kind.as_str()).is_some_and(|info| selector.matches(info, key))
+        };
+        entries.retain(|entry| entry.route.as_ref().is_some_and(is_wanted));
+        if entries.is_empty() {
+            let fact = format!("no route `{selector}` is attached to the Gateways that are shown");
+            return Err(Failure::Usage(Message::new(fact).hint(see_status())));
+        }
+    }
+    if let Some(asked) = &asked {
+        entries.iter_mut().for_each(|entry| asked.narrow(&mut entry.applied));
+        entries.retain(|entry| !entry.applied.is_empty());
+    }
+    output::print(args.output, || &entries, || view::text(&entries, asked.as_ref()))?;
+    Ok(input.verdict(input.has_errors))
+}
+
+fn see_status() -> String {
+    format!("`{} status` lists the objects with their problems", crate::plugin::program())
+}
+
+impl Asked {
+    /// Finds the one policy or filter that a selector matches. Fails if there is none, or more than one.
+    fn find(input: &Input, selector: &Selector) -> Result<Self, Failure> {
+        let matches = |(kind, key): &(&'static str, &ObjectKey)| {
+            KINDS.contains(kind) && KindInfo::find(kind).is_some_and(|info| selector.matches(info, key))
+        };
+        let all = input.snapshot.objects.descendants().map(|it| (it.kind, it.key));
+        let message = match &Vec::from_iter(all.filter(matches))[..] {
+            [(kind, key)] => return Ok(Self { kind, name: key.to_string() }),
+            [] => {
+                let fact = format!("no valid TrafficPolicy, BackendPolicy or HTTPFilter `{selector}`");
+                Message::new(format!("{fact} in the {}", input.place())).hint(see_status())
+            }
+            several => {
+                let names = Vec::from_iter(several.iter().map(|(kind, key)| format!("`{kind}/{key}`")));
+                Message::new(format!("`{selector}` names several objects"))
+                    .hint(format!("choose one of {}", names.join(", ")))
+            }
+        };
+        Err(Failure::Usage(message))
+    }
+
+    /// Removes everything that this object has no part in.
+    fn narrow(&self, Applied { settings, backends, filters }: &mut Applied) {
+        settings.retain(|it| it.involves(self.kind, &self.name));
+        backends.retain_mut(|backend| {
+            backend.settings.retain(|it| it.involves(self.kind, &self.name));
+            !backend.settings.is_empty()
+        });
+        filters.retain(|name| self.kind == OwnFilterSpec::KIND && *name == self.name);
+    }
+}

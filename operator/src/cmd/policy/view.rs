@@ -1,0 +1,76 @@
+//! Renders the settings of rules as text.
+
+use std::collections::BTreeSet;
+
+use super::Asked;
+use crate::describe::policy::Setting;
+use crate::describe::policy::entries::Entry;
+use crate::output::columns::Columns;
+use crate::output::{TITLE, paint};
+
+/// Renders the entries by Gateway. With the object of `--affected-by`, a summary follows.
+pub(super) fn text(entries: &[Entry], asked: Option<&Asked>) -> String {
+    let mut blocks = Vec::new();
+    for of_gateway in entries.chunk_by(|a, b| a.gateway == b.gateway) {
+        let title = paint(TITLE, format!("Gateway {}", of_gateway[0].gateway));
+        let rules: String = of_gateway.iter().map(|entry| entry_text(entry, asked)).collect();
+        blocks.push(format!("{title}\n{rules}"));
+    }
+    match asked {
+        Some(asked) => blocks.push(summary(entries, asked)),
+        None if entries.is_empty() => blocks.push("no rules\n".into()),
+        None => {}
+    }
+    blocks.join("\n")
+}
+
+fn entry_text(entry: &Entry, asked: Option<&Asked>) -> String {
+    let name = entry.rule_name.as_ref().map_or(String::new(), |name| format!(" ({name})"));
+    let plural = if entry.listeners.len() == 1 { "" } else { "s" };
+    let title = format!("  {}{name}, on listener{plural} {}", entry.label(), entry.listeners.join(", "));
+    if entry.applied.is_empty() {
+        return format!("{title}: no settings\n");
+    }
+    let remark = |setting: &Setting| match asked {
+        Some(asked) if setting.overrides.contains(&asked.name) => {
+            format!("overridden by {}", setting.origin())
+        }
+        _ => setting.full_origin(),
+    };
+    let mut columns = Columns::new(4);
+    for setting in &entry.applied.settings {
+        setting.add_rows(&mut columns, setting.name, &remark(setting));
+    }
+    for filter in &entry.applied.filters {
+        columns.row(["HTTPFilter", filter]);
+    }
+    let mut text = format!("{title}\n{}", columns.render());
+    for backend in &entry.applied.backends {
+        let mut columns = Columns::new(6);
+        backend
+            .settings
+            .iter()
+            .for_each(|setting| setting.add_rows(&mut columns, setting.name, &remark(setting)));
+        text += &format!("    backend {}\n{}", backend.backend, columns.render());
+    }
+    text
+}
+
+/// Counts the rules that an object reaches. A rule counts once, however many Gateways and listeners it is on.
+fn summary(entries: &[Entry], Asked { kind, name }: &Asked) -> String {
+    let count = |is_counted: &dyn Fn(&Entry) -> bool| {
+        let rules = entries.iter().filter(|entry| entry.route.is_some() && is_counted(entry));
+        BTreeSet::from_iter(rules.map(|entry| (&entry.route, entry.rule))).len()
+    };
+    let reached = match count(&|_| true) {
+        0 => "no rule".into(),
+        1 => "1 rule".into(),
+        rules => format!("{rules} rules"),
+    };
+    match count(&|entry| entry.applied.all_settings().any(|it| it.overrides.contains(name))) {
+        0 => format!("{kind} {name} reaches {reached}\n"),
+        overridden => {
+            format!("{kind} {name} reaches {reached}, and has overridden settings in {overridden}\n")
+        }
+    }
+}

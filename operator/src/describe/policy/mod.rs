@@ -1,0 +1,217 @@
+//! The settings that TrafficPolicies and BackendPolicies give rules and backends, each with its origin. All commands get them here.
+
+mod backend;
+pub mod entries;
+mod targets;
+mod traffic;
+mod value;
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_config::{
+    BackendKey, Config, DefaultRetry, DefaultTimeouts, ObjectKey, PolicyName, RouteName, RouteRule,
+    RuleAction, TrafficField, TrafficPolicy, inherit,
+};
+use postern_translate::api::{BackendPolicySpec, Kind, TrafficPolicySpec};
+use postern_translate::kinds::ObjectSet;
+use serde::Serialize;
+
+pub use self::backend::NAMES as BACKEND_SETTINGS;
+pub use self::traffic::error_action;
+pub use self::value::{Described, size};
+use crate::output::columns::Columns;
+use crate::output::{DIM, paint};
+
+/// A setting that is in force.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Setting {
+    /// The name of its field in the API.
+    pub name: &'static str,
+    /// Its value.
+    #[serde(flatten)]
+    pub described: Arc<Described>,
+    /// The policy that decides it; absent for a field of the rule itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub policy: Option<PolicyName>,
+    /// What that policy is attached to.
+    pub level: Level,
+    /// Whether that policy locks it against policies at lower levels.
+    pub is_enforced: bool,
+    /// The other policies that apply here and set it, without effect.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub overrides: BTreeSet<PolicyName>,
+}
+
+/// What a policy is attached to. TrafficPolicies have the first five levels, and BackendPolicies the last two.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Level {
+    Gateway,
+    ListenerSet,
+    Listener,
+    Route,
+    Rule,
+    Backend,
+    Port,
+}
+
+impl Setting {
+    /// Returns the kind of the policies that have this setting.
+    pub fn kind(&self) -> &'static str {
+        if BACKEND_SETTINGS.contains(&self.name) { BackendPolicySpec::KIND } else { TrafficPolicySpec::KIND }
+    }
+
+    /// Returns whether a policy decides it, or would without another one.
+    pub fn involves(&self, kind: &str, policy: &str) -> bool {
+        self.kind() == kind && (self.policy.as_deref() == Some(policy) || self.overrides.contains(policy))
+    }
+
+    /// Returns `shop/defaults (Gateway, enforced)`, or `the rule's own field`.
+    pub fn origin(&self) -> String {
+        let Some(policy) = &self.policy else { return "the rule's own field".into() };
+        let level = match self.level {
+            Level::Gateway => "Gateway",
+            Level::ListenerSet => "ListenerSet",
+            Level::Listener => "listener",
+            Level::Route => "route",
+            Level::Rule => "rule",
+            Level::Backend => "backend",
+            Level::Port => "port",
+        };
+        format!("{policy} ({level}{})", if self.is_enforced { ", enforced" } else { "" })
+    }
+
+    /// Returns the origin, followed by the policies that it overrides.
+    pub fn full_origin(&self) -> String {
+        let overridden = Vec::from_iter(self.overrides.iter().map(String::as_str)).join(", ");
+        format!(
+            "from {}{}{overridden}",
+            self.origin(),
+            if overridden.is_empty() { "" } else { ", overrides " }
+        )
+    }
+
+    /// Adds its label, its value and a remark to a table. A value with several parts takes several rows.
+    pub fn add_rows(&self, columns: &mut Columns, label: &str, remark: &str) {
+        let mut parts = self.described.description.iter();
+        columns.row([label, parts.next().map_or("", String::as_str), &paint(DIM, remark)]);
+        parts.for_each(|part| columns.row(["", part, ""]));
+    }
+}
+
+/// Finds the settings in the configuration of one Gateway.
+pub struct Policies<'a> {
+    /// The Gateway.
+    pub gateway: &'a ObjectKey,
+    /// Its configuration.
+    pub config: &'a Config,
+    objects: &'a ObjectSet,
+    /// One policy can reach thousands of rules and hold whole pages, so that each of its settings is described once.
+    described: RefCell<BTreeMap<(&'a str, TrafficField), Arc<Described>>>,
+    backends: RefCell<BTreeMap<BackendKey, Vec<Setting>>>,
+}
+
+impl<'a> Policies<'a> {
+    /// Prepares the search. `objects` are those that the configuration was translated from.
+    pub fn new(objects: &'a ObjectSet, gateway: &'a ObjectKey, config: &'a Config) -> Self {
+        Self { gateway, config, objects, described: RefCell::default(), backends: RefCell::default() }
+    }
+
+    /// Returns the settings for the requests of a rule on a listener, including the rule's own `timeouts` and `retry`. Without a
+    /// rule, they are those for requests that match none.
+    pub fn of_rule(&self, listener: &str, rule: Option<(&RouteName, &RouteRule)>) -> Vec<Setting> {
+        let config = self.config;
+        let mut kinds = self.listener_levels(listener);
+        kinds.extend([Level::Route, Level::Rule]);
+        let named = config.traffic_levels(listener, rule.map(|(route, rule)| (route, rule.index)));
+        let levels = Vec::from_iter(named.zip(kinds).map(|(names, level)| {
+            let found = names.iter().filter_map(|name| config.traffic_policies.get_key_value(name));
+            Vec::from_iter(found.map(|(name, policy)| (level, name, &**policy)))
+        }));
+        let own = rule.map(|(route, rule)| own_fields(config, route, rule)).unwrap_or_default();
+        let setting = |field: TrafficField| {
+            let setters = levels.iter().flatten().filter(|(.., policy)| policy.sets(field));
+            let mut overrides = BTreeSet::from_iter(setters.map(|(_, name, _)| (*name).clone()));
+            let name = field.as_str();
+            if let Some(described) = traffic::describe(&own, field) {
+                let (described, level) = (Arc::new(described), Level::Rule);
+                return Some(Setting { name, described, policy: None, level, is_enforced: false, overrides });
+            }
+            let found = inherit(&levels, |(_, name, policy)| {
+                Some((self.describe(name, policy, field)?, policy.enforce.contains(&field)))
+            })?;
+            let (level, policy, _) = *found.policy;
+            overrides.remove(policy);
+            let (described, is_enforced) = (found.value, found.is_enforced);
+            Some(Setting { name, described, policy: Some(policy.clone()), level, is_enforced, overrides })
+        };
+        // Without a rule there is only the Gateway's error response, which has nothing to compress unless a page replaces it.
+        let has_pages = || setting(TrafficField::ErrorResponses).is_some_and(|it| !it.described.is_neutral);
+        let applies = |field: &TrafficField| match field {
+            TrafficField::ResponseHeaders | TrafficField::ErrorResponses => true,
+            TrafficField::Compression => rule.is_some() || has_pages(),
+            _ => rule.is_some(),
+        };
+        TrafficField::ALL.into_iter().filter(applies).filter_map(&setting).collect()
+    }
+
+    /// Returns the TrafficPolicy that decides one of these settings; `None` if none does.
+    pub fn decider(&self, settings: &[Setting], field: TrafficField) -> Option<(&'a str, &'a TrafficPolicy)> {
+        let name = settings.iter().find(|it| it.name == field.as_str())?.policy.as_ref()?;
+        self.config.traffic_policies.get_key_value(name).map(|(name, policy)| (name.as_str(), &**policy))
+    }
+
+    /// Returns the settings of a backend.
+    pub fn of_backend(&self, key: &BackendKey) -> Vec<Setting> {
+        let Some(settings) = self.config.backend_settings.get(key) else { return Vec::new() };
+        let find = || {
+            let covering = self.backend_policies(key);
+            let setting = |name: &'static str| {
+                let policy = settings.origins.get(name)?;
+                let decider = covering.iter().find(|it| it.name == *policy);
+                let others = covering.iter().filter(|it| it.name != *policy && !it.spec[name].is_null());
+                let enforced = decider.and_then(|it| it.spec["enforce"].as_array());
+                let backend = self.config.backends.get(key).map(Arc::as_ref);
+                Some(Setting {
+                    name,
+                    described: Arc::new(backend::describe(
+                        settings,
+                        backend,
+                        decider.map(|it| &it.spec),
+                        name,
+                    )?),
+                    policy: Some(policy.clone()),
+                    level: decider.map_or(Level::Backend, |it| it.level),
+                    is_enforced: enforced.is_some_and(|names| names.iter().any(|it| it == name)),
+                    overrides: others.map(|it| it.name.clone()).collect(),
+                })
+            };
+            BACKEND_SETTINGS.into_iter().filter_map(setting).collect()
+        };
+        self.backends.borrow_mut().entry(key.clone()).or_insert_with(find).clone()
+    }
+
+    fn describe(&self, name: &'a str, policy: &TrafficPolicy, field: TrafficField) -> Option<Arc<Described>> {
+        let mut known = self.described.borrow_mut();
+        if let Some(described) = known.get(&(name, field)) {
+            return Some(Arc::clone(described));
+        }
+        let described = Arc::new(traffic::describe(policy, field)?);
+        known.insert((name, field), Arc::clone(&described));
+        Some(described)
+    }
+}
+
+/// Returns the fields of a rule that win over all policies, in the form of a policy.
+fn own_fields(config: &Config, route: &RouteName, rule: &RouteRule) -> TrafficPolicy {
+    let RuleAction::Forward { timeouts, retry, .. } = &rule.action else { return TrafficPolicy::default() };
+    let is_off = config.route_policies.get(route).is_some_and(|it| it.without_retries.contains(&rule.index));
+    TrafficPolicy {
+        timeouts: timeouts.is_set().then_some(DefaultTimeouts { of_rule: *timeouts, idle: None }),
+        retry: retry.clone().map(DefaultRetry::On).or(is_off.then_some(DefaultRetry::Off)),
+        ..TrafficPolicy::default()
+    }
+}

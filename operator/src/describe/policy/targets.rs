@@ -1,0 +1,124 @@
+//! Finds in the objects what a configuration does not say: at which level a policy is attached, and which rules use an HTTPFilter.
+
+use std::collections::BTreeSet;
+
+use postern_config::{
+    BackendKey, BackendKind, ObjectKey, PolicyLevel, PolicyName, RouteKind, RouteName, Transport,
+};
+use postern_translate::api::{
+    BackendPolicySpec, GatewaySpec, HttpFilter, Kind, ListenerSetSpec, OwnFilterSpec, PolicyTargetReference,
+    TargetSelector, TrafficPolicySpec,
+};
+use postern_translate::{listener_set_of, selects};
+use serde_json::{Value, json};
+
+use super::{Level, Policies};
+
+/// A BackendPolicy that covers a backend.
+pub(super) struct Covering {
+    pub(super) name: PolicyName,
+    pub(super) level: Level,
+    pub(super) spec: Value,
+}
+
+/// An object, or a section of it.
+type Target<'t> = (&'t str, &'t ObjectKey, Option<&'t str>);
+
+impl Policies<'_> {
+    /// Returns the level of each entry that a listener has in `Config::listener_policies`, where empty levels are left out.
+    pub(super) fn listener_levels(&self, listener: &str) -> Vec<Level> {
+        let Some(levels) = self.config.listener_policies.get(listener) else { return Vec::new() };
+        let (set, _) = parent_of(listener);
+        let mut possible = vec![(Level::Gateway, (GatewaySpec::KIND, self.gateway, None))];
+        possible.extend(set.iter().map(|set| (Level::ListenerSet, (ListenerSetSpec::KIND, set, None))));
+        let mut possible = possible.into_iter();
+        let level = |names: &PolicyLevel| {
+            let is_targeted = |target| {
+                let mut keys = names.iter().filter_map(|name| name.parse().ok());
+                keys.all(|key| self.targets(TrafficPolicySpec::KIND, &key, target))
+            };
+            possible.find(|(_, target)| is_targeted(*target)).map_or(Level::Listener, |(level, _)| level)
+        };
+        levels.iter().map(level).collect()
+    }
+
+    /// Returns the BackendPolicies that target a backend or its port.
+    pub(super) fn backend_policies(&self, backend: &BackendKey) -> Vec<Covering> {
+        let (kind, object, port) = (backend.kind.as_str(), &backend.object, self.port_name(backend));
+        let policies =
+            self.objects.backend_policies.iter().filter(|(key, _)| key.namespace == object.namespace);
+        let covering = policies.filter_map(|(key, policy)| {
+            let targets = |section| self.targets(BackendPolicySpec::KIND, key, (kind, object, section));
+            let of_port = (port.is_some() && targets(port)).then_some(Level::Port);
+            let level = of_port.or_else(|| targets(None).then_some(Level::Backend))?;
+            Some(Covering { name: key.to_string(), level, spec: json!(policy.spec) })
+        });
+        covering.collect()
+    }
+
+    /// Returns the HTTPFilters that the requests of a listener pass, and those of a rule and its backendRefs.
+    pub(super) fn filters(&self, listener: &str, rule: Option<(&RouteName, usize)>) -> BTreeSet<String> {
+        let objects = self.objects;
+        let (set, section) = parent_of(listener);
+        let listeners = match &set {
+            Some(set) => objects.listener_sets.get(set).map(|it| &it.spec.listeners),
+            None => objects.gateways.get(self.gateway).map(|it| &it.spec.listeners),
+        };
+        let listener = listeners.into_iter().flatten().find(|it| it.name == section);
+        let filters = listener.and_then(|it| it.filters.as_ref()).into_iter().flat_map(|it| &it.requests);
+        let namespace = &set.as_ref().unwrap_or(self.gateway).namespace;
+        let mut names = BTreeSet::from_iter(filters.filter_map(|it| own_filter(namespace, it)));
+        let Some((RouteName { key, kind }, index)) = rule else { return names };
+        let rule = match kind {
+            RouteKind::Grpc => objects.grpc_routes.get(key).and_then(|route| {
+                route.spec.rules.get(index).map(|rule| (&rule.filters, &rule.backend_refs))
+            }),
+            _ => objects.http_routes.get(key).and_then(|route| {
+                route.spec.rules.get(index).map(|rule| (&rule.filters, &rule.backend_refs))
+            }),
+        };
+        if let Some((filters, backends)) = rule {
+            let filters = filters.iter().chain(backends.iter().flat_map(|it| &it.filters));
+            names.extend(filters.filter_map(|it| own_filter(&key.namespace, it)));
+        }
+        names
+    }
+
+    /// Returns whether a policy names or selects exactly this target.
+    fn targets(&self, policy_kind: &str, policy: &ObjectKey, (kind, key, section): Target<'_>) -> bool {
+        let Some(found) = self.objects.descendant(policy_kind, policy) else { return false };
+        let names =
+            |it: &PolicyTargetReference| it.kind == kind && it.name == key.name && it.section() == section;
+        let selects = |selector: &TargetSelector| {
+            section.is_none()
+                && self.objects.get(kind, key).is_some_and(|it| selects(selector, kind, it.metadata()))
+        };
+        policy.namespace == key.namespace
+            && (found.target_refs.iter().any(names) || found.target_selectors.iter().any(selects))
+    }
+
+    fn port_name(&self, BackendKey { kind, object, port }: &BackendKey) -> Option<&str> {
+        let ports = match kind {
+            BackendKind::Service => self.objects.services.get(object)?.spec.as_ref()?.ports.as_ref()?,
+            BackendKind::ServiceImport => &self.objects.service_imports.get(object)?.spec.ports,
+            BackendKind::XBackend => return None,
+        };
+        let protocol = if port.transport == Transport::Udp { "UDP" } else { "TCP" };
+        let mut ports = ports.iter().filter(|it| it.protocol.as_deref().unwrap_or("TCP") == protocol);
+        ports.find(|it| it.port == i32::from(port.number))?.name.as_deref()
+    }
+}
+
+/// Returns the ListenerSet of a listener, if it is from one, and its name there or in the Gateway.
+fn parent_of(listener: &str) -> (Option<ObjectKey>, &str) {
+    // The listener for one host of an Ingress has that host after a colon.
+    let listener = listener.split(':').next().unwrap_or(listener);
+    (listener_set_of(&listener.to_owned()), listener.rsplit('/').next().unwrap_or(listener))
+}
+
+/// Returns the HTTPFilter that a filter in this namespace refers to.
+fn own_filter(namespace: &str, filter: &HttpFilter) -> Option<String> {
+    let reference = json!(filter.extension_ref.as_ref()?);
+    let is_ours = reference["group"] == OwnFilterSpec::GROUP && reference["kind"] == OwnFilterSpec::KIND;
+    Some(format!("{namespace}/{}", reference["name"].as_str().filter(|_| is_ours)?))
+}

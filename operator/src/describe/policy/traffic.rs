@@ -1,0 +1,127 @@
+//! Describes the settings of a TrafficPolicy.
+
+use std::time::Duration;
+
+use postern_config::{
+    Body, Compression, DefaultRetry, DefaultTimeouts, ErrorAction, ErrorResponse, ErrorSource,
+    HeaderModifier, Timeouts, TrafficField, TrafficPolicy,
+};
+use ring::digest::{SHA256, digest};
+use serde_json::{Value, json};
+
+use super::value::{Described, duration, sentence, size, statuses};
+
+/// Describes one setting; `None` if the policy does not set it.
+pub(super) fn describe(policy: &TrafficPolicy, field: TrafficField) -> Option<Described> {
+    match field {
+        TrafficField::Timeouts => policy.timeouts.as_ref().map(timeouts),
+        TrafficField::Retry => policy.retry.as_ref().map(retry),
+        TrafficField::RequestBody => policy.request_body.map(|max| {
+            Described::new(
+                json!({ "max": max }),
+                (max > 0).then(|| format!("at most {}", size(max))),
+                "no limit",
+            )
+        }),
+        TrafficField::RequestBuffer => policy.request_buffer.map(|bytes| {
+            Described::new(
+                json!({ "size": bytes }),
+                (bytes > 0).then(|| format!("the first {}", size(bytes))),
+                "off",
+            )
+        }),
+        TrafficField::Compression => policy.compression.as_ref().map(compression),
+        TrafficField::ResponseHeaders => policy.response_headers.as_ref().map(response_headers),
+        TrafficField::ErrorResponses => policy.error_responses.as_ref().map(|all| {
+            let (values, parts): (Vec<_>, Vec<_>) = all.iter().map(error_response).unzip();
+            Described::new(values.into(), parts, "none")
+        }),
+    }
+}
+
+fn timeouts(DefaultTimeouts { of_rule, idle }: &DefaultTimeouts) -> Described {
+    let value = json!({
+        "request": of_rule.request.map(duration),
+        "backendRequest": of_rule.backend_request.map(duration),
+        "idle": idle.map(duration),
+    });
+    let phrase = |(name, timeout): (&str, Option<Duration>)| match timeout? {
+        Timeouts::UNLIMITED => Some(format!("no {name} timeout")),
+        timeout => Some(format!("{name} {}", duration(timeout))),
+    };
+    let all = [("request", of_rule.request), ("backend request", of_rule.backend_request), ("idle", *idle)];
+    Described::new(value, sentence(all.map(phrase)), "the defaults")
+}
+
+fn retry(retry: &DefaultRetry) -> Described {
+    let DefaultRetry::On(retry) = retry else { return Described::new(json!({ "attempts": 0 }), None, "off") };
+    let backoff = retry.backoff.map(duration);
+    let value = json!({ "attempts": retry.attempts, "codes": retry.codes, "backoff": backoff });
+    Described::new(value, sentence([Some(retry.to_string()), backoff.map(|it| format!("backoff {it}"))]), "")
+}
+
+fn compression(Compression { encodings, min_bytes, types }: &Compression) -> Described {
+    let names = Vec::from_iter(encodings.iter().map(|it| it.as_str()));
+    // The order of the types has no meaning.
+    let mut sorted = types.clone();
+    sorted.sort();
+    let of_types = (*types != Compression::DEFAULT_TYPES).then(|| format!(", for {}", sorted.join(", ")));
+    let text = format!("{} from {}{}", names.join(", "), size(*min_bytes), of_types.unwrap_or_default());
+    let value = json!({ "encodings": names, "minBytes": min_bytes, "types": sorted });
+    Described::new(value, (!names.is_empty()).then_some(text), "off")
+}
+
+fn response_headers(headers: &HeaderModifier) -> Described {
+    let set = headers.set.iter().map(|it| format!("set {}: {}", it.name, it.value));
+    let add = headers.add.iter().map(|it| format!("add {}: {}", it.name, it.value));
+    let remove = headers.remove.iter().map(|name| format!("remove {name}"));
+    Described::new(json!(headers), set.chain(add).chain(remove), "unchanged")
+}
+
+fn error_response(response: &ErrorResponse) -> (Value, String) {
+    let (from, whose) = match response.from {
+        ErrorSource::Gateway => ("Gateway", "the Gateway"),
+        ErrorSource::Backend => ("Backend", "backends"),
+        ErrorSource::Any => ("Any", "the Gateway or backends"),
+    };
+    let mut value = json!({ "statuses": response.statuses, "from": from });
+    let status = response.status_code;
+    match &response.action {
+        ErrorAction::Bodies(bodies) => value["bodies"] = bodies.iter().map(body).collect(),
+        ErrorAction::Service { backend, path, .. } => {
+            let (object, port) = (&backend.object, backend.port.number);
+            value["backendRef"] =
+                json!({ "namespace": object.namespace, "name": object.name, "port": port, "path": path });
+        }
+        ErrorAction::Redirect(location) => {
+            value["redirect"] = json!({ "location": location, "statusCode": status })
+        }
+    }
+    if !matches!(response.action, ErrorAction::Redirect(_)) {
+        value["statusCode"] = json!(status);
+    }
+    let status = status.map_or(String::new(), |status| format!(" with status {status}"));
+    (
+        value,
+        format!("{} of {whose}: {}{status}", statuses(&response.statuses), error_action(&response.action)),
+    )
+}
+
+/// A page would be repeated for each rule, so that its size and its digest stand for it.
+fn body(Body { content_type, text }: &Body) -> Value {
+    let sum = digest(&SHA256, text.as_bytes());
+    let sum: String = sum.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+    json!({ "contentType": content_type, "bytes": text.len(), "sha256": sum })
+}
+
+/// Returns what replaces an error response: `text/html (312 bytes)`, `/503 of shop/errors:80` or `a redirect to /sorry`.
+pub fn error_action(action: &ErrorAction) -> String {
+    match action {
+        ErrorAction::Bodies(bodies) => {
+            let each = bodies.iter().map(|it| format!("{} ({} bytes)", it.content_type, it.text.len()));
+            Vec::from_iter(each).join(" or ")
+        }
+        ErrorAction::Service { backend, path, .. } => format!("the page {path} of {backend}"),
+        ErrorAction::Redirect(location) => format!("a redirect to {location}"),
+    }
+}
