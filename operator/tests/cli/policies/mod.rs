@@ -3,6 +3,7 @@
 mod changes;
 mod cluster;
 mod explain;
+mod recipes;
 mod serve;
 
 use postern_support::run::changed;

@@ -13,6 +13,8 @@ pub struct Response {
     pub headers: Vec<(String, String)>,
     /// The body without its framing.
     pub body: String,
+    /// The same for a body that is not text.
+    pub bytes: Vec<u8>,
 }
 
 impl Response {
@@ -72,7 +74,7 @@ fn read(stream: &mut impl BufRead) -> io::Result<Response> {
         let (name, value) = line.split_once(':').ok_or_else(|| invalid(&line))?;
         headers.push((name.to_ascii_lowercase(), value.trim().to_owned()));
     }
-    let response = Response { status, headers, body: String::new() };
+    let response = Response { status, headers, body: String::new(), bytes: Vec::new() };
     let mut body = Vec::new();
     if response.header("transfer-encoding") == "chunked" {
         loop {
@@ -89,7 +91,7 @@ fn read(stream: &mut impl BufRead) -> io::Result<Response> {
     } else {
         stream.read_to_end(&mut body)?;
     }
-    Ok(Response { body: String::from_utf8_lossy(&body).into_owned(), ..response })
+    Ok(Response { body: String::from_utf8_lossy(&body).into_owned(), bytes: body, ..response })
 }
 
 fn line(stream: &mut impl BufRead) -> io::Result<String> {
