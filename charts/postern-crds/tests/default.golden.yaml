@@ -1068,6 +1068,12 @@ spec:
                     - Endpoints
                     - ClusterIP
                     type: string
+                  unverifiedTLS:
+                    description: "With `Forbid`, backends whose BackendPolicy has `tls.verify: None` get no requests. Pinned certificates stay allowed. If the parameters of a GatewayClass say `Forbid`, those of a Gateway cannot change that. Default: `Allow`."
+                    enum:
+                    - Allow
+                    - Forbid
+                    type: string
                   zones:
                     description: "`Ignore` balances over the endpoints of all zones. `FollowHints` prefers the endpoints that EndpointSlices hint for the data plane's zone, and uses all endpoints if there are no such hints or the preferred endpoints fail. `postern serve` needs `--zone` for it. Default: `Ignore`."
                     enum:

@@ -14,11 +14,11 @@ use tokio::time::timeout;
 use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::server::TlsStream;
 
-use crate::net::{Socket, TlsSession};
+use crate::net::{Algorithms, Socket, TlsSession};
 use crate::state::State;
 use crate::telemetry::metrics::Metrics;
 use crate::telemetry::refusals;
-use crate::tls::{Carries, Failure, ListenerTls, TlsPort, Validation, sni};
+use crate::tls::{Carries, Failure, ListenerTls, TlsPort, Validation, negotiated, sni};
 
 /// A TLS connection, ready for whatever serves it.
 pub(super) enum Handshake {
@@ -132,7 +132,7 @@ pub(super) async fn accept(
         }
     };
     stream.get_mut().0.ignore_failed_writes(false);
-    let tls = session(&stream, server_name, termination.validation.as_ref())?;
+    let tls = session(&stream, server_name, termination.validation.as_ref(), termination.allowed)?;
     Ok(match termination.carries {
         Carries::Http => Handshake::Http(stream, tls),
         Carries::Any => Handshake::Terminated(stream, tls, name),
@@ -156,6 +156,7 @@ fn session(
     stream: &TlsStream<Socket>,
     server_name: Option<Box<str>>,
     validation: Option<&Arc<Validation>>,
+    allowed: Algorithms,
 ) -> Result<TlsSession, HandshakeError> {
     let session = stream.get_ref().1;
     let certificate = match validation {
@@ -174,5 +175,5 @@ fn session(
         _ => "1.2",
     };
     let http2 = session.alpn_protocol() == Some(b"h2");
-    Ok(TlsSession { server_name, version, http2, certificate })
+    Ok(TlsSession { server_name, version, http2, certificate, algorithms: negotiated(session, allowed) })
 }

@@ -43,6 +43,19 @@ pub(crate) struct TlsSession {
     pub(crate) http2: bool,
     /// The certificate of the client, if the listener validated it.
     pub(crate) certificate: Option<Box<ClientCertificate>>,
+    /// The cipher suite and the group of the key exchange.
+    pub(crate) algorithms: Algorithms,
+}
+
+/// A set of TLS cipher suites and key exchange groups, with one bit for each.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Algorithms(pub(crate) u16);
+
+impl Algorithms {
+    /// Returns whether all of `others` are in the set.
+    pub(crate) fn contains(self, others: Self) -> bool {
+        others.0 & !self.0 == 0
+    }
 }
 
 /// The certificate of a client on an open connection.

@@ -18,7 +18,9 @@ pub(crate) use self::abuse_limit::AbuseLimit;
 pub(crate) use self::budget::{BodyBudget, Claim, EncoderBudget, EncoderClaim, Owner, STALL, UNCOUNTED};
 pub(crate) use self::copy::{Cause, Relay};
 pub(crate) use self::drain::{Drain, Drainer};
-pub(crate) use self::inbound::{Client, ClientCertificate, Inbound, TlsSession, VerifiedCertificate};
+pub(crate) use self::inbound::{
+    Algorithms, Client, ClientCertificate, Inbound, TlsSession, VerifiedCertificate,
+};
 pub(crate) use self::limits::{ClientPermit, Connections, Permit, Refused};
 pub(crate) use self::log_limit::{LogLimit, LogLimits};
 pub use self::overload::own_cgroups;

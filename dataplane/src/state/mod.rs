@@ -111,8 +111,8 @@ pub(crate) enum Target {
 pub(crate) enum NoListener {
     /// 404: no listener on the port matches the host.
     NotFound,
-    /// 421: the host belongs to another listener than the TLS server name, or the listener validates its clients in
-    /// another way than when this one connected.
+    /// 421: the host belongs to another listener than the TLS server name, or the listener has changed and would
+    /// no longer accept the certificate or the algorithms of this client.
     Misdirected,
 }
 

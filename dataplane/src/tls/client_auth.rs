@@ -14,6 +14,7 @@ use super::client_names::describe;
 use super::client_verifier::ClientVerifier;
 use super::credentials::{Credentials, Loaded, join_authorities};
 use super::failure::Failure;
+use super::revocation::RevocationLists;
 use super::trust::Trust;
 use crate::net::{ClientCertificate, LogLimits};
 
@@ -27,19 +28,35 @@ pub(crate) struct Validation {
     pub(super) tickets: Arc<dyn ProducesTickets>,
 }
 
-/// The validations of a configuration. One stays, with its tickets, until its settings or authorities change.
+/// The validations of a configuration. One stays, with its tickets, until its settings, authorities or revocation lists change.
 #[derive(Default)]
 pub(crate) struct Validations {
-    entries: HashMap<ClientValidation, (Vec<Loaded<Trust>>, Arc<Validation>)>,
+    entries: HashMap<ClientValidation, (References, Arc<Validation>)>,
     last_id: u64,
 }
 
+/// What the settings of a validation refer to.
+#[derive(Default, PartialEq)]
+struct References {
+    authorities: Vec<Loaded<Trust>>,
+    revocation_lists: Vec<Loaded<RevocationLists>>,
+}
+
+impl References {
+    /// Without its revocation lists, a validation has no authorities either.
+    fn new(settings: &ClientValidation, credentials: &Credentials) -> Self {
+        let Some(revocation_lists) = credentials.revocation_lists(&settings.revocation_lists) else {
+            return Self::default();
+        };
+        Self { authorities: credentials.authorities(&settings.authorities), revocation_lists }
+    }
+}
+
 impl Validations {
-    /// Drops the validations whose authorities have changed.
+    /// Drops the validations whose authorities or revocation lists have changed.
     pub(crate) fn update(&mut self, credentials: &Credentials) {
-        self.entries.retain(|settings, (authorities, _)| {
-            credentials.authorities(&settings.authorities) == *authorities
-        });
+        self.entries
+            .retain(|settings, (references, _)| References::new(settings, credentials) == *references);
     }
 
     /// Returns the validation for these settings. Without a usable authority, no client passes it.
@@ -53,15 +70,16 @@ impl Validations {
         if let Some((_, validation)) = self.entries.get(settings) {
             return Ok(Arc::clone(validation));
         }
-        let authorities = credentials.authorities(&settings.authorities);
-        let (roots, provider) = (join_authorities(&authorities), &credentials.provider);
+        let references = References::new(settings, credentials);
+        let (roots, provider) = (join_authorities(&references.authorities), &credentials.provider);
+        let lists = RevocationLists::join(references.revocation_lists.iter().map(|it| it.as_ref()));
         self.last_id += 1;
         let validation = Arc::new(Validation {
             id: self.last_id,
-            verifier: Arc::new(ClientVerifier::new(roots, provider, settings.insecure_fallback)),
+            verifier: Arc::new(ClientVerifier::new(roots, lists, provider, settings.insecure_fallback)),
             tickets: rustls::crypto::ring::Ticketer::new()?,
         });
-        self.entries.insert(settings.clone(), (authorities, Arc::clone(&validation)));
+        self.entries.insert(settings.clone(), (references, Arc::clone(&validation)));
         Ok(validation)
     }
 }

@@ -16,6 +16,7 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 use x509_parser::public_key::PublicKey;
 
 use super::leaf::{Leaf, Role, content, verify_tls12_with_key};
+use super::revocation::RevocationLists;
 use super::trust::Trust;
 use crate::net::ClientCertificate;
 
@@ -29,17 +30,27 @@ pub(super) struct ClientVerifier {
     webpki: Option<Arc<dyn ClientCertVerifier>>,
     /// Whether clients without a valid certificate are let in (`AllowInsecureFallback`).
     is_optional: bool,
+    revocation_lists: RevocationLists,
     pub(super) trust: Arc<Trust>,
     pub(super) algorithms: WebPkiSupportedAlgorithms,
 }
 
 impl ClientVerifier {
-    pub(super) fn new(trust: Arc<Trust>, provider: &Arc<CryptoProvider>, is_optional: bool) -> Self {
+    pub(super) fn new(
+        trust: Arc<Trust>,
+        revocation_lists: RevocationLists,
+        provider: &Arc<CryptoProvider>,
+        is_optional: bool,
+    ) -> Self {
+        let is_optional = is_optional && !trust.is_empty();
+        let trust = revocation_lists.without_revoked(trust);
         let webpki =
             WebPkiClientVerifier::builder_with_provider(Arc::clone(&trust.roots), Arc::clone(provider));
-        let webpki = webpki.build().ok();
+        // Like nginx, rustls checks the whole chain, and refuses a certificate whose issuer has no list.
+        let webpki = webpki.with_crls(revocation_lists.der()).enforce_revocation_expiration().build().ok();
         Self {
-            is_optional: is_optional && !trust.is_empty(),
+            is_optional,
+            revocation_lists,
             webpki,
             trust,
             algorithms: provider.signature_verification_algorithms,
@@ -66,9 +77,16 @@ impl ClientVerifier {
             None => Err(CertificateError::UnknownIssuer.into()),
         };
         let Err(error) = verified else { return Ok(()) };
+        if error == Error::InvalidCertificate(CertificateError::Revoked) {
+            return Err(error);
+        }
         let Some(leaf) = Leaf::parse(leaf) else { return Err(error) };
-        if leaf.is_trusted(&self.trust, &self.algorithms) {
+        if leaf.is_trusted_itself(&self.trust) {
             return Ok(leaf.check_use(now, Role::Client)?);
+        }
+        if let Some(key) = leaf.key_of_issuer(&self.trust, &self.algorithms) {
+            leaf.check_use(now, Role::Client)?;
+            return Ok(self.revocation_lists.check(&leaf, &key, now, &self.algorithms)?);
         }
         if !intermediates.is_empty() {
             return Err(error);

@@ -12,6 +12,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+use super::revocation::RevocationLists;
 use super::trust::Trust;
 
 /// What is loaded for the current configuration. Keeps what did not change.
@@ -19,6 +20,7 @@ pub(crate) struct Credentials {
     pub(crate) provider: Arc<CryptoProvider>,
     certificates: Entries<CertificateKey, Certificate, Result<Loaded<CertifiedKey>, String>>,
     authorities: Entries<AuthorityKey, Authority, Loaded<Trust>>,
+    revocation_lists: Entries<AuthorityKey, Authority, Option<Loaded<RevocationLists>>>,
     /// Read when a backend first needs them.
     system: OnceLock<Loaded<Trust>>,
 }
@@ -65,7 +67,13 @@ impl Credentials {
             .sort_by_key(|it| !it.suite().as_str().is_some_and(|name| name.ends_with("AES_128_GCM_SHA256")));
         let provider = Arc::new(provider);
         let (certificates, authorities) = (Entries::new(), Entries::new());
-        Self { provider, certificates, authorities, system: OnceLock::new() }
+        Self {
+            provider,
+            certificates,
+            authorities,
+            revocation_lists: Entries::new(),
+            system: OnceLock::new(),
+        }
     }
 
     /// Loads what is new or different and drops the rest. Returns whether anything changed.
@@ -73,6 +81,9 @@ impl Credentials {
         let load_key =
             |certificate: &Certificate| load(certificate, &self.provider).map(|key| Loaded(Arc::new(key)));
         let load_authority = |authority: &Authority| Loaded(Arc::new(authority_roots(authority)));
+        let load_lists =
+            |authority: &Authority| RevocationLists::load(authority).map(|it| Loaded(Arc::new(it)));
+        self.revocation_lists.reload(&config.authorities, load_lists);
         let changed = self.certificates.reload(&config.certificates, load_key);
         self.authorities.reload(&config.authorities, load_authority) || changed
     }
@@ -96,6 +107,11 @@ impl Credentials {
     pub(super) fn authorities(&self, names: &[AuthorityKey]) -> Vec<Loaded<Trust>> {
         let loaded = names.iter().filter_map(|name| self.authorities.loaded.get(name));
         loaded.filter(|roots| !roots.is_empty()).cloned().collect()
+    }
+
+    /// Returns the revocation lists of these authorities; `None` if those of any are missing or cannot be used.
+    pub(super) fn revocation_lists(&self, names: &[AuthorityKey]) -> Option<Vec<Loaded<RevocationLists>>> {
+        names.iter().map(|name| self.revocation_lists.loaded.get(name)?.clone()).collect()
     }
 
     /// Returns the authorities that the system trusts.

@@ -9,6 +9,7 @@ use std::time::Duration;
 use postern_config::{AppProtocol, BackendKey, BackendTls, SubjectAltName};
 use rustls::ClientConfig;
 use rustls::client::Resumption;
+use rustls::client::danger::ServerCertVerifier;
 use rustls::pki_types::ServerName;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio::time::timeout;
@@ -18,6 +19,7 @@ use tokio_rustls::client::TlsStream;
 use super::credentials::{Credentials, Loaded, join_authorities};
 use super::endpoint_failure;
 use super::endpoint_verifier::EndpointVerifier;
+use super::leaf_verifier::LeafVerifier;
 use super::trust::Trust;
 use crate::net::{LogLimit, Socket};
 
@@ -152,6 +154,7 @@ impl EndpointTlsSettings {
 impl References {
     fn new(settings: &BackendTls, credentials: &Credentials) -> Self {
         let authorities = match &settings.authorities[..] {
+            _ if settings.verify.is_some() => Vec::new(),
             [] => vec![credentials.system_authorities()],
             names => credentials.authorities(names),
         };
@@ -160,14 +163,20 @@ impl References {
         Self { authorities, client_certificate }
     }
 
-    fn connector(&self, settings: &BackendTls, credentials: &Credentials) -> Result<Connector, String> {
-        let BackendTls { hostname, subject_alt_names, client_certificate, .. } = settings;
-        let server_name = ServerName::try_from(hostname.to_string());
-        let server_name = server_name.map_err(|_| format!("`{hostname}` is not a server name"))?;
+    fn verifier(
+        &self,
+        settings: &BackendTls,
+        credentials: &Credentials,
+    ) -> Result<Arc<dyn ServerCertVerifier>, String> {
+        let BackendTls { hostname, subject_alt_names, verify, .. } = settings;
+        let algorithms = credentials.provider.signature_verification_algorithms;
+        if let Some(check) = verify {
+            return Ok(Arc::new(LeafVerifier { check: check.clone(), algorithms }));
+        }
         if self.authorities.is_empty() {
             return Err("none of the CA certificates for verifying the backend can be used".into());
         }
-        let verifier = EndpointVerifier {
+        Ok(Arc::new(EndpointVerifier {
             trust: join_authorities(&self.authorities),
             names: match &subject_alt_names[..] {
                 [] => vec![SubjectAltName::Hostname(hostname.clone())],
@@ -175,13 +184,19 @@ impl References {
             },
             // Public CAs have to issue subject alternative names.
             accepts_common_name: subject_alt_names.is_empty() && !settings.authorities.is_empty(),
-            algorithms: credentials.provider.signature_verification_algorithms,
-        };
+            algorithms,
+        }))
+    }
+
+    fn connector(&self, settings: &BackendTls, credentials: &Credentials) -> Result<Connector, String> {
+        let BackendTls { hostname, client_certificate, .. } = settings;
+        let server_name = ServerName::try_from(hostname.to_string());
+        let server_name = server_name.map_err(|_| format!("`{hostname}` is not a server name"))?;
         let config = ClientConfig::builder_with_provider(Arc::clone(&credentials.provider))
             .with_safe_default_protocol_versions()
             .map_err(|error| error.to_string())?
             .dangerous()
-            .with_custom_certificate_verifier(Arc::new(verifier));
+            .with_custom_certificate_verifier(self.verifier(settings, credentials)?);
         let mut config = match (client_certificate, &self.client_certificate) {
             (None, _) => config.with_no_client_auth(),
             (Some(_), Some(key)) => {

@@ -4,6 +4,9 @@ use std::io;
 
 use rustls::{AlertDescription, CertificateError, Error, InvalidMessage, PeerIncompatible};
 
+/// The reason if the revocation lists do not tell whether a certificate is revoked.
+const UNCHECKED: &str = "client_certificate_revocation_unknown";
+
 /// Why a handshake with a client failed.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) struct Failure {
@@ -45,6 +48,10 @@ impl Failure {
     pub(crate) fn of(error: &Error) -> Self {
         let (reason, cause) = match error {
             Error::InvalidCertificate(error) => of_certificate(error),
+            Error::InvalidCertRevocationList(_) => (
+                UNCHECKED,
+                "the revocation list is not signed by the CA of the client, or that CA lacks cRLSign in its key usage",
+            ),
             Error::NoCertificatesPresented => {
                 ("client_certificate_missing", "the listener requires a client certificate, and the client sent none")
             }
@@ -93,6 +100,16 @@ fn of_certificate(error: &CertificateError) -> (&'static str, &'static str) {
         CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. } => {
             ("client_certificate_expired", "the client certificate, or an intermediate one, is not valid yet")
         }
+        CertificateError::Revoked => {
+            ("client_certificate_revoked", "the client certificate, or an intermediate one, is revoked")
+        }
+        CertificateError::UnknownRevocationStatus => {
+            (UNCHECKED, "a CA in the chain of the client has no revocation list: add its list to ca.crl")
+        }
+        CertificateError::ExpiredRevocationList | CertificateError::ExpiredRevocationListContext { .. } => (
+            UNCHECKED,
+            "the revocation list of a CA in the chain of the client has expired: renew it in ca.crl",
+        ),
         CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => (
             INVALID,
             "the extended key usage of the client certificate does not include clientAuth, or its key usage lacks digitalSignature",

@@ -37,30 +37,39 @@ impl<'a> Leaf<'a> {
         (rest.is_empty() && is_understood).then_some(Self { der, x509 })
     }
 
-    /// Returns whether the certificate is trusted itself, or is signed by a trusted CA. CAs with name constraints do not count, since
-    /// those are not checked here.
+    /// Returns whether the certificate is trusted itself, or is signed by a trusted CA.
     pub(super) fn is_trusted(&self, trust: &Trust, algorithms: &WebPkiSupportedAlgorithms) -> bool {
-        let is_issuer = |root: &TrustAnchor<'_>| {
-            self.names_as_issuer(root) && self.is_signed_by(&webpki::spki_for_anchor(root), algorithms)
-        };
-        let mut roots = trust.roots.roots.iter().filter(|root| root.name_constraints.is_none());
-        trust.contains(self.der, &self.x509) || roots.any(is_issuer)
+        self.is_trusted_itself(trust) || self.key_of_issuer(trust, algorithms).is_some()
+    }
+
+    /// Returns whether the certificate is one of the trusted ones.
+    pub(super) fn is_trusted_itself(&self, trust: &Trust) -> bool {
+        trust.contains(self.der, &self.x509)
+    }
+
+    /// Returns the key of the trusted CA that has signed the certificate. CAs with name constraints do not count, since those are not
+    /// checked here.
+    pub(super) fn key_of_issuer(
+        &self,
+        trust: &Trust,
+        algorithms: &WebPkiSupportedAlgorithms,
+    ) -> Option<SubjectPublicKeyInfoDer<'static>> {
+        let (signed, signature) = (self.x509.tbs_certificate.as_ref(), &self.x509.signature_value.data);
+        let roots = trust.roots.roots.iter();
+        let named = roots.filter(|root| root.name_constraints.is_none() && self.names_as_issuer(root));
+        named
+            .map(|root| webpki::spki_for_anchor(root))
+            .find(|key| is_signed_by(key, signed, signature, algorithms))
+    }
+
+    /// Returns the name of the issuer in DER, and the serial number.
+    pub(super) fn issuer_and_serial(&self) -> (&[u8], &[u8]) {
+        (self.x509.issuer().as_raw(), self.x509.raw_serial())
     }
 
     /// Returns whether the certificate claims to be issued by this CA.
     pub(super) fn names_as_issuer(&self, root: &TrustAnchor<'_>) -> bool {
         content(self.x509.issuer().as_raw()) == Some(root.subject.as_ref())
-    }
-
-    fn is_signed_by(
-        &self,
-        key: &SubjectPublicKeyInfoDer<'_>,
-        algorithms: &WebPkiSupportedAlgorithms,
-    ) -> bool {
-        let (signed, signature) = (self.x509.tbs_certificate.as_ref(), &self.x509.signature_value.data);
-        RawPublicKeyEntity::try_from(key).is_ok_and(|key| {
-            algorithms.all.iter().any(|algorithm| key.verify_signature(*algorithm, signed, signature).is_ok())
-        })
     }
 
     /// Fails unless the certificate is valid at this time, and may be used in this role.
@@ -109,6 +118,18 @@ impl<'a> Leaf<'a> {
     pub(super) fn is_version_1(&self) -> bool {
         self.x509.version() == X509Version::V1
     }
+}
+
+/// Returns whether a key has signed the content of a certificate or of a revocation list.
+pub(super) fn is_signed_by(
+    key: &SubjectPublicKeyInfoDer<'_>,
+    signed: &[u8],
+    signature: &[u8],
+    algorithms: &WebPkiSupportedAlgorithms,
+) -> bool {
+    RawPublicKeyEntity::try_from(key).is_ok_and(|key| {
+        algorithms.all.iter().any(|algorithm| key.verify_signature(*algorithm, signed, signature).is_ok())
+    })
 }
 
 /// Verifies the peer's signature of a handshake in TLS 1.2, where a scheme names no curve and so stands for several algorithms.

@@ -5,7 +5,7 @@ use std::fmt;
 use std::io;
 use std::sync::Arc;
 
-use postern_config::{CertificateKey, ClientValidation, ListenerName};
+use postern_config::{CertificateKey, ClientValidation, ListenerName, TlsParameters};
 use rustls::client::verify_server_name;
 use rustls::pki_types::ServerName;
 use rustls::server::{
@@ -16,7 +16,8 @@ use rustls::sign::CertifiedKey;
 
 use super::client_auth::{Validation, Validations};
 use super::credentials::Credentials;
-use crate::net::TlsSession;
+use super::parameters::{self, BoundTickets};
+use crate::net::{Algorithms, TlsSession};
 
 /// The TLS configurations of a port's listeners. A listener without one rejects all handshakes.
 #[derive(Default)]
@@ -24,6 +25,8 @@ pub(crate) struct TlsPort {
     listeners: HashMap<ListenerName, ListenerTls>,
     /// Whether any of them validates its clients.
     has_validation: bool,
+    /// Whether any of them restricts versions or algorithms.
+    has_parameters: bool,
     /// Whether any of them leaves the handshake to its backends.
     has_passthrough: bool,
     /// Those whose clients may begin with the SSLRequest of PostgreSQL.
@@ -45,6 +48,8 @@ pub(crate) struct Termination {
     pub(crate) config: Arc<ServerConfig>,
     pub(crate) validation: Option<Arc<Validation>>,
     pub(crate) carries: Carries,
+    /// The cipher suites and groups that clients may use.
+    pub(crate) allowed: Algorithms,
 }
 
 /// What is in a TLS connection.
@@ -62,9 +67,11 @@ pub(crate) struct ServerConfigs {
     /// their sessions after a change. rustls resumes a session only for the same server name.
     tickets: Arc<dyn ProducesTickets>,
     validations: Validations,
-    /// By certificates, each with its validation. Looking one up copies neither: there may be tens of thousands of listeners.
-    made: HashMap<Vec<CertificateKey>, Vec<(Option<ClientValidation>, Termination)>>,
+    /// By certificates, each with its settings. Looking one up copies neither: there may be tens of thousands of listeners.
+    made: HashMap<Vec<CertificateKey>, Vec<Made>>,
 }
+
+type Made = (Option<ClientValidation>, TlsParameters, Termination);
 
 impl TlsPort {
     /// Adds a listener that terminates TLS. `termination` is `None` if none of its certificates loads.
@@ -76,6 +83,8 @@ impl TlsPort {
     ) {
         self.has_validation |= has_validation;
         if let Some(termination) = termination {
+            self.has_parameters |=
+                !termination.allowed.contains(parameters::allowed(&TlsParameters::default()));
             self.listeners.insert(name.clone(), ListenerTls::Terminate(termination));
         }
     }
@@ -111,9 +120,15 @@ impl TlsPort {
         self.listeners.get(name)
     }
 
-    /// Returns whether a client on an open connection may use a listener, whose validation may have changed since the
-    /// handshake.
+    /// Returns whether a client on an open connection may use a listener, whose validation and parameters may have
+    /// changed since the handshake.
     pub(crate) fn admits(&self, client: &TlsSession, listener: &str) -> bool {
+        if self.has_parameters
+            && let Some(ListenerTls::Terminate(termination)) = self.listener(listener)
+            && !termination.allowed.contains(client.algorithms)
+        {
+            return false;
+        }
         if !self.has_validation {
             return true;
         }
@@ -139,22 +154,22 @@ impl ServerConfigs {
         self.made.clear();
     }
 
-    /// Returns the TLS configuration for a listener; `None` if none of its certificates loads.
+    /// Returns the TLS configuration for a listener; `None` if none of its certificates loads, or if its parameters allow nothing.
     pub(crate) fn get(
         &mut self,
         certificates: &[CertificateKey],
         client_validation: Option<&ClientValidation>,
         carries: Carries,
-        alpn: &[&str],
+        (alpn, parameters): (&[&str], &TlsParameters),
         credentials: &Credentials,
     ) -> Option<Termination> {
         let mut made = self.made.get(certificates).into_iter().flatten();
         let alpn = alpn.iter().map(|name| name.as_bytes());
-        let same = made.find(|(settings, it)| {
+        let same = made.find(|(settings, with, it)| {
             let has_alpn = it.config.alpn_protocols.iter().map(Vec::as_slice).eq(alpn.clone());
-            settings.as_ref() == client_validation && it.carries == carries && has_alpn
+            settings.as_ref() == client_validation && it.carries == carries && has_alpn && with == parameters
         });
-        if let Some((_, made)) = same {
+        if let Some((_, _, made)) = same {
             return Some(made.clone());
         }
         let keys = certificates.iter().filter_map(|name| credentials.certificate(name));
@@ -170,19 +185,19 @@ impl ServerConfigs {
             Some(validation) => (validation.verifier(), &validation.tickets),
             None => (WebPkiClientVerifier::no_client_auth(), &self.tickets),
         };
-        let config = ServerConfig::builder_with_provider(Arc::clone(&credentials.provider))
-            .with_safe_default_protocol_versions();
+        let config = parameters::builder(parameters, &credentials.provider);
         let config = config.ok()?.with_client_cert_verifier(verifier);
         let mut config = config.with_cert_resolver(Arc::new(selector));
         config.alpn_protocols = alpn.map(Vec::from).collect();
         config.ignore_client_order = true;
         // Each connection brings a new one, also when it is resumed.
         config.send_tls13_tickets = 1;
-        config.ticketer = Arc::clone(tickets);
+        let allowed = parameters::allowed(parameters);
+        config.ticketer = Arc::new(BoundTickets { keys: Arc::clone(tickets), allowed });
         config.session_storage = Arc::new(NoServerSessionStorage {});
-        let made = Termination { config: Arc::new(config), validation, carries };
+        let made = Termination { config: Arc::new(config), validation, carries, allowed };
         let with_same = self.made.entry(certificates.to_vec()).or_default();
-        with_same.push((client_validation.cloned(), made.clone()));
+        with_same.push((client_validation.cloned(), parameters.clone(), made.clone()));
         Some(made)
     }
 }

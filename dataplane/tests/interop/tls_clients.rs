@@ -274,7 +274,8 @@ async fn clients_are_told_why_their_certificate_is_not_accepted() {
         .certificate("web", clients.ca.certificate(&["a.test"]))
         .authority("trusted", &[&trusted]);
     for (name, port, insecure_fallback) in [("required", 443, false), ("optional", 8443, true)] {
-        let validation = ClientValidation { authorities: vec!["trusted".into()], insecure_fallback };
+        let validation =
+            ClientValidation { authorities: vec!["trusted".into()], insecure_fallback, ..Default::default() };
         builder = listener(builder, name, port, "", &["web"], &origin).validation(name, validation);
     }
     let (_plane, applied) = serve(settings([443, 8443]), builder.build()).await;

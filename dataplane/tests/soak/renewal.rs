@@ -144,6 +144,7 @@ impl Materials {
             subject_alt_names: Vec::new(),
             authorities: vec!["backends".into()],
             client_certificate: Some("test/own".parse().expect("a key")),
+            verify: None,
         };
         let rules =
             [rule("/http1", "web"), rule_to("/http2", "web", AppProtocol::H2c), rule("/probe", "probe")];

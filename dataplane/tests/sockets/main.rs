@@ -16,3 +16,4 @@ mod multiplexing;
 mod observability;
 mod own_filters;
 mod plane;
+mod tls_settings;

@@ -259,7 +259,7 @@ pub fn shares(shares: &[Share]) -> String {
     let shares = shares.iter().map(|share| {
         let answer = share.answer.as_ref().map(Answer::short);
         let percent = (share.percent < 100.0).then(|| format!("{:.1}%", share.percent));
-        let tls = share.tls.as_ref().map(|_| "TLS".to_owned());
+        let tls = share.tls.as_ref().map(|tls| tls.summary().to_owned());
         let persistence = share.session_persistence.as_ref().map(|_| "with session persistence".into());
         let parts = [share.backend.clone(), tls, answer, percent, persistence];
         parts.into_iter().flatten().collect::<Vec<_>>().join(" ")

@@ -75,10 +75,19 @@ pub fn client_certificate(protocol: &Protocol) -> Option<&'static str> {
     validation.map(|validation| if validation.insecure_fallback { "optional" } else { "required" })
 }
 
-/// Returns what the `tls.options` of a listener set: `ALPN h2,http/1.1` and `STARTTLS postgresql`.
+/// Returns what the `tls.options` of a listener set: `ALPN h2,http/1.1`, `STARTTLS postgresql`, `TLS 1.3 or later` and so on.
 pub fn tls_options(listener: &Listener) -> Vec<String> {
     let alpn = (!listener.alpn.is_empty()).then(|| format!("ALPN {}", listener.alpn.join(",")));
-    alpn.into_iter().chain(listener.starttls.map(|it| format!("STARTTLS {}", it.as_str()))).collect()
+    let starttls = listener.starttls.map(|it| format!("STARTTLS {}", it.as_str()));
+    let version = listener.tls.min_version.map(|version| format!("TLS {version} or later"));
+    let list =
+        |what: &str, names: Vec<&str>| (!names.is_empty()).then(|| format!("{what} {}", names.join(",")));
+    let suites = list("cipher suites", listener.tls.cipher_suites.iter().map(|it| it.as_str()).collect());
+    let groups = list("groups", listener.tls.groups.iter().map(|it| it.as_str()).collect());
+    let validation = listener.protocol.termination().and_then(|(_, validation)| validation);
+    let lists = validation
+        .and_then(|it| list("revocation lists", it.revocation_lists.iter().map(String::as_str).collect()));
+    [alpn, starttls, version, suites, groups, lists].into_iter().flatten().collect()
 }
 
 /// Returns `Exact /api, method GET, header x-version=v2`.

@@ -135,11 +135,14 @@ impl ServiceEndpoints {
         true
     }
 
-    /// Leaves BackendTLSPolicies only the other ports of the Service, and its XBackend no TLS: the addresses speak cleartext.
+    /// Leaves the policies for TLS only the other ports of the Service, and its XBackend no TLS: the addresses speak cleartext.
     fn remove_tls(&self, objects: &mut ObjectSet, others: &[String]) {
-        let of_pods =
-            objects.x_backends.keys().find(|key| pod_selector_name(CONTROLLER_NAME, key) == self.service);
-        if let Some(x_backend) = of_pods.cloned().and_then(|key| objects.x_backends.get_mut(&key)) {
+        let of_pods = objects
+            .x_backends
+            .keys()
+            .find(|key| pod_selector_name(CONTROLLER_NAME, key) == self.service)
+            .cloned();
+        if let Some(x_backend) = of_pods.as_ref().and_then(|key| objects.x_backends.get_mut(key)) {
             let spec = &mut Arc::make_mut(x_backend).spec;
             spec.tls = None;
             spec.protocol = if self.h2c { Some(XBackendProtocol::H2c) } else { spec.protocol.take() };
@@ -154,11 +157,33 @@ impl ServiceEndpoints {
                 };
                 kept.map(of_port).collect()
             }
+            _ if target.kind == "XBackend" && of_pods.as_ref().is_some_and(|key| key.name == target.name) => {
+                Vec::new()
+            }
             _ => vec![target.clone()],
         };
         for key in objects.backend_tls_policies.clone().keys().filter(|key| key.namespace == *namespace) {
             let targets = &mut Arc::make_mut(&mut objects.backend_tls_policies[key]).spec.target_refs;
             *targets = targets.iter().flat_map(remaining).collect();
+        }
+        // The other settings of a BackendPolicy keep their targets, so its `tls` moves to a policy of its own.
+        for (key, policy) in
+            objects.backend_policies.clone().iter().filter(|(key, _)| key.namespace == *namespace)
+        {
+            let targets = Vec::from_iter(policy.spec.target_refs.iter().flat_map(remaining));
+            if policy.spec.tls.is_none() || targets == policy.spec.target_refs {
+                continue;
+            }
+            Arc::make_mut(&mut objects.backend_policies[key]).spec.tls = None;
+            if !targets.is_empty() || !policy.spec.target_selectors.is_empty() {
+                let (mut rest, name) =
+                    (Arc::unwrap_or_clone(Arc::clone(policy)), format!("{}.tls", key.name));
+                let spec = &mut rest.spec;
+                (spec.load_balancing, spec.health, spec.limits, spec.connection) = (None, None, None, None);
+                spec.target_refs = targets;
+                rest.metadata.name = Some(name.clone());
+                objects.backend_policies.insert(ObjectKey::new(namespace, name), Arc::new(rest));
+            }
         }
     }
 
@@ -271,6 +296,13 @@ metadata: {name: blue, namespace: shop}
 spec:
   targetRefs: [{group: "", kind: Service, name: blue}, {group: "", kind: Service, name: green}]
   validation: {hostname: blue.test, wellKnownCACertificates: System}
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {name: blue, namespace: shop}
+spec:
+  targetRefs: [{group: "", kind: Service, name: blue}, {group: "", kind: Service, name: green}]
+  tls: {verify: None}
 "#;
         let targets = |text: &str| -> Vec<String> {
             let source = Source { name: "shop".into(), text: SHOP.into() };
@@ -278,6 +310,8 @@ spec:
             let endpoints = text.parse::<BackendOverride>().expect("valid").resolve().expect("an address");
             assert!(endpoints.apply_to(&mut objects));
             let policy = objects.backend_tls_policies.values().next().expect("the policy");
+            let with_tls = objects.backend_policies.values().filter(|it| it.spec.tls.is_some());
+            assert!(with_tls.map(|it| &it.spec.target_refs).eq([&policy.spec.target_refs]));
             let name = |it: &PolicyTargetReference| format!("{}:{}", it.name, it.section().unwrap_or("*"));
             policy.spec.target_refs.iter().map(name).collect()
         };

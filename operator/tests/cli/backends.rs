@@ -33,6 +33,38 @@ fn route_diff_and_lint_know_how_backends_are_reached() {
     check("diff-cluster-ip", "diff backends.yaml -", &with_cluster_ips());
 }
 
+#[test]
+fn table_and_lint_name_tls_without_a_ca() {
+    let manifests = format!(
+        "
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {{name: web}}
+spec: {{gatewayClassName: postern, listeners: [{{name: http, port: 80, protocol: HTTP}}]}}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {{name: nas}}
+spec: {{parentRefs: [{{name: web}}], rules: [{{backendRefs: [{{name: nas, port: 443}}, {{name: nas, port: 8443}}]}}]}}
+---
+{{apiVersion: v1, kind: Service, metadata: {{name: nas}}, spec: {{ports: [{{name: web, port: 443}}, {{name: admin, port: 8443}}]}}}}
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {{name: web}}
+spec: {{targetRefs: [{{group: '', kind: Service, name: nas}}], tls: {{verify: None}}}}
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {{name: admin}}
+spec: {{targetRefs: [{{group: '', kind: Service, name: nas, sectionName: admin}}], tls: {{verify: Pinned, fingerprints: [{}]}}}}
+",
+        "ab".repeat(32)
+    );
+    check("lint-unverified-tls", "lint -f -", &manifests);
+    check("table-unverified-tls", "table -f -", &manifests);
+}
+
 /// Starts a backend that responds with its name in the header `x-name`.
 fn backend(name: &'static str, address: &str) -> SocketAddr {
     let listener = TcpListener::bind(address).expect("a free port");

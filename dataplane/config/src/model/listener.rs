@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize};
 
-use crate::{CertificateKey, ClientValidation, Filter, Hostname, Port};
+use crate::{CertificateKey, ClientValidation, Filter, Hostname, Port, TlsParameters};
 
 /// A listener's name, unique in its Gateway (the SectionName of the specification).
 pub type ListenerName = String;
@@ -29,6 +29,9 @@ pub struct Listener {
     /// The protocol whose clients may ask for TLS in cleartext before their ClientHello. Only where TLS carries any protocol.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub starttls: Option<StartTls>,
+    /// The versions and algorithms that clients may use, where TLS is terminated here.
+    #[serde(default, skip_serializing_if = "TlsParameters::is_default")]
+    pub tls: TlsParameters,
 }
 
 /// The ALPN protocols that HTTPS listeners can speak, in order of preference.
@@ -54,7 +57,15 @@ impl StartTls {
 impl Listener {
     /// Creates a listener without filters.
     pub fn new(port: impl Into<Port>, protocol: Protocol, hostname: Option<Hostname>) -> Self {
-        Self { port: port.into(), protocol, hostname, filters: Vec::new(), alpn: Vec::new(), starttls: None }
+        Self {
+            port: port.into(),
+            protocol,
+            hostname,
+            filters: Vec::new(),
+            alpn: Vec::new(),
+            starttls: None,
+            tls: TlsParameters::default(),
+        }
     }
 
     /// Returns the ALPN protocols that clients can choose from where TLS is terminated here, in order of preference.

@@ -19,6 +19,7 @@ mod route;
 mod session;
 mod telemetry;
 mod tls;
+mod tls_parameters;
 mod tracing;
 
 use std::sync::Arc;
@@ -48,7 +49,8 @@ pub use session::{SecretKey, SessionKey, SessionKeyName, SessionPersistence, Ses
 pub use telemetry::{
     ACCESS_LOG_FIELDS, AccessLogSettings, CREDENTIAL_HEADERS, LogExport, MetricsSettings, Otlp, SamplingRate,
 };
-pub use tls::{Authority, AuthorityKey, BackendTls, ClientValidation, SubjectAltName};
+pub use tls::{Authority, AuthorityKey, BackendTls, ClientValidation, LeafCheck, SubjectAltName};
+pub use tls_parameters::{CipherSuite, KeyExchangeGroup, TlsParameters, TlsVersion};
 
 use crate::SharedMap;
 

@@ -7,18 +7,25 @@ use serde::{Deserialize, Serialize};
 use crate::{CertificateKey, Hostname};
 
 /// The object that holds certificates of authorities, printed as `KIND/NAMESPACE/NAME`, or `KIND/NAME` if it is in no namespace.
+/// The revocation lists of an object have its key with `/ca.crl` at the end.
 pub type AuthorityKey = String;
 
 /// Certificate authorities to trust. Translation has checked that at least one can be used; without any, nobody is trusted.
+///
+/// Revocation lists are resources of their own, without certificates. A data plane that refuses them still has the CAs for the
+/// listeners and backends that need no lists.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Authority {
     /// Their certificates in PEM.
     pub certificates: String,
+    /// Their certificate revocation lists in PEM.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub revocation_lists: String,
 }
 
 /// How a listener validates the certificates of clients (GEP-91).
-#[derive(Clone, Debug, Eq, Hash, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Eq, Hash, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ClientValidation {
     /// The authorities, any of which may have issued the certificate. Never empty.
@@ -27,9 +34,13 @@ pub struct ClientValidation {
     /// (`AllowInsecureFallback`).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub insecure_fallback: bool,
+    /// The authorities with the lists that certificates are checked against; empty for no check. If one of them cannot be used,
+    /// nobody is trusted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub revocation_lists: Vec<AuthorityKey>,
 }
 
-/// TLS with the endpoints of a backend (BackendTLSPolicy).
+/// TLS with the endpoints of a backend (BackendTLSPolicy, or `tls` of an XBackend or a BackendPolicy).
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct BackendTls {
@@ -44,6 +55,19 @@ pub struct BackendTls {
     /// The certificate that the Gateway presents if it is asked for one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_certificate: Option<CertificateKey>,
+    /// The check that takes the place of names, dates and authorities.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verify: Option<LeafCheck>,
+}
+
+/// How the certificate of an endpoint is checked without a CA.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum LeafCheck {
+    /// It must have one of these SHA-256 fingerprints, in lower-case hexadecimal without colons.
+    Pinned(Vec<String>),
+    /// Any certificate is accepted.
+    None,
 }
 
 /// A name in a certificate.
@@ -56,6 +80,17 @@ pub enum SubjectAltName {
     Uri(String),
 }
 
+impl BackendTls {
+    /// Returns `TLS`, `pinned TLS` or `unverified TLS`.
+    pub fn summary(&self) -> &'static str {
+        match self.verify {
+            None => "TLS",
+            Some(LeafCheck::Pinned(_)) => "pinned TLS",
+            Some(LeafCheck::None) => "unverified TLS",
+        }
+    }
+}
+
 impl fmt::Display for BackendTls {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "server name {}", self.hostname)?;
@@ -63,9 +98,13 @@ impl fmt::Display for BackendTls {
         if !names.is_empty() {
             write!(f, ", certificate for {}", names.join(" or "))?;
         }
-        match self.authorities.as_slice() {
-            [] => f.write_str(", issued by a CA that the system trusts")?,
-            authorities => write!(f, ", issued by {}", authorities.join(" or "))?,
+        match (&self.verify, self.authorities.as_slice()) {
+            (Some(LeafCheck::None), _) => f.write_str(", certificate not verified")?,
+            (Some(LeafCheck::Pinned(all)), _) => {
+                write!(f, ", certificate pinned to SHA-256 {}", all.join(" or "))?
+            }
+            (None, []) => f.write_str(", issued by a CA that the system trusts")?,
+            (None, authorities) => write!(f, ", issued by {}", authorities.join(" or "))?,
         }
         match &self.client_certificate {
             Some(certificate) => write!(f, ", client certificate {certificate}"),

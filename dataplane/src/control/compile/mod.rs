@@ -230,8 +230,8 @@ impl Compiler {
                 Protocol::Tls { .. } => Carries::Any,
                 _ => Carries::Http,
             };
-            let alpn = listener.protocols();
-            let tls = self.server_configs.get(certificates, validation, carries, &alpn, &self.credentials);
+            let offer = (&listener.protocols()[..], &listener.tls);
+            let tls = self.server_configs.get(certificates, validation, carries, offer, &self.credentials);
             ports.entry(listener.port.number).or_default().terminate(name, tls, validation.is_some());
         }
         ports

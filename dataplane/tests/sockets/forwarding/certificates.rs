@@ -104,12 +104,13 @@ async fn ask_with(
         subject_alt_names: Vec::new(),
         authorities: vec!["ca".into()],
         client_certificate: None,
+        verify: None,
     };
     let builder = ConfigBuilder::new().http("web", 80).route("r", &["web"], [rule("/", &service)]);
     let mut config = builder.tls_backend(&service, [origin.address], trust).build();
     Arc::make_mut(&mut config)
         .authorities
-        .insert("ca".into(), Arc::new(Authority { certificates: trusted.into() }));
+        .insert("ca".into(), Arc::new(Authority { certificates: trusted.into(), ..Default::default() }));
     let (_plane, applied) = serve(settings, config).await;
     let mut client = Http1::connect(applied.open[&80.into()]).await.expect("open");
     let status = within("a response", client.get("x", "/")).await.expect("answered").status.as_u16();

@@ -67,6 +67,7 @@ impl Setup {
             subject_alt_names: Vec::new(),
             authorities: vec!["ca".into()],
             client_certificate: None,
+            verify: None,
         };
         let builder = match has_backend_tls {
             true => builder.tls_backend("b", endpoints, trust),

@@ -37,6 +37,7 @@ fn trust() -> BackendTls {
         subject_alt_names: Vec::new(),
         authorities: vec!["ca".into()],
         client_certificate: None,
+        verify: None,
     }
 }
 

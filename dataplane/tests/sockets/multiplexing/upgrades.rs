@@ -17,6 +17,7 @@ fn routes(ca: &CertificateAuthority, clear: &Origin, tls: &TlsOrigin) -> ConfigB
         subject_alt_names: Vec::new(),
         authorities: vec!["ca".into()],
         client_certificate: None,
+        verify: None,
     };
     ConfigBuilder::new()
         .http("web", 80)

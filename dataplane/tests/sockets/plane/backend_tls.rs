@@ -20,6 +20,7 @@ pub fn trust(hostname: &str) -> BackendTls {
         subject_alt_names: Vec::new(),
         authorities: vec!["ca".into()],
         client_certificate: None,
+        verify: None,
     }
 }
 

@@ -74,7 +74,11 @@ async fn client_certificate_is_required_of_a_trusted_authority() {
 #[tokio::test]
 async fn insecure_fallback_asks_for_a_certificate_and_accepts_any_or_none() {
     let world = World::new().await;
-    let validation = ClientValidation { authorities: vec!["clients".into()], insecure_fallback: true };
+    let validation = ClientValidation {
+        authorities: vec!["clients".into()],
+        insecure_fallback: true,
+        ..Default::default()
+    };
     let builder = world.builder(&["web"]).https("web", 443, "", &["server"]).validation("web", validation);
     let (_plane, applied) = serve(settings([443]), builder.build()).await;
     let (right, wrong) = (world.clients.certificate(&["me"]), world.others.certificate(&["me"]));
@@ -94,7 +98,7 @@ async fn listener_without_a_usable_authority_refuses_every_handshake() {
     for authorities in [&["none"][..], &["missing"], &[]] {
         for insecure_fallback in [false, true] {
             let authorities = authorities.iter().map(|name| (*name).into()).collect();
-            let validation = ClientValidation { authorities, insecure_fallback };
+            let validation = ClientValidation { authorities, insecure_fallback, ..Default::default() };
             let builder = world
                 .builder(&["web", "other"])
                 .https("web", 443, "a.test", &["server"])
@@ -232,7 +236,10 @@ async fn certificate_that_was_not_verified_is_worth_nothing_once_one_is_required
     let builder = world.builder(&["web"]).https("web", 443, "", &["server"]);
     let with = |authorities: &[&str], insecure_fallback| {
         let authorities = authorities.iter().map(|name| (*name).into()).collect();
-        builder.clone().validation("web", ClientValidation { authorities, insecure_fallback }).build()
+        builder
+            .clone()
+            .validation("web", ClientValidation { authorities, insecure_fallback, ..Default::default() })
+            .build()
     };
     for (authority, status) in [(&world.clients, 200), (&world.others, 421)] {
         let (plane, applied) = serve(settings([443]), with(&["clients"], true)).await;

@@ -1,6 +1,6 @@
 //! Everything but HTTP itself over real sockets: ports, TLS, limits, connection pools and shutdown.
 
-mod backend_tls;
+pub mod backend_tls;
 mod backend_tls_connections;
 mod bind;
 mod client_hello;

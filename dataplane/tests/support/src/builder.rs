@@ -81,7 +81,7 @@ impl ConfigBuilder {
         authorities: &[&str],
     ) -> Self {
         let authorities = authorities.iter().map(|name| (*name).into()).collect();
-        let validation = ClientValidation { authorities, insecure_fallback: false };
+        let validation = ClientValidation { authorities, insecure_fallback: false, ..Default::default() };
         self.https(listener, port, hostname, certificates).validation(listener, validation)
     }
 
@@ -165,7 +165,7 @@ impl ConfigBuilder {
     /// Adds the authorities of a bundle.
     pub fn authority(mut self, name: &str, authorities: &[&CertificateAuthority]) -> Self {
         let certificates = authorities.iter().map(|authority| authority.pem()).collect();
-        self.0.authorities.insert(name.into(), Arc::new(Authority { certificates }));
+        self.0.authorities.insert(name.into(), Arc::new(Authority { certificates, ..Default::default() }));
         self
     }
 

@@ -60,7 +60,7 @@ pub use parameters::{
     TracePropagation, TracingMode, TracingParameters, WhenUnsatisfiable, billionths, crd,
     has_field as has_parameter, is_network, is_safe_for_pods,
 };
-pub use parameters::{BackendParameters, SendTo, ZoneBalancing};
+pub use parameters::{BackendParameters, SendTo, UnverifiedTls, ZoneBalancing};
 pub use parameters::{DaemonSetParameters, PatchParameters};
 pub use policy::backend_tls::{
     BackendTlsPolicySpec, BackendTlsValidation, SubjectAltName, SubjectAltNameType,

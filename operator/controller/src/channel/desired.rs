@@ -194,7 +194,7 @@ mod tests {
 
     #[test]
     fn update_is_made_once_for_all_data_planes_with_the_configuration_before() {
-        let authority = Arc::new(Authority { certificates: "a".into() });
+        let authority = Arc::new(Authority { certificates: "a".into(), ..Default::default() });
         let config = Config { authorities: [("ca".into(), authority)].into(), ..Config::default() };
         let desired = DesiredConfig { config: VersionedConfig::new(&config), ..DesiredConfig::default() };
         let body = |held: &Inventory| desired.update_from(held)[0].set[0].body.clone();

@@ -302,7 +302,7 @@ impl GatewayTracker {
 fn listener_resources(config: &Config, name: &ListenerName, listener: &Listener) -> Vec<ResourceKey> {
     let (certificates, validation) = listener.protocol.termination().unwrap_or_default();
     let certificates = certificates.iter().cloned().map(ResourceKey::Certificate);
-    let authorities = validation.into_iter().flat_map(|validation| &validation.authorities);
+    let authorities = validation.into_iter().flat_map(|it| it.authorities.iter().chain(&it.revocation_lists));
     let authorities = authorities.cloned().map(ResourceKey::Authority);
     let backends = listener.filters.iter().filter_map(Filter::backend);
     let mut keys = with_backends(config, ResourceKey::Listener(name.clone()), backends);

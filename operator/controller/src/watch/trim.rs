@@ -10,7 +10,8 @@ use postern_translate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
 use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION, GATEWAY_LABEL};
 use postern_translate::{
-    AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_BODY, MAX_CERTIFICATE_ENTRY,
+    AUTHORITY_ENTRY, CERTIFICATE_ENTRIES, HEADERS_ENTRY, MAX_AUTHORITY_ENTRY, MAX_BODY,
+    MAX_CERTIFICATE_ENTRY, MAX_REVOCATION_ENTRY, REVOCATION_ENTRY,
 };
 use serde_json::{Map, Value};
 
@@ -164,8 +165,11 @@ fn trim_input(kind: &str, data: &mut Value) {
         "ConfigMap" => {
             keep(data, &["data"]);
             if let Some(entries) = data.get_mut("data") {
-                shorten_bodies(entries, &[AUTHORITY_ENTRY]);
-                truncate(entries, MAX_AUTHORITY_ENTRY + 4);
+                shorten_bodies(entries, &[AUTHORITY_ENTRY, REVOCATION_ENTRY]);
+                truncate(entries, MAX_REVOCATION_ENTRY + 4);
+                if let Some(Value::String(authorities)) = entries.get_mut(AUTHORITY_ENTRY) {
+                    shorten(authorities, MAX_AUTHORITY_ENTRY + 4);
+                }
             }
         }
         _ => {}
@@ -348,13 +352,14 @@ mod tests {
         let long = "\u{e4}".repeat(400_000);
         let mut map: DynamicObject = serde_json::from_value(json!({
             "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "a", "labels": { "a": "b" } },
-            "data": { "ca.crt": long, "settings": long }, "binaryData": { "more": long },
+            "data": { "ca.crt": long, "ca.crl": long, "settings": long }, "binaryData": { "more": long },
         }))
         .expect("a ConfigMap");
         trim(WatchTarget { kind: "ConfigMap", managed: false }, &mut map);
         assert_eq!(map.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
         let kept = map.data["data"]["ca.crt"].as_str().expect("the authorities").len();
         assert!(kept > MAX_AUTHORITY_ENTRY && kept < 2 * MAX_AUTHORITY_ENTRY, "{kept}");
+        assert!(map.data["data"]["ca.crl"] == long.as_str(), "revocation lists stay whole");
         assert_eq!(map.data["data"]["settings"].as_str().map(str::len), Some(MAX_BODY + 4));
         assert_eq!(map.data["binaryData"], Value::Null);
     }

@@ -9,6 +9,7 @@ mod matches;
 mod policies;
 mod sessions;
 mod ties;
+mod unverified_tls;
 
 use postern_config::routing::RouteTable;
 use postern_config::routing::compare::{Audit, Undecided, audit};
@@ -95,6 +96,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         sessions::check,
     ];
     findings.extend(others.iter().flat_map(|check| check(&linted)));
+    findings.extend(unverified_tls::check(&linted));
     findings.retain(|finding| args.origin.shows(&finding.namespace));
     output::print(args.output, || &findings, || text(&findings))?;
     Ok(linted.input.verdict(linted.input.has_errors || !findings.is_empty()))

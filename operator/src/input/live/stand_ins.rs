@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use postern_config::ObjectKey;
-use postern_translate::HEADERS_ENTRY;
 use postern_translate::api::{
     Condition, ConditionStatus, Kind, Listener, ListenerStatus, ReferenceGrantSpec,
 };
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::{HEADERS_ENTRY, REVOCATION_ENTRY};
 use serde_json::{Value, json};
 
 use super::references::{self, Crossing, Reference};
@@ -32,7 +32,7 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
     for ((kind, key), ports) in ports {
         let mut object = match kind {
             "ClusterTrustBundle" => json!({ "spec": { "trustBundle": pair.0 } }),
-            "ConfigMap" => json!({ "data": { "ca.crt": pair.0 } }),
+            "ConfigMap" => json!({ "data": { "ca.crt": pair.0, REVOCATION_ENTRY: revocation_list() } }),
             "PosternParameters" => json!({ "spec": {} }),
             "Secret" => {
                 let data = json!({ "tls.crt": STANDARD.encode(&pair.0), "tls.key": STANDARD.encode(&pair.1),
@@ -56,6 +56,20 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
         object["metadata"] = json!({ "namespace": key.namespace, "name": key.name });
         insert(objects, kind, &object);
     }
+}
+
+/// Returns an empty revocation list in PEM.
+fn revocation_list() -> String {
+    let list = rcgen::CertificateRevocationListParams {
+        this_update: rcgen::date_time_ymd(2020, 1, 1),
+        next_update: rcgen::date_time_ymd(2049, 1, 1),
+        crl_number: 1u64.into(),
+        issuing_distribution_point: None,
+        revoked_certs: Vec::new(),
+        key_identifier_method: rcgen::KeyIdMethod::Sha256,
+    };
+    let issuer = rcgen::KeyPair::generate().map(|key| rcgen::Issuer::new(Default::default(), key));
+    issuer.and_then(|issuer| list.signed_by(&issuer)?.pem()).expect("the list is valid")
 }
 
 /// Adds a ReferenceGrant for each reference into another namespace.

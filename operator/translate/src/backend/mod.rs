@@ -8,13 +8,15 @@ pub(crate) mod x_backends;
 pub(crate) mod zones;
 
 use k8s_openapi::api::core::v1::ServicePort;
-use postern_api::types::{BackendTlsPolicy, Kind, ObjectReference, XBackend, XBackendProtocol, XBackendSpec};
+use postern_api::types::{
+    BackendPolicy, BackendTlsPolicy, Kind, ObjectReference, XBackend, XBackendProtocol, XBackendSpec,
+};
 use postern_config::{AppProtocol, BackendKey, BackendKind, ObjectKey, ProxyProtocol, Transport};
 
 use self::services::name_of;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
-use crate::inputs::targets::Target;
+use crate::inputs::targets::{Target, TargetEntry};
 use crate::refusal::{Reason, Refusal};
 use crate::releases;
 use crate::snapshot::Absence;
@@ -129,14 +131,17 @@ pub(crate) fn x_backend_protocol(spec: &XBackendSpec) -> AppProtocol {
     }
 }
 
-/// WebSocket over TLS, which takes a BackendTLSPolicy. Names without a domain say less: `https` is common on ports that are
-/// spoken to in cleartext.
+/// WebSocket over TLS, which takes a BackendTLSPolicy, or a BackendPolicy with `tls`. Names without a domain say less: `https` is
+/// common on ports that are spoken to in cleartext.
 const WSS: &str = "kubernetes.io/wss";
 
 fn has_tls_policy(inputs: &Inputs<'_>, backend: &BackendKey, port: &ServicePort) -> bool {
     let target = Target { kind: backend.kind.into(), key: backend.object.clone() };
     let policies = inputs.policies_of::<BackendTlsPolicy>(&target);
-    policies.iter().any(|(entry, _)| entry.section.as_ref().is_none_or(|name| name == name_of(port)))
+    let covers = |entry: &TargetEntry| entry.section.as_ref().is_none_or(|name| name == name_of(port));
+    let own = || inputs.policies_of::<BackendPolicy>(&target);
+    policies.iter().any(|(entry, _)| covers(entry))
+        || own().iter().any(|(entry, it)| covers(entry) && it.spec.tls.is_some())
 }
 
 /// Returns what a Service port speaks. Fails with an `appProtocol` that we do not speak.

@@ -43,6 +43,7 @@ pub(crate) fn settings(
         subject_alt_names: subject_alt_names?,
         authorities: authorities.keys(),
         client_certificate: None,
+        verify: None,
     })
 }
 

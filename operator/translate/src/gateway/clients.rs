@@ -10,7 +10,7 @@ use crate::inputs::grants::Referrer;
 use crate::inputs::parents::ParentKey;
 use crate::refusal::{Reason, Refusal};
 use crate::tls::authorities;
-use crate::tls::authorities::Authorities;
+use crate::tls::authorities::{Authorities, Found};
 
 /// How the clients of a port are validated.
 #[derive(Debug)]
@@ -19,6 +19,8 @@ pub(crate) struct Clients {
     pub(crate) validation: Result<ClientValidation, Refusal>,
     /// The authorities that it names.
     pub(crate) authorities: Authorities,
+    /// The revocation lists beside them, for the listeners that ask for those.
+    pub(crate) revocation_lists: Result<Vec<Found>, Refusal>,
 }
 
 impl Clients {
@@ -30,6 +32,12 @@ impl Clients {
                  conditions of the Gateway"
             ))
         };
+        self.revocation_lists = self.revocation_lists.map_err(|refusal| {
+            refusal.reason.because(format!(
+                "the revocation lists of Gateway `{gateway}` are missing or cannot be read: ask its owner to check ca.crl \
+                 beside the CA certificates of `tls.frontend`"
+            ))
+        });
         self.validation = self.validation.map_err(refuse);
         self.authorities.refusal = self.authorities.refusal.map(refuse);
         self
@@ -65,11 +73,10 @@ fn of_port(inputs: &Inputs<'_>, gateway: &ObjectKey, wanted: &FrontendTlsValidat
             "the mode `{mode}` in `tls.frontend` of the Gateway is not supported: use AllowValidOnly or AllowInsecureFallback"
         ))),
     };
-    let validation = authorities
-        .require_one()
-        .and(insecure_fallback)
-        .map(|insecure_fallback| ClientValidation { authorities: authorities.keys(), insecure_fallback });
-    Clients { validation, authorities }
+    let validation = authorities.require_one().and(insecure_fallback).map(|insecure_fallback| {
+        ClientValidation { authorities: authorities.keys(), insecure_fallback, revocation_lists: Vec::new() }
+    });
+    Clients { validation, revocation_lists: authorities.revocation_lists(), authorities }
 }
 
 /// Returns whether a port accepts clients without a valid certificate although it asks for one.

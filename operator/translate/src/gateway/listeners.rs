@@ -44,7 +44,7 @@ pub(crate) struct OurListener {
     pub(crate) certificates: Vec<(CertificateKey, Pair)>,
     /// How its clients are validated; `None` asks them for no certificate.
     pub(crate) client_validation: Option<ClientValidation>,
-    /// The authorities that may have issued the certificates of clients.
+    /// The authorities that may have issued the certificates of clients, and their revocation lists.
     pub(crate) authorities: Vec<(AuthorityKey, Arc<Authority>)>,
     /// What requests pass before a route is selected.
     pub(crate) filters: Vec<Filter>,
@@ -86,13 +86,6 @@ pub(crate) fn resolve(
         let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter, warning } =
             filters::of_listener(spec, &|reference| backend::resolve(inputs, from, reference), &extensions);
         let insecure = unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter);
-        let (options, bad_option) = split(tls_options::read(spec), TlsOptions::default());
-        let insecure = insecure.or(bad_option);
-        let exposure = match (&unserved, &insecure) {
-            (Some(_), _) => Exposure::None,
-            (None, None) if !kinds.is_empty() => Exposure::Full,
-            (None, _) => Exposure::Claim,
-        };
         let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
         let is_passthrough =
             spec.protocol == ProtocolType::Tls && mode == Some(&CertificateMode::Passthrough);
@@ -101,6 +94,19 @@ pub(crate) fn resolve(
                 certificates::resolve(inputs, from, spec.tls.as_ref())
             }
             _ => Certificates::default(),
+        };
+        let keys: Vec<bool> = found.iter().map(|(_, pair)| pair.is_rsa).collect();
+        let (options, bad_option) =
+            split(tls_options::read(spec, &keys, clients.is_some()), TlsOptions::default());
+        let lists = clients.filter(|_| options.checks_revocation).map(|it| it.revocation_lists.clone());
+        let (lists, no_lists) = split(lists.unwrap_or(Ok(Vec::new())), Vec::new());
+        let unchecked = no_lists.as_ref().map(|why| Reason::NoValidCACertificate.because(&*why.message));
+        let insecure = insecure.or(bad_option).or(unchecked);
+        let warnings: Vec<String> = warning.into_iter().chain(options.warnings.iter().cloned()).collect();
+        let exposure = match (&unserved, &insecure) {
+            (Some(_), _) => Exposure::None,
+            (None, None) if !kinds.is_empty() => Exposure::Full,
+            (None, _) => Exposure::Claim,
         };
         let offer = ParentListener {
             key: ListenerKey { parent: parent.clone(), name: spec.name.clone() },
@@ -120,14 +126,20 @@ pub(crate) fn resolve(
             conflicted: false,
             unresolved: no_certificate
                 .or_else(|| clients?.authorities.refusal.clone())
+                .or(no_lists)
                 .or(unresolved_filter)
                 .or(unknown_kinds),
             certificates: found,
-            client_validation: clients.and_then(|clients| clients.validation.clone().ok()),
-            authorities: clients.map(|clients| clients.authorities.found.clone()).unwrap_or_default(),
+            client_validation: clients.and_then(|clients| clients.validation.clone().ok()).map(
+                |validation| ClientValidation {
+                    revocation_lists: lists.iter().map(|(key, _)| key.clone()).collect(),
+                    ..validation
+                },
+            ),
+            authorities: clients.iter().flat_map(|it| it.authorities.found.clone()).chain(lists).collect(),
             filters,
             options,
-            warning,
+            warning: (!warnings.is_empty()).then(|| warnings.join("; ")),
             overlap: None,
         })
     });
@@ -160,12 +172,12 @@ impl OurListener {
                 return None;
             }
         };
-        let (filters, TlsOptions { alpn, starttls }) = match exposure {
+        let (filters, TlsOptions { alpn, starttls, parameters: tls, .. }) = match exposure {
             Exposure::Full => (self.filters.clone(), self.options.clone()),
             _ => Default::default(),
         };
         let port = if protocol == Protocol::Udp { Port::udp(*port) } else { Port::from(*port) };
-        Some(config::Listener { port, protocol, hostname: hostname.clone(), filters, alpn, starttls })
+        Some(config::Listener { port, protocol, hostname: hostname.clone(), filters, alpn, starttls, tls })
     }
 
     /// Returns why data planes serve nothing on it, though it is accepted.

@@ -7,6 +7,7 @@ pub(crate) mod listener_sets;
 pub(crate) mod listeners;
 mod ports;
 mod tls_options;
+mod tls_parameters;
 mod unsupported;
 
 use std::sync::Arc;

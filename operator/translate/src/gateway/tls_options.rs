@@ -1,15 +1,20 @@
-//! Reads the `tls.options` of listeners: ours set ALPN and STARTTLS, and all others are ignored with a note.
+//! Reads the `tls.options` of listeners: ours set ALPN, STARTTLS, algorithms and revocation lists, and all others are ignored
+//! with a note.
 
 use postern_api::types::{CertificateMode, Listener, ProtocolType};
-use postern_config::{HTTP_ALPN, StartTls};
+use postern_config::{HTTP_ALPN, StartTls, TlsParameters};
 
+use super::tls_parameters::{self, CIPHER_SUITES, GROUPS, MIN_VERSION};
 use crate::inputs::parents::ParentKey;
+use crate::inputs::referred::CLIENT_CRL;
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, one_of};
 
 const PREFIX: &str = "postern.dev/";
 const ALPN: &str = "postern.dev/alpn";
 const STARTTLS: &str = "postern.dev/starttls";
+/// The options that apply only where TLS is terminated.
+const OF_TERMINATION: [&str; 5] = [ALPN, MIN_VERSION, CIPHER_SUITES, GROUPS, CLIENT_CRL];
 /// The limits on the list of ALPN protocols, and on the bytes of one (RFC 7301 section 3.1).
 const MAX_PROTOCOLS: usize = 16;
 const MAX_NAME: usize = 255;
@@ -21,17 +26,31 @@ pub(crate) struct TlsOptions {
     pub(crate) alpn: Vec<String>,
     /// The protocol whose clients may ask for TLS in cleartext.
     pub(crate) starttls: Option<StartTls>,
+    /// The versions and algorithms that clients may use.
+    pub(crate) parameters: TlsParameters,
+    /// Whether the certificates of clients are checked against revocation lists.
+    pub(crate) checks_revocation: bool,
+    /// What is valid, but may not do what its author expects.
+    pub(crate) warnings: Vec<String>,
 }
 
 /// Reads the options of a listener. Fails if one of ours has a value that cannot be honored there.
-pub(crate) fn read(spec: &Listener) -> Result<TlsOptions, Refusal> {
+///
+/// `keys` says for each of its certificates whether the key is RSA, and `validates` whether it asks clients for certificates.
+pub(crate) fn read(spec: &Listener, keys: &[bool], validates: bool) -> Result<TlsOptions, Refusal> {
     let option = |name: &str| spec.tls.as_ref()?.options.get(name).filter(|_| has_effect(spec, name));
     let refuse = |name: &str, problem: String| {
         Reason::UnsupportedValue.because(format!("`{name}` in `tls.options` {problem}"))
     };
     let alpn = option(ALPN).map(|value| alpn(spec, value)).transpose();
     let starttls = option(STARTTLS).map(|value| starttls(spec, value)).transpose();
+    let client_crl = option(CLIENT_CRL).map(|value| client_crl(value, validates)).transpose();
+    let (parameters, warnings) =
+        tls_parameters::read(option, keys).map_err(|(name, problem)| refuse(name, problem))?;
     Ok(TlsOptions {
+        parameters,
+        warnings,
+        checks_revocation: client_crl.map_err(|problem| refuse(CLIENT_CRL, problem))?.unwrap_or_default(),
         alpn: alpn.map_err(|problem| refuse(ALPN, problem))?.unwrap_or_default(),
         starttls: starttls.map_err(|problem| refuse(STARTTLS, problem))?,
     })
@@ -64,10 +83,21 @@ fn starttls(spec: &Listener, value: &str) -> Result<StartTls, String> {
     }
 }
 
+fn client_crl(value: &str, validates: bool) -> Result<bool, String> {
+    match value {
+        "true" if !validates => Err(
+            "needs an HTTPS listener on a port that validates clients: set `tls.frontend` of the Gateway, or remove the option".into(),
+        ),
+        "true" => Ok(true),
+        "false" => Ok(false),
+        _ => Err(format!("is `{value}`: use `true` or `false`")),
+    }
+}
+
 /// Returns whether an option is ours, and applies to the listener.
 fn has_effect(spec: &Listener, name: &str) -> bool {
     let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
-    name == STARTTLS || (name == ALPN && mode != Some(&CertificateMode::Passthrough))
+    name == STARTTLS || (OF_TERMINATION.contains(&name) && mode != Some(&CertificateMode::Passthrough))
 }
 
 /// Notes the options that have no effect. Most belong to the implementation in their name.
@@ -76,7 +106,10 @@ pub(crate) fn ignored(parent: &ParentKey, listeners: &[Listener]) -> impl Iterat
         let options = spec.tls.as_ref()?.options.keys().map(String::as_str);
         let names: Vec<&str> = options.filter(|name| !has_effect(spec, name)).collect();
         let hint = match names.iter().any(|name| name.starts_with(PREFIX)) {
-            true => format!(". Postern supports `{STARTTLS}`, and `{ALPN}` on listeners that terminate TLS"),
+            true => format!(
+                ". Postern supports `{STARTTLS}`, and on listeners that terminate TLS `{}`",
+                OF_TERMINATION.join("`, `")
+            ),
             false => String::new(),
         };
         (!names.is_empty()).then(|| Note {

@@ -14,6 +14,9 @@ use serde_json::Value;
 
 use super::grants::{CONFIG_MAP, Grants, Reference, Referrer, SECRET, TargetKind};
 
+/// The option of a listener that has the certificates of its clients checked against revocation lists.
+pub(crate) const CLIENT_CRL: &str = "postern.dev/client-crl";
+
 /// An object by kind and name.
 type Name = (&'static str, ObjectKey);
 
@@ -116,6 +119,9 @@ impl Referred {
                 let Some((before, after)) = before.gateways.get(key).zip(after.gateways.get(key)) else {
                     return false;
                 };
+                if adds_revocation(&before.spec.listeners, &after.spec.listeners) {
+                    return true;
+                }
                 // ListenerSets may have ports that the Gateway has not. Port 0 stands for those without settings of their own.
                 let all = [before, after].map(|gateway| gateway.spec.tls.as_ref());
                 let per_port = all.iter().flatten().flat_map(|tls| &tls.frontend).flat_map(|it| &it.per_port);
@@ -126,6 +132,12 @@ impl Referred {
                             .is_some_and(|it| it.mode != Some(ClientValidationMode::AllowInsecureFallback))
                     });
                     after && !before
+                })
+            }
+            "ListenerSet" => {
+                let both = before.listener_sets.get(key).zip(after.listener_sets.get(key));
+                both.is_some_and(|(before, after)| {
+                    adds_revocation(&before.spec.listeners, &after.spec.listeners)
                 })
             }
             "XBackend" => {
@@ -140,6 +152,14 @@ impl Referred {
             _ => false,
         }
     }
+}
+
+/// Returns whether a listener checks revocation lists that has not done so before.
+fn adds_revocation(before: &[Listener], after: &[Listener]) -> bool {
+    let checks = |it: &&Listener| {
+        it.tls.as_ref().and_then(|tls| tls.options.get(CLIENT_CRL)).is_some_and(|it| it == "true")
+    };
+    after.iter().filter(checks).any(|new| !before.iter().filter(checks).any(|old| old.name == new.name))
 }
 
 fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {

@@ -1,9 +1,11 @@
-//! The `backends` of a Gateway whose parameters are invalid.
+//! The `backends` of a Gateway that are not simply merged: what its class forbids, and what holds while its parameters are invalid.
 //!
-//! Such a Gateway keeps serving. In a service mesh it can do so only while it sends to cluster IPs, so a mistake in another field
-//! must not undo that.
+//! A Gateway with invalid parameters keeps serving. In a service mesh it can do so only while it sends to cluster IPs, so a mistake
+//! in another field must not undo that.
 
-use postern_api::types::{BackendParameters, Parameters, ParametersReference};
+use postern_api::types::{
+    BackendParameters, Parameters, ParametersReference, PosternParametersSpec, UnverifiedTls,
+};
 use postern_config::ObjectKey;
 use serde_json::json;
 
@@ -23,4 +25,14 @@ pub(crate) fn despite_errors(
     let spec = json!({ "backends": whole.get("backends")? });
     check(&spec).ok()?;
     merged(class, Some(Found { namespace: namespace.into(), spec: &spec })).ok()?.spec.backends
+}
+
+/// Returns whether parameters forbid TLS to backends whose certificates are not verified.
+pub(super) fn forbids_unverified_tls(parameters: &Found<'_>) -> bool {
+    parameters.spec.pointer("/backends/unverifiedTLS") == Some(&json!(UnverifiedTls::Forbid))
+}
+
+/// Forbids such TLS, whatever a spec says.
+pub(super) fn forbid_unverified_tls(spec: &mut PosternParametersSpec) {
+    spec.backends.get_or_insert_default().unverified_tls = Some(UnverifiedTls::Forbid);
 }

@@ -71,7 +71,11 @@ impl GatewayParameters {
     /// they are invalid too, nobody knows what they permit.
     pub(crate) fn fallback(class: Result<Option<Found<'_>>, Refusal>) -> Self {
         let all_locked = |_| Self { class: serde_json::json!({ "locked": [TELEMETRY] }), ..Self::default() };
-        class.and_then(|class| merged(class, None)).unwrap_or_else(all_locked)
+        class.and_then(|class| merged(class, None)).unwrap_or_else(|refusal| {
+            let mut unknown = all_locked(refusal);
+            backends::forbid_unverified_tls(&mut unknown.spec);
+            unknown
+        })
     }
 
     /// Returns a field of a spec that the class has locked.
@@ -145,6 +149,9 @@ pub(crate) fn merged(
         .expect("what is well-formed stays so when it is merged");
     if let Some(level) = gateway.iter().chain(&class).find_map(|it| log_level(it.spec)) {
         merged.telemetry.get_or_insert_default().log_level = Some(level);
+    }
+    if class.as_ref().is_some_and(backends::forbids_unverified_tls) {
+        backends::forbid_unverified_tls(&mut merged);
     }
     merged.data_plane.as_ref().map_or(Ok(()), data_plane::check_merged).map_err(refuse)?;
     merged.rollout.as_ref().map_or(Ok(()), rollout::check).map_err(refuse)?;

@@ -4,15 +4,16 @@ use std::sync::Arc;
 
 use postern_api::types::{BackendParameters, SendTo, ZoneBalancing};
 use postern_config::{
-    Backend, BackendKey, BackendKind, BackendSettings, BackendTls, Balancing, CertificateKey, Resource,
+    Backend, BackendKey, BackendKind, BackendSettings, BackendTls, Balancing, CertificateKey, LeafCheck,
+    Resource,
 };
 
 use crate::backend::endpoints::{self, Reach};
 use crate::backend::x_backends::Destinations;
 use crate::gateway::OurGateway;
 use crate::inputs::Memo;
-use crate::policy::backend_tls::TlsSetting;
 use crate::policy::{self, Scope, backend_tls, backend_traffic};
+use crate::refusal::Refusal;
 use crate::stage::Context;
 use crate::tls::authorities::Found;
 use crate::tls::certificates::Pair;
@@ -46,10 +47,15 @@ impl ServedBackend {
     pub(crate) fn new(context: &Context<'_>, key: &BackendKey) -> Option<Self> {
         let inputs = &context.inputs;
         let settings = policy::backend::settings(inputs, key).map(Arc::new);
+        let without_ca = policy::backend::tls::decided(inputs, key).map(|(_, tls)| tls);
         if key.kind == BackendKind::XBackend {
             let destination = context.results::<Destinations>().get(inputs, &key.object)?;
             let (authorities, certificate) = destination.references();
-            let (backend, reach) = destination.backend(inputs);
+            let (mut backend, mut reach) = destination.backend(inputs);
+            if let Some(tls) = without_ca.as_ref().filter(|_| backend.fault.is_none()) {
+                backend = Arc::new(with_tls(Backend::clone(&backend), Some(tls)));
+                reach = if tls.is_ok() { reach } else { Reach::default() };
+            }
             return Some(Self {
                 backend,
                 reach,
@@ -61,7 +67,7 @@ impl ServedBackend {
         let scope = Scope::backend(inputs, key);
         let setting = backend_tls::setting(context, &scope);
         let (backend, reach) = endpoints::of_backend(inputs, key);
-        let backend = with_tls(backend, setting);
+        let backend = with_tls(backend, setting.map(|setting| &setting.tls).or(without_ca.as_ref()));
         let honored = setting.filter(|setting| setting.tls.is_ok());
         Some(Self {
             // A backend that may get nothing has no cluster IP either.
@@ -83,6 +89,12 @@ impl ServedBackend {
     /// Returns the backend as a Gateway gets it, by its parameters and its certificate for backends. Data planes get the private key
     /// of that only if a backend can ask for it.
     pub(crate) fn at_gateway(&self, key: &BackendKey, gateway: &OurGateway) -> AtGateway {
+        if self.backend.tls.as_ref().is_some_and(|tls| tls.verify == Some(LeafCheck::None))
+            && let Some(refusal) = policy::backend::tls::forbidden(gateway.backends)
+        {
+            let backend = Arc::new(Backend { fault: Some((&refusal).into()), ..Backend::default() });
+            return AtGateway { backend, balancing: None, credentials: Vec::new() };
+        }
         let (mut backend, balancing) = self.reached(gateway.backends);
         let mut certificate = self.certificate.as_ref();
         let of_gateway = gateway.client_certificate.as_ref().filter(|_| key.kind != BackendKind::XBackend);
@@ -113,9 +125,9 @@ impl ServedBackend {
     }
 }
 
-/// Returns a backend as its BackendTLSPolicy wants it. One that cannot be honored leaves no endpoint to send anything to.
-fn with_tls(backend: Backend, setting: Option<&TlsSetting>) -> Backend {
-    match setting.map(|setting| &setting.tls) {
+/// Returns a backend with the TLS that a policy asks for. A policy that cannot be honored leaves no endpoint to send anything to.
+fn with_tls(backend: Backend, tls: Option<&Result<BackendTls, Refusal>>) -> Backend {
+    match tls {
         None => backend,
         Some(Ok(tls)) => Backend { tls: Some(tls.clone()), ..backend },
         Some(Err(refusal)) => Backend { fault: Some(refusal.into()), ..Backend::default() },

@@ -13,6 +13,7 @@ use crate::inputs::grants::{CONFIG_MAP, Referrer};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 use crate::tls::certificates::to_pem;
+use crate::tls::revocation::{self, REVOCATION_ENTRY};
 
 /// The entry of a ConfigMap that holds the certificates.
 pub const AUTHORITY_ENTRY: &str = "ca.crt";
@@ -31,12 +32,28 @@ pub(crate) struct Authorities {
     pub(crate) found: Vec<Found>,
     /// Why some cannot; the reason is that of the first.
     pub(crate) refusal: Option<Refusal>,
+    /// The revocation lists beside those that can be used, or why they cannot be read.
+    lists: Vec<Result<Found, String>>,
 }
+
+/// An authority, and the revocation lists beside it if there are any.
+type Followed = (Found, Option<Result<Found, String>>);
 
 impl Authorities {
     /// Returns the names of those that can be used.
     pub(crate) fn keys(&self) -> Vec<AuthorityKey> {
         self.found.iter().map(|(key, _)| key.clone()).collect()
+    }
+
+    /// Returns the revocation lists beside the authorities. Fails if there are none, or if any cannot be read.
+    pub(crate) fn revocation_lists(&self) -> Result<Vec<Found>, Refusal> {
+        let lists = match self.lists.is_empty() {
+            true => Err(format!(
+                "no ConfigMap in `caCertificateRefs` has the entry {REVOCATION_ENTRY}: add the revocation lists in PEM format"
+            )),
+            false => self.lists.iter().cloned().collect(),
+        };
+        lists.map_err(|problem| Reason::InvalidCACertificateRef.because(problem))
     }
 
     /// Refuses what would trust nobody. This is the reason of the condition Accepted; ResolvedRefs has that of the reference.
@@ -60,7 +77,10 @@ pub(crate) fn resolve(
     let mut refusals: Vec<Refusal> = Vec::new();
     for reference in references {
         match follow(inputs, from, reference, other_kind) {
-            Ok(found) => authorities.found.push(found),
+            Ok((found, lists)) => {
+                authorities.found.push(found);
+                authorities.lists.extend(lists);
+            }
             Err(refusal) => refusals.push(refusal),
         }
     }
@@ -76,10 +96,10 @@ fn follow(
     from: Referrer<'_>,
     reference: &AuthorityReference,
     other_kind: Reason,
-) -> Result<Found, Refusal> {
+) -> Result<Followed, Refusal> {
     let AuthorityReference { group, kind, name, namespace } = reference;
     if (group.as_str(), kind.as_str()) == (ClusterTrustBundleSpec::GROUP, ClusterTrustBundleSpec::KIND) {
-        return trust_bundle(inputs, reference, other_kind);
+        return Ok((trust_bundle(inputs, reference, other_kind)?, None));
     }
     if (group.as_str(), kind.as_str()) != (CONFIG_MAP.group, CONFIG_MAP.kind) {
         let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
@@ -90,11 +110,20 @@ fn follow(
     let key = ObjectKey::new(namespace.as_deref().unwrap_or(from.namespace), name.as_str());
     inputs.permit(from, CONFIG_MAP, &key)?;
     let parsed = inputs.parsed::<ConfigMap, _>(&key, |map| {
-        let pem = map.data.as_ref().and_then(|data| data.get(AUTHORITY_ENTRY)).map_or("", String::as_str);
-        parse(pem, AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY)
+        let entry = |name: &str| map.data.as_ref()?.get(name).map(String::as_str);
+        let authority =
+            parse(entry(AUTHORITY_ENTRY).unwrap_or_default(), AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY);
+        authority.map(|authority| (authority, entry(REVOCATION_ENTRY).map(revocation::parse)))
     });
     let problem = match parsed.as_deref() {
-        Some(Ok(authority)) => return Ok((format!("{}/{key}", CONFIG_MAP.kind), authority.clone())),
+        Some(Ok((authority, lists))) => {
+            let name = format!("{}/{key}", CONFIG_MAP.kind);
+            let lists = lists.as_ref().map(|lists| match lists {
+                Ok(lists) => Ok((format!("{name}/{REVOCATION_ENTRY}"), lists.clone())),
+                Err(problem) => Err(format!("ConfigMap `{key}` {problem}")),
+            });
+            return Ok(((name, authority.clone()), lists));
+        }
         Some(Err(problem)) => problem,
         None => &inputs.why_missing::<ConfigMap>(&key, "does not exist: create it"),
     };
@@ -148,7 +177,7 @@ fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
             }
             error => format!("holds malformed PEM in {field}: {error}"),
         })?;
-    let authority = Authority { certificates: to_pem(&certificates) };
+    let authority = Authority { certificates: to_pem(&certificates), ..Authority::default() };
     let (usable, _) = RootCertStore::empty().add_parsable_certificates(certificates);
     if usable == 0 {
         return Err(format!("has no certificate in {field}: add the CA certificate in PEM format"));

@@ -29,6 +29,8 @@ pub(crate) struct Pair {
     /// Until when it is valid. Translation has no clock, so it states the time and people compare. An expired certificate is
     /// served: a client that minds says so itself.
     pub(crate) until: Timestamp,
+    /// Whether the key is RSA, which decides the cipher suites of TLS 1.2 that it works with.
+    pub(crate) is_rsa: bool,
 }
 
 /// The certificates of one listener.
@@ -157,22 +159,28 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
     }
     // A time that is later than can be written stands for never.
     let until = Timestamp::from_second(x509.validity().not_after.timestamp()).unwrap_or(Timestamp::MAX);
-    Ok(Pair { certificate: Arc::new(Certificate { chain, key: PrivateKey::new(key) }), until })
+    let is_rsa = signing.algorithm() == rustls::SignatureAlgorithm::RSA;
+    Ok(Pair { certificate: Arc::new(Certificate { chain, key: PrivateKey::new(key) }), until, is_rsa })
 }
 
 /// Writes certificates in PEM (RFC 7468 section 5). Data planes treat them as public, so they get this in place of the original
 /// text, which may hold a private key as well.
 pub(crate) fn to_pem(certificates: &[CertificateDer<'_>]) -> String {
+    pem_of("CERTIFICATE", certificates.iter().map(|certificate| certificate.as_ref()))
+}
+
+/// Writes sections of PEM with this label.
+pub(super) fn pem_of<'a>(label: &str, sections: impl Iterator<Item = &'a [u8]>) -> String {
     /// Makes 64 characters.
     const BYTES_PER_LINE: usize = 48;
     let mut pem = String::new();
-    for certificate in certificates {
-        pem.push_str("-----BEGIN CERTIFICATE-----\n");
-        for line in certificate.chunks(BYTES_PER_LINE) {
+    for section in sections {
+        pem.extend(["-----BEGIN ", label, "-----\n"]);
+        for line in section.chunks(BYTES_PER_LINE) {
             STANDARD.encode_string(line, &mut pem);
             pem.push('\n');
         }
-        pem.push_str("-----END CERTIFICATE-----\n");
+        pem.extend(["-----END ", label, "-----\n"]);
     }
     pem.shrink_to_fit();
     pem

@@ -2,3 +2,5 @@
 
 pub(crate) mod authorities;
 pub(crate) mod certificates;
+pub(crate) mod names;
+pub(crate) mod revocation;

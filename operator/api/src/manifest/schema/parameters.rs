@@ -72,6 +72,7 @@ fn backends() -> Schema {
     object([
         optional("sendTo", string_enum(&["Endpoints", "ClusterIP"])),
         optional("zones", string_enum(&["Ignore", "FollowHints"])),
+        optional("unverifiedTLS", string_enum(&["Allow", "Forbid"])),
     ])
 }
 

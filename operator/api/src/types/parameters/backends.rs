@@ -13,6 +13,9 @@ pub struct BackendParameters {
     /// Whether endpoints in the zone of a data plane are preferred.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub zones: Option<ZoneBalancing>,
+    /// Whether a BackendPolicy may turn off the verification of a backend's certificate.
+    #[serde(default, rename = "unverifiedTLS", skip_serializing_if = "Option::is_none")]
+    pub unverified_tls: Option<UnverifiedTls>,
 }
 
 /// `Endpoints` balances requests over the pods of a Service. `ClusterIP` sends them to the Service's cluster IP, so that
@@ -37,4 +40,14 @@ pub enum ZoneBalancing {
     Ignore,
     /// Those for the own zone come first
     FollowHints,
+}
+
+/// With `Forbid`, backends whose BackendPolicy has `tls.verify: None` get no requests. Pinned certificates stay allowed. If the
+/// parameters of a GatewayClass say `Forbid`, those of a Gateway cannot change that. Default: `Allow`.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum UnverifiedTls {
+    /// Policies decide
+    Allow,
+    /// Such backends fail
+    Forbid,
 }

@@ -18,7 +18,7 @@ mod workload;
 
 use std::collections::BTreeMap;
 
-pub use backends::{BackendParameters, SendTo, ZoneBalancing};
+pub use backends::{BackendParameters, SendTo, UnverifiedTls, ZoneBalancing};
 pub use checks::{is_network, is_safe_for_pods};
 pub use data_plane::{
     AccessLog, BufferedBodiesParameters, ClientAddressParameters, ClientAddressSource, DataPlaneParameters,

@@ -5,6 +5,7 @@
 mod balancing;
 mod capacity;
 mod health;
+pub(crate) mod tls;
 mod values;
 
 use std::collections::BTreeMap;
@@ -26,7 +27,7 @@ impl Policy for BackendPolicy {
     const MERGE: Merge = Merge::Settings;
 }
 
-/// Returns the settings that BackendPolicies give a backend, except for `tls`; `None` if they give it none. A UDP port gets only
+/// Returns the settings that BackendPolicies give a backend, of `tls` only its origin; `None` if they give it none. A UDP port gets only
 /// `loadBalancing`, since the others are about connections and requests.
 pub(crate) fn settings(inputs: &Inputs<'_>, key: &BackendKey) -> Option<BackendSettings> {
     let policies = effective::<BackendPolicy>(inputs, &Scope::port(inputs, key));
@@ -50,12 +51,13 @@ pub(crate) fn settings(inputs: &Inputs<'_>, key: &BackendKey) -> Option<BackendS
             .decide(BackendSetting::Connection, |spec| capacity::connection(spec.connection.as_ref()?).ok());
     }
     settings.origins = decisions.origins;
+    let tls = tls::decided(inputs, key);
+    settings.origins.extend(tls.map(|(policy, _)| (name_of(BackendSetting::Tls).into(), policy.to_string())));
     (!settings.origins.is_empty()).then_some(settings)
 }
 
 /// Returns the `tls` setting that a backend inherits, with its policy. It is not validated, because an invalid one must not be left
 /// out: the backend would get cleartext.
-#[expect(dead_code, reason = "the translation of `tls` calls it")]
 pub(crate) fn tls_setting<'i>(
     inputs: &'i Inputs<'_>,
     scope: &Scope<'_>,
@@ -64,7 +66,7 @@ pub(crate) fn tls_setting<'i>(
     inherited(&policies, BackendSetting::Tls, |spec| spec.tls.as_ref()).map(|it| (it.policy, it.value))
 }
 
-/// Returns what is wrong with the settings of a policy, except for `tls`.
+/// Returns what is wrong with the settings of a policy.
 pub(crate) fn refusal(inputs: &Inputs<'_>, policy: &ObjectKey) -> Option<Refusal> {
     let spec = inputs.get::<BackendPolicy>(policy)?;
     let invalid = checked_settings(spec).filter_map(|(setting, verdict)| {
@@ -72,7 +74,9 @@ pub(crate) fn refusal(inputs: &Inputs<'_>, policy: &ObjectKey) -> Option<Refusal
     });
     let unknown =
         spec.unknown.keys().map(|field| format!("`{field}` is not supported and has no effect: remove it"));
-    let messages: Vec<String> = invalid.chain(unknown).collect();
+    let tls = spec.tls.as_ref().and_then(|it| tls::translate(it).err());
+    let tls = tls.map(|why| format!("backends with this `tls` get no requests, because {why}"));
+    let messages: Vec<String> = tls.into_iter().chain(invalid).chain(unknown).collect();
     (!messages.is_empty()).then(|| Reason::Invalid.because(messages.join(". ")))
 }
 

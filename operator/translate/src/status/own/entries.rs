@@ -99,12 +99,21 @@ impl<C: Fn() -> Conditions> Subject<'_, '_, C> {
         let decides = findings.contains(&&Finding::Decides);
         let mut refusals = Vec::from_iter(refusal.into_iter().chain(self.unsupported.iter().cloned()));
         refusals.extend(not_attached(findings));
+        refusals.extend(findings.iter().filter_map(|it| match it {
+            Finding::Forbidden(message) => Some(Reason::NotAllowed.because(message)),
+            _ => None,
+        }));
+        let risks = findings
+            .iter()
+            .filter_map(|it| if let Finding::Warning(text) = it { Some(text.as_str()) } else { None });
+        let warning = |texts: Vec<&str>| (!texts.is_empty()).then(|| texts.join("; "));
         // GEP-713: a policy that is not accepted has no condition Programmed.
         if let Some(Refusal { reason, message }) = joined(&refusals) {
             let rest = if decides { ". The rest of the policy applies" } else { "" };
-            return conditions.no(ConditionType::Accepted, &reason.because(message + rest)).sorted();
+            let message = with_warning(&(message + rest), warning(risks.collect()).as_deref());
+            return conditions.no(ConditionType::Accepted, &reason.because(message)).sorted();
         }
-        let warning = (!self.missing.is_empty()).then(|| self.missing.join("; "));
+        let warning = warning(risks.chain(self.missing.iter().map(String::as_str)).collect());
         let accepted = with_warning("the policy is valid", warning.as_deref());
         let conditions = conditions.yes(ConditionType::Accepted, Reason::Accepted, accepted);
         let kind = ConditionType::Programmed;
@@ -167,7 +176,7 @@ fn not_attached(findings: &[&Finding]) -> Vec<Refusal> {
     sections.chain(conflicts).collect()
 }
 
-/// Returns which policies at other levels decide which settings, if any do.
+/// Returns which policies at other levels, or objects of other kinds, decide which settings, if any do.
 fn overridden(findings: &[&Finding]) -> Option<String> {
     let mut rivals = BTreeMap::<_, BTreeSet<_>>::new();
     for finding in findings {
@@ -181,7 +190,12 @@ fn overridden(findings: &[&Finding]) -> Option<String> {
     });
     // A count would change the status whenever any team adds a policy.
     let more = (rivals.len() > FEW).then(|| "further policies override settings too".to_owned());
-    (!rivals.is_empty()).then(|| Vec::from_iter(parts.chain(more)).join("; "))
+    let superseding = findings.iter().filter_map(|it| match it {
+        Finding::Superseded { by, setting } => Some(format!("{by} takes precedence over `{setting}`")),
+        _ => None,
+    });
+    let parts = Vec::from_iter(superseding.take(FEW).chain(parts).chain(more));
+    (!parts.is_empty()).then(|| parts.join("; "))
 }
 
 /// Returns the resources that may carry a policy to data planes.

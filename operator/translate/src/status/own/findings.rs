@@ -26,6 +26,12 @@ pub(super) enum Finding {
     Conflict { rival: ObjectKey, setting: &'static str },
     /// A policy at another level decides a setting: a higher one that enforces it, or else a lower one.
     Overridden { rival: ObjectKey, is_above: bool, setting: &'static str },
+    /// An object of another kind, which `by` names, decides a setting.
+    Superseded { by: String, setting: &'static str },
+    /// The Gateway does not allow a setting that the policy decides. The text is a message for the author.
+    Forbidden(String),
+    /// A setting that the policy decides is a risk. The text is a message for the author.
+    Warning(String),
     /// The policy decides a setting.
     Decides,
 }
@@ -58,8 +64,9 @@ impl Findings {
                 );
                 let shape = Vec::from_iter(levels.iter().map(Vec::len));
                 served.extend(chain.iter().filter(|(_, is_own, _)| *is_own).map(|(.., section)| *section));
-                if seen.insert((chain, shape)) {
-                    findings.add(context, target, gateway, &levels);
+                let superseded = P::superseded(context, &scope);
+                if seen.insert((chain, shape, superseded.clone())) {
+                    findings.add(context, target, gateway, &levels, superseded.as_ref());
                 }
             }
             for policy in attached.iter().filter(|it| !served.contains(&it.section)) {
@@ -79,6 +86,7 @@ impl Findings {
         target: &Target,
         gateway: &ObjectKey,
         levels: &[Vec<AttachedPolicy<'_, P>>],
+        superseded: Option<&(&'static str, String)>,
     ) {
         let levels = Vec::from_iter(levels.iter().enumerate().map(|(depth, level)| {
             Vec::from_iter(level.iter().map(|policy| (depth, policy, P::settings(context, policy.key))))
@@ -92,7 +100,17 @@ impl Findings {
         for setting in BTreeSet::from_iter(settings) {
             let Some(decided) = inherit(&levels, |it| Some(((), *it.2.get(setting)?))) else { continue };
             let (winning_depth, winner, _) = decided.policy;
-            found(winner.key, Finding::Decides);
+            match superseded.filter(|(name, _)| *name == setting) {
+                Some((_, by)) => _ = found(winner.key, Finding::Superseded { by: by.clone(), setting }),
+                None => match P::caveat(context, winner.key, setting, gateway) {
+                    Err(message) => _ = found(winner.key, Finding::Forbidden(message)),
+                    Ok(warning) => {
+                        for finding in warning.map(Finding::Warning).into_iter().chain([Finding::Decides]) {
+                            found(winner.key, finding);
+                        }
+                    }
+                },
+            }
             if winner.target == target {
                 self.affecting.insert((gateway.clone(), winner.section.map(Into::into), winner.key.clone()));
             }

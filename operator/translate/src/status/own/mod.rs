@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use postern_api::types::{BackendPolicy, PolicyStatus, TrafficPolicy};
+use postern_api::types::{BackendPolicy, BackendSetting, PolicyStatus, TrafficPolicy};
 use postern_config::{ObjectKey, TrafficField};
 
 pub(crate) use self::affected::AffectedTargets;
@@ -23,7 +23,7 @@ use crate::inputs::targets::{ObjectKind, Target};
 use crate::inputs::{Changes, Input, Inputs, Memo, Refreshed};
 use crate::plan::Plans;
 use crate::policy::traffic::TrafficPolicies;
-use crate::policy::{Policy, backend};
+use crate::policy::{Policy, Scope, backend};
 use crate::route::owners::Owners;
 use crate::snapshot::Observed;
 use crate::stage::{Context, Stage};
@@ -35,6 +35,21 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
 
     /// Returns what is wrong with the content of a policy at a Gateway.
     fn problems(context: &Context<'_>, policy: &ObjectKey, gateway: Option<&ObjectKey>) -> Problems;
+
+    /// Returns a setting that an object of another kind decides in a scope, and the name of that object.
+    fn superseded(_context: &Context<'_>, _scope: &Scope<'_>) -> Option<(&'static str, String)> {
+        None
+    }
+
+    /// Returns a warning about a setting that a policy decides at a Gateway. Fails if the Gateway does not allow the setting.
+    fn caveat(
+        _context: &Context<'_>,
+        _policy: &ObjectKey,
+        _setting: &str,
+        _gateway: &ObjectKey,
+    ) -> Result<Option<String>, String> {
+        Ok(None)
+    }
 }
 
 impl OwnPolicy for TrafficPolicy {
@@ -64,6 +79,27 @@ impl OwnPolicy for BackendPolicy {
 
     fn problems(context: &Context<'_>, policy: &ObjectKey, _: Option<&ObjectKey>) -> Problems {
         Problems { refusal: backend::refusal(&context.inputs, policy), unresolved: None }
+    }
+
+    fn superseded(context: &Context<'_>, scope: &Scope<'_>) -> Option<(&'static str, String)> {
+        Some((backend::name_of(BackendSetting::Tls), backend::tls::superseding(&context.inputs, scope)?))
+    }
+
+    fn caveat(
+        context: &Context<'_>,
+        policy: &ObjectKey,
+        setting: &str,
+        gateway: &ObjectKey,
+    ) -> Result<Option<String>, String> {
+        let tls = context.inputs.get::<Self>(policy).and_then(|spec| spec.tls.as_ref());
+        let Some(tls) = tls.filter(|_| setting == backend::name_of(BackendSetting::Tls)) else {
+            return Ok(None);
+        };
+        backend::tls::caveat(tls, || {
+            context.inputs.depend_on_serving(&Target { kind: ObjectKind::Gateway, key: gateway.clone() });
+            let ours = context.results::<Gateways>().peek(gateway).and_then(Option::as_ref);
+            ours.map(|it| it.backends).unwrap_or_default()
+        })
     }
 }
 

@@ -26,6 +26,7 @@ pub(crate) fn check(settings: &Settings, class: &PosternParametersSpec) -> Resul
         filters: Vec::new(),
         alpn: Default::default(),
         starttls: Default::default(),
+        tls: Default::default(),
     };
     let mut config = Config::default();
     config.listeners.insert("http".into(), listener.into());

@@ -278,6 +278,8 @@ fn backend_policy() -> impl Strategy<Value = Value> {
         json!({ "loadBalancing": { "algorithm": "ConsistentHash" }, "connection": { "maxAge": "1m" } }),
         json!({ "health": { "active": { "http": {} } }, "limits": { "connections": 0 } }),
         json!({ "limits": { "requests": 5 }, "enforce": ["limits"], "surprise": 1 }),
+        json!({ "tls": { "verify": "None" } }),
+        json!({ "tls": { "verify": "Pinned", "fingerprints": ["ab".repeat(32)] } }),
     ]);
     (target, 0..3_usize, select(&["", "", "", "other"][..]), settings).prop_map(|((group, kind, prefix), number, section, mut spec)| {
         spec["targetRefs"] = json!([{ "group": group, "kind": kind, "name": format!("{prefix}{number}"), "sectionName": section },

@@ -84,7 +84,10 @@ fn config(config: &postern_config::Config) -> Value {
     }
     let authorities = value.get_mut("authorities").and_then(Value::as_object_mut);
     for authority in authorities.into_iter().flat_map(Map::values_mut) {
-        *authority = certificates(&authority["certificates"]).into();
+        *authority = match authority["revocationLists"].as_str() {
+            Some(lists) => format!("[{} revocation list]", lists.matches("BEGIN X509 CRL").count()).into(),
+            None => certificates(&authority["certificates"]).into(),
+        };
     }
     let sections = value.as_object_mut().expect("a Config is an object");
     sections.retain(|_, section| section.as_object().is_none_or(|section| !section.is_empty()));

@@ -328,7 +328,9 @@ fn without(config: &Config, route: &RouteName) -> Config {
     for listener in config.listeners.values() {
         if let Protocol::Https { certificates: own, client_validation } = listener.protocol.clone() {
             certificates.extend(own);
-            authorities.extend(client_validation.into_iter().flat_map(|it| it.authorities));
+            authorities.extend(
+                client_validation.into_iter().flat_map(|it| [it.authorities, it.revocation_lists].concat()),
+            );
         }
     }
     config.authorities.retain(|key, _| authorities.contains(key));

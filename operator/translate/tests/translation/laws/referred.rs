@@ -82,6 +82,35 @@ fn external_backend_that_turns_to_tls_adds_a_guard() {
     assert!(!Referred::adds_guard(&ObjectSet::default(), &tls, &name));
 }
 
+#[test]
+fn listener_that_begins_to_check_revocation_lists_adds_a_guard() {
+    for kind in ["Gateway", "ListenerSet"] {
+        let info = KindInfo::find(kind).expect("a kind");
+        let [unchecked, checked] = ["false", "true"].map(|value| {
+            let tls = json!({ "options": { "postern.dev/client-crl": value } });
+            let mut spec =
+                json!({ "listeners": [{ "name": "a", "port": 443, "protocol": "HTTPS", "tls": tls }] });
+            match kind {
+                "Gateway" => spec["gatewayClassName"] = json!("postern"),
+                _ => spec["parentRef"] = json!({ "name": "web" }),
+            }
+            let document = json!({ "metadata": { "name": "web", "namespace": "shop" }, "spec": spec });
+            let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &document) else {
+                panic!("it is no {kind}")
+            };
+            let mut objects = ObjectSet::default();
+            objects.insert(object);
+            objects
+        });
+        let adds =
+            |before, after| Referred::adds_guard(before, after, &(kind, ObjectKey::new("shop", "web")));
+        assert!(
+            adds(&unchecked, &checked) && !adds(&checked, &checked) && !adds(&checked, &unchecked),
+            "{kind}"
+        );
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
 

@@ -1,0 +1,106 @@
+//! The TLS versions, cipher suites and key exchange groups that a listener accepts.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// What a listener accepts in a handshake. The default is everything that data planes support.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct TlsParameters {
+    /// The oldest version; `None` is TLS 1.2.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub min_version: Option<TlsVersion>,
+    /// The suites of all versions in order of preference; empty for all. A version without a suite is not accepted.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cipher_suites: Vec<CipherSuite>,
+    /// The groups, among which the client chooses; empty for all.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<KeyExchangeGroup>,
+}
+
+impl TlsParameters {
+    /// Returns whether nothing is restricted.
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Returns the suites that clients can get, in order of preference.
+    pub fn usable_suites(&self) -> impl Iterator<Item = CipherSuite> {
+        let listed = if self.cipher_suites.is_empty() { CipherSuite::ALL } else { &self.cipher_suites };
+        listed.iter().copied().filter(|suite| self.min_version.is_none_or(|min| suite.version() >= min))
+    }
+}
+
+/// Defines an enum whose variants have a name, on the channel and for people.
+macro_rules! named {
+    ($(#[$meta:meta])* $name:ident { $($variant:ident = $text:literal,)+ }) => {
+        $(#[$meta])*
+        #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd, Serialize, Deserialize)]
+        pub enum $name { $(#[doc = concat!("`", $text, "`")] #[serde(rename = $text)] $variant,)+ }
+
+        impl $name {
+            /// All of them, in the order of their definition.
+            pub const ALL: &[Self] = &[$(Self::$variant,)+];
+
+            /// Returns the name.
+            pub const fn as_str(self) -> &'static str {
+                match self { $(Self::$variant => $text,)+ }
+            }
+        }
+
+        impl fmt::Display for $name {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str(self.as_str())
+            }
+        }
+    };
+}
+
+named! {
+    /// A version of TLS.
+    TlsVersion {
+        Tls12 = "1.2",
+        Tls13 = "1.3",
+    }
+}
+
+named! {
+    /// A cipher suite with its IANA name. They are defined in the default order of preference.
+    CipherSuite {
+        Aes128 = "TLS_AES_128_GCM_SHA256",
+        Aes256 = "TLS_AES_256_GCM_SHA384",
+        ChaCha20 = "TLS_CHACHA20_POLY1305_SHA256",
+        EcdsaAes128 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        RsaAes128 = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+        EcdsaAes256 = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+        EcdsaChaCha20 = "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+        RsaAes256 = "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+        RsaChaCha20 = "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
+    }
+}
+
+named! {
+    /// A group for the key exchange.
+    KeyExchangeGroup {
+        X25519 = "X25519",
+        P256 = "P-256",
+        P384 = "P-384",
+    }
+}
+
+impl CipherSuite {
+    /// Returns the only version that the suite works with.
+    pub fn version(self) -> TlsVersion {
+        match self {
+            Self::Aes128 | Self::Aes256 | Self::ChaCha20 => TlsVersion::Tls13,
+            _ => TlsVersion::Tls12,
+        }
+    }
+
+    /// Returns whether the suite works with a certificate whose key is RSA, or else ECDSA or Ed25519.
+    pub fn works_with_key(self, is_rsa: bool) -> bool {
+        self.version() == TlsVersion::Tls13
+            || is_rsa == matches!(self, Self::RsaAes128 | Self::RsaAes256 | Self::RsaChaCha20)
+    }
+}

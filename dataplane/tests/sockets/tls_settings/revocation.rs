@@ -1,0 +1,221 @@
+//! Revocation lists for the certificates of clients.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use postern_config::{Authority, ClientValidation, Config};
+use postern_dataplane::Plane;
+use postern_dataplane_support::client::{self, ask_once};
+use postern_dataplane_support::{
+    CertificateAuthority, ConfigBuilder, Http1, Origin, apply, await_metric, rule, serve, settings, within,
+};
+use rcgen::{
+    BasicConstraints, CertificateRevocationListParams, IsCa, KeyIdMethod, RevokedCertParams, SerialNumber,
+    date_time_ymd,
+};
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::{ClientConfig, SupportedProtocolVersion};
+use x509_parser::prelude::{FromDer, X509Certificate};
+
+use crate::identity::certificates::{Ca, Credential, VALID, VERSIONS};
+
+struct World {
+    server: CertificateAuthority,
+    builder: ConfigBuilder,
+    plane: Plane,
+    address: SocketAddr,
+    _origin: Origin,
+}
+
+impl World {
+    async fn new() -> Self {
+        let (server, origin) = (CertificateAuthority::new(), Origin::http1("web").await);
+        let builder = ConfigBuilder::new()
+            .certificate("server", server.certificate(&["a.test", "b.test"]))
+            .https("checked", 443, "a.test", &["server"])
+            .mutual_https("unchecked", 443, "b.test", &["server"], &["ca"])
+            .route("r", &["checked", "unchecked"], [rule("/", "web")])
+            .backend("web", [origin.address]);
+        let (plane, applied) = serve(settings([443]), builder.build()).await;
+        Self { server, builder, plane, address: applied.open[&443.into()], _origin: origin }
+    }
+
+    /// Has both listeners trust these CAs, and `a.test` check these lists.
+    async fn trust(&self, cas: &[&Ca], lists: &str) {
+        let validation = ClientValidation {
+            authorities: vec!["ca".into()],
+            insecure_fallback: false,
+            revocation_lists: vec!["lists".into()],
+        };
+        let mut config = Config::clone(&self.builder.clone().validation("checked", validation).build());
+        let certificates = cas.iter().map(|ca| ca.issuer.pem()).collect();
+        config.authorities.insert("ca".into(), Arc::new(Authority { certificates, ..Authority::default() }));
+        let lists = Authority { revocation_lists: lists.into(), ..Authority::default() };
+        config.authorities.insert("lists".into(), Arc::new(lists));
+        apply(&self.plane, Arc::new(config)).await;
+    }
+
+    fn client(
+        &self,
+        credential: &Credential,
+        version: &'static SupportedProtocolVersion,
+    ) -> Arc<ClientConfig> {
+        let config = ClientConfig::builder_with_protocol_versions(&[version])
+            .with_root_certificates(self.server.roots());
+        Arc::new(config.with_client_cert_resolver(Arc::new(presenting(credential))))
+    }
+
+    /// Returns whether a new client gets a response, which has to be the same in both versions.
+    async fn serves(&self, host: &str, credential: &Credential) -> bool {
+        let mut statuses = Vec::new();
+        for version in VERSIONS {
+            let answer = ask_once(self.address, &self.client(credential, version), host, "/").await;
+            statuses.push(answer.ok().map(|(status, _)| status));
+        }
+        assert!(statuses == [Some(200); 2] || statuses == [None; 2], "{statuses:?}");
+        statuses[0].is_some()
+    }
+
+    async fn counts(&self, reason: &str, count: usize) {
+        let line =
+            format!("postern_tls_handshake_errors_total{{reason=\"client_certificate_{reason}\"}} {count}\n");
+        await_metric(&self.plane, &line).await;
+    }
+}
+
+/// Returns what presents a chain and signs with a key, whether or not they belong together.
+pub(super) fn presenting(credential: &Credential) -> SingleCertAndKey {
+    let key = credential.key.serialize_der().try_into().expect("a key");
+    let key = rustls::crypto::ring::sign::any_supported_type(&key).expect("a key");
+    CertifiedKey::new(credential.chain.clone(), key).into()
+}
+
+/// Returns a list in PEM that was issued in the first of these years, and expires in the second.
+fn dated_list(ca: &Ca, revoked: &[&[u8]], [issued, expires]: [i32; 2]) -> String {
+    let entry = |der: &&[u8]| RevokedCertParams {
+        serial_number: SerialNumber::from_slice(X509Certificate::from_der(der).expect("DER").1.raw_serial()),
+        revocation_time: date_time_ymd(issued, 1, 1),
+        reason_code: None,
+        invalidity_date: None,
+    };
+    let list = CertificateRevocationListParams {
+        this_update: date_time_ymd(issued, 1, 1),
+        next_update: date_time_ymd(expires, 1, 1),
+        crl_number: 1u64.into(),
+        issuing_distribution_point: None,
+        revoked_certs: revoked.iter().map(entry).collect(),
+        key_identifier_method: KeyIdMethod::Sha256,
+    };
+    list.signed_by(&ca.issuer).expect("a list").pem().expect("PEM")
+}
+
+fn list(ca: &Ca, revoked: &[&[u8]]) -> String {
+    dated_list(ca, revoked, [2021, 2049])
+}
+
+/// Returns a usual certificate, and the two kinds that webpki does not accept by itself.
+fn kinds(ca: &Ca) -> [Credential; 3] {
+    let marked = ca.issue_with(|params| params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained));
+    [ca.issue(), ca.issue_version1(VALID), marked]
+}
+
+#[tokio::test]
+async fn revoked_certificate_of_any_kind_is_refused_by_listeners_that_check() {
+    let (world, ca) = (World::new().await, Ca::root("root"));
+    let other = ca.issue();
+    for credential in kinds(&ca) {
+        world.trust(&[&ca], &list(&ca, &[&other.chain[0]])).await;
+        assert!(world.serves("a.test", &credential).await);
+        world.trust(&[&ca], &list(&ca, &[&credential.chain[0]])).await;
+        assert!(!world.serves("a.test", &credential).await);
+        assert!(world.serves("a.test", &other).await && world.serves("b.test", &credential).await);
+    }
+    world.counts("revoked", 6).await;
+}
+
+#[tokio::test]
+async fn client_is_refused_without_a_current_list_of_its_ca() {
+    let (world, ca, other) = (World::new().await, Ca::root("root"), Ca::root("other"));
+    let of_namesake = list(&Ca::root("root"), &[]);
+    for lists in [list(&other, &[]), dated_list(&ca, &[], [2020, 2021]), of_namesake] {
+        world.trust(&[&ca, &other], &lists).await;
+        for credential in kinds(&ca) {
+            assert!(!world.serves("a.test", &credential).await);
+        }
+    }
+    world.counts("revocation_unknown", 18).await;
+}
+
+#[tokio::test]
+async fn missing_or_unreadable_lists_refuse_every_client() {
+    let (world, ca) = (World::new().await, Ca::root("root"));
+    let broken = "-----BEGIN X509 CRL-----\nAAAA\n-----END X509 CRL-----\n";
+    for lists in [String::new(), "text".into(), list(&ca, &[]) + broken] {
+        world.trust(&[&ca], &lists).await;
+        for credential in kinds(&ca) {
+            assert!(!world.serves("a.test", &credential).await && world.serves("b.test", &credential).await);
+        }
+    }
+}
+
+#[tokio::test]
+async fn newest_list_of_a_ca_counts_in_any_order() {
+    let (world, ca) = (World::new().await, Ca::root("root"));
+    for credential in kinds(&ca) {
+        let (old, new) = (dated_list(&ca, &[], [2020, 2049]), list(&ca, &[&credential.chain[0]]));
+        for lists in [format!("{old}{new}"), format!("{new}{old}")] {
+            world.trust(&[&ca], &lists).await;
+            assert!(!world.serves("a.test", &credential).await && world.serves("a.test", &ca.issue()).await);
+        }
+    }
+}
+
+#[tokio::test]
+async fn whole_chain_is_checked_also_if_the_intermediate_is_trusted() {
+    let (world, root) = (World::new().await, Ca::root("root"));
+    let middle = root.intermediate("middle");
+    let credential = middle.issue().with(&middle);
+    let (of_root, of_middle) = (list(&root, &[]), list(&middle, &[]));
+    let without_middle = list(&root, &[middle.issuer.der()]) + &of_middle;
+    for (cas, lists, is_served) in [
+        (&[&root][..], format!("{of_root}{of_middle}"), true),
+        (&[&root], of_root.clone(), false),
+        (&[&root], of_middle.clone(), false),
+        (&[&root], without_middle.clone(), false),
+        (&[&root], of_root.clone() + &list(&middle, &[&credential.chain[0]]), false),
+        (&[&root, &middle], of_middle.clone(), true),
+        (&[&root, &middle], without_middle, false),
+    ] {
+        world.trust(cas, &lists).await;
+        assert_eq!(world.serves("a.test", &credential).await, is_served, "{} CAs, {lists}", cas.len());
+    }
+}
+
+#[tokio::test]
+async fn updated_list_ends_resumed_sessions_and_open_connections() {
+    let (world, ca) = (World::new().await, Ca::root("root"));
+    let (revoked, other) = (ca.issue(), ca.issue());
+    for version in VERSIONS {
+        world.trust(&[&ca], &list(&ca, &[])).await;
+        let mut clients = Vec::new();
+        for (credential, status) in [(&revoked, 421), (&other, 200)] {
+            let config = world.client(credential, version);
+            for is_resumed in [false, true] {
+                assert_eq!(
+                    ask_once(world.address, &config, "a.test", "/").await.ok(),
+                    Some((200, is_resumed))
+                );
+            }
+            let stream = within("a handshake", client::tls(world.address, &config, "a.test")).await;
+            let mut open = Http1::over(stream.expect("trusted"));
+            assert_eq!(within("a response", open.get("a.test", "/")).await.expect("answered").status, 200);
+            clients.push((config, open, status));
+        }
+        world.trust(&[&ca], &list(&ca, &[&revoked.chain[0]])).await;
+        for (config, mut open, status) in clients {
+            assert_eq!(within("a response", open.get("a.test", "/")).await.expect("answered").status, status);
+            let again = ask_once(world.address, &config, "a.test", "/").await;
+            assert_eq!(again.ok(), (status == 200).then_some((200, false)), "{version:?}");
+        }
+    }
+}

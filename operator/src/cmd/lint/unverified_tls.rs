@@ -1,0 +1,32 @@
+//! BackendPolicies that turn off the verification of a backend's certificate.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::{LeafCheck, ObjectKey};
+use postern_translate::api::{BackendPolicySpec, Kind};
+
+use super::{Finding, Linted};
+
+/// Finds the policies whose `verify: None` applies to a backend that a Gateway uses.
+pub(super) fn check(linted: &Linted) -> Vec<Finding> {
+    let mut backends: BTreeMap<ObjectKey, BTreeSet<String>> = BTreeMap::new();
+    for config in linted.input.translation.plans.values().map(|plan| &plan.config) {
+        for (key, settings) in &config.backend_settings {
+            let tls = config.backends.get(key).and_then(|backend| backend.tls.as_ref());
+            if tls.is_some_and(|tls| tls.verify == Some(LeafCheck::None))
+                && let Some(Ok(policy)) = settings.origins.get("tls").map(|name| name.parse())
+            {
+                backends.entry(policy).or_default().insert(key.to_string());
+            }
+        }
+    }
+    let findings = backends.into_iter().map(|(policy, backends)| {
+        let fact = format!(
+            "the certificate of {} is not verified, so an attacker on the network can read and change the requests",
+            Vec::from_iter(backends).join(", ")
+        );
+        let hint = "use `verify: Pinned` with the fingerprint of the certificate, or a BackendTLSPolicy";
+        linted.finding(BackendPolicySpec::KIND, &policy, "spec.tls.verify", fact, hint)
+    });
+    findings.collect()
+}

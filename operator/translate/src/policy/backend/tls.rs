@@ -1,0 +1,130 @@
+//! `tls` of a BackendPolicy: TLS with a backend whose certificate is pinned, or not verified at all.
+//!
+//! Unlike other settings, an invalid one is not left out, because the backend would get cleartext. The backend fails instead.
+
+use postern_api::types::{
+    BackendParameters, BackendTlsPolicy, CertificateCheck, UnverifiedTls, UnverifiedTlsSettings, XBackend,
+    XBackendTlsMode,
+};
+use postern_config::{BackendKey, BackendKind, BackendTls, Hostname, LeafCheck, ObjectKey};
+
+use super::tls_setting;
+use crate::inputs::Inputs;
+use crate::inputs::targets::ObjectKind;
+use crate::policy::{Scope, effective};
+use crate::refusal::{Reason, Refusal};
+
+/// The most fingerprints of one setting. Each endpoint may have its own certificate, and another while that is replaced.
+const MAX_FINGERPRINTS: usize = 256;
+/// The length of a SHA-256 hash in hexadecimal.
+const DIGITS: usize = 64;
+
+/// Returns the policy whose `tls` applies to a backend, with the setting or with why the backend has to fail.
+pub(crate) fn decided<'i>(
+    inputs: &'i Inputs<'_>,
+    key: &BackendKey,
+) -> Option<(&'i ObjectKey, Result<BackendTls, Refusal>)> {
+    let scope = Scope::backend(inputs, key);
+    let (policy, wanted) = tls_setting(inputs, &scope).filter(|_| superseding(inputs, &scope).is_none())?;
+    let tls = translate(wanted).and_then(|(hostname, check)| {
+        Ok(BackendTls {
+            hostname: hostname.map_or_else(|| default_hostname(inputs, key), Ok)?,
+            subject_alt_names: Vec::new(),
+            authorities: Vec::new(),
+            client_certificate: None,
+            verify: Some(check),
+        })
+    });
+    let refuse =
+        |why| Reason::Invalid.because(format!("`tls` of BackendPolicy `{policy}` is invalid, because {why}"));
+    Some((policy, tls.map_err(refuse)))
+}
+
+/// Names the object that takes precedence over the `tls` of all BackendPolicies in a scope, if there is one. An XBackend whose mode
+/// is `None` has no TLS settings, so that a policy that asks for TLS never results in cleartext.
+pub(crate) fn superseding(inputs: &Inputs<'_>, scope: &Scope<'_>) -> Option<String> {
+    let (target, _) = scope.innermost()?;
+    if target.kind == ObjectKind::XBackend {
+        let own = inputs.get::<XBackend>(&target.key)?.tls.as_ref()?;
+        return (own.mode != XBackendTlsMode::None).then(|| target.to_string());
+    }
+    effective::<BackendTlsPolicy>(inputs, scope)
+        .pop()
+        .map(|policy| format!("BackendTLSPolicy `{}`", policy.key))
+}
+
+/// Returns why a Gateway with these parameters may not use a backend whose certificate is not verified.
+pub(crate) fn forbidden(parameters: BackendParameters) -> Option<Refusal> {
+    (parameters.unverified_tls == Some(UnverifiedTls::Forbid)).then(|| {
+        Reason::NotAllowed.because(
+            "the backend gets no requests, because `tls.verify: None` of its BackendPolicy is forbidden by \
+             `backends.unverifiedTLS` in the parameters of the Gateway or its class, or those of the class are invalid: use \
+             `verify: Pinned` or a BackendTLSPolicy",
+        )
+    })
+}
+
+/// Returns the warning for the status of a policy whose setting applies at a Gateway. Fails if its `parameters` forbid the setting.
+pub(crate) fn caveat(
+    wanted: &UnverifiedTlsSettings,
+    parameters: impl FnOnce() -> BackendParameters,
+) -> Result<Option<String>, String> {
+    if !matches!(translate(wanted), Ok((_, LeafCheck::None))) {
+        return Ok(None);
+    }
+    let warning = "TLS is unverified (`tls.verify: None`), so an attacker on the network can read and change the requests";
+    forbidden(parameters()).map_or_else(|| Ok(Some(warning.into())), |refusal| Err(refusal.message))
+}
+
+/// Returns the server name that a setting has, and its check. Fails with the field that is invalid, and how to fix it.
+pub(super) fn translate(wanted: &UnverifiedTlsSettings) -> Result<(Option<Hostname>, LeafCheck), String> {
+    let check = match (wanted.verify, wanted.fingerprints.len()) {
+        (CertificateCheck::None, 0) => LeafCheck::None,
+        (CertificateCheck::None, _) => {
+            return Err("`tls.fingerprints` has no effect with `verify: None`: use `verify: Pinned`".into());
+        }
+        (CertificateCheck::Pinned, 1..=MAX_FINGERPRINTS) => {
+            let all = wanted.fingerprints.iter().enumerate().map(|(index, text)| {
+                fingerprint(text).ok_or_else(|| {
+                    format!(
+                        "`tls.fingerprints[{index}]` is not a SHA-256 fingerprint: use the {DIGITS} hexadecimal digits that \
+                         `openssl x509 -noout -fingerprint -sha256` prints"
+                    )
+                })
+            });
+            LeafCheck::Pinned(all.collect::<Result<_, _>>()?)
+        }
+        (CertificateCheck::Pinned, count) => {
+            return Err(format!(
+                "`tls.fingerprints` has {count} entries: list 1 to {MAX_FINGERPRINTS} for `verify: Pinned`"
+            ));
+        }
+    };
+    let hostname = wanted.hostname.as_deref().map(|text| {
+        server_name(text)
+            .ok_or_else(|| format!("`tls.hostname` is `{text}`: use a DNS name without a wildcard"))
+    });
+    Ok((hostname.transpose()?, check))
+}
+
+fn fingerprint(text: &str) -> Option<String> {
+    let digits = text.trim().replace(':', "").to_ascii_lowercase();
+    (digits.len() == DIGITS && digits.bytes().all(|it| it.is_ascii_hexdigit())).then_some(digits)
+}
+
+fn server_name(text: &str) -> Option<Hostname> {
+    text.parse().ok().filter(|hostname| matches!(hostname, Hostname::Exact(_)))
+}
+
+/// Returns the DNS name of a backend. That of a Service has no cluster domain, which Postern does not know.
+fn default_hostname(inputs: &Inputs<'_>, key: &BackendKey) -> Result<Hostname, String> {
+    let ObjectKey { namespace, name } = &key.object;
+    let external = || Some(inputs.get::<XBackend>(&key.object)?.external_hostname.as_ref()?.hostname.clone());
+    let text = match key.kind {
+        BackendKind::Service => None,
+        BackendKind::ServiceImport => Some(format!("{name}.{namespace}.svc.clusterset.local")),
+        BackendKind::XBackend => external(),
+    };
+    let text = text.unwrap_or_else(|| format!("{name}.{namespace}.svc"));
+    server_name(&text).ok_or_else(|| format!("`{text}` cannot be a server name: set `tls.hostname`"))
+}
