@@ -3,16 +3,18 @@
 //! It uses the power of two choices: the less busy of two random endpoints. That needs no lock, avoids slow endpoints, and does not
 //! send all workers to the same one. An endpoint that fails fast is never busy, so its [health](super::health) comes before its load.
 //! A backend may have a [preference](super::preference) for some of its endpoints, among which the same choice is made.
+//! A BackendPolicy can ask for another [algorithm](super::algorithm).
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
-use postern_config::{BackendKey, BackendSettings, Balancing, ProxyProtocol};
+use postern_config::{BackendKey, BackendSettings, Balancing, ProxyProtocol, Transport};
 
+use super::algorithm::{KeyHash, Selection};
 use super::capacity::Capacity;
-use super::health::{self, EjectionPolicy, Health};
+use super::health::{EjectionPolicy, Health};
 use super::persistence::Persistence;
 use super::preference::Preference;
 use super::resolver::has_route;
@@ -26,11 +28,14 @@ use crate::tls::EndpointTls;
 pub(crate) struct Backend {
     /// Its key as text, for logs and metrics.
     pub(crate) name: Arc<str>,
+    pub(super) transport: Transport,
     /// The limit on retries, if there is one. Kept across configuration changes as long as it stays the same.
     pub(crate) retry_budget: Option<Arc<RetryBudget>>,
     endpoints: Box<[Arc<Endpoint>]>,
     /// Which of the endpoints are chosen first; `None` if all are equal.
     pub(super) preference: Option<Box<Preference>>,
+    /// How an endpoint is chosen; `None` takes the less busy of two.
+    pub(super) selection: Option<Box<Selection>>,
     /// How to speak TLS with the endpoints; `None` speaks cleartext.
     pub(crate) tls: Option<Arc<EndpointTls>>,
     /// How clients stay on one of the endpoints, unless the backendRef says it.
@@ -87,11 +92,13 @@ impl Backend {
         persistence: Option<Arc<Persistence>>,
         proxy_protocol: Option<ProxyProtocol>,
     ) -> Self {
-        let backend = Self {
+        Self {
             name: key.to_string().into(),
+            transport: key.port.transport,
             retry_budget,
             endpoints: endpoints.into_iter().collect(),
             preference: None,
+            selection: None,
             tls,
             persistence,
             capacity: None,
@@ -99,17 +106,13 @@ impl Backend {
             settings: None,
             ejection: EjectionPolicy::DEFAULT,
             ejection_log: Arc::default(),
-        };
-        // The endpoints that took the traffic of ejected ones may be gone.
-        health::readmit_if_too_few_work(&backend, milliseconds());
-        backend
+        }
     }
 
     /// Makes it prefer the endpoints that `balancing` names for a data plane in this zone.
     pub(crate) fn balanced(mut self, balancing: Option<&Balancing>, zone: Option<&str>) -> Self {
         if let Some(balancing) = balancing {
             self.preference = Some(Box::new(Preference::new(&self.endpoints, balancing, zone, has_route)));
-            health::readmit_if_too_few_work(&self, milliseconds());
         }
         self
     }
@@ -153,8 +156,9 @@ impl Backend {
     /// Counts the endpoint with this address as busy. Returns `None` if it is gone, or known to be down while another one is not.
     pub(crate) fn take(&self, address: SocketAddr) -> Option<InFlight> {
         let endpoint = self.find(address)?;
-        let is_left =
-            endpoint.health.is_down() && draw_best(&self.endpoints, &[]).drawbacks(&[]) == Drawbacks::NONE;
+        let is_left = endpoint.health.is_down()
+            && draw_best(&self.endpoints, &[]).drawbacks(&[]) == Drawbacks::NONE
+            && (endpoint.health.is_unreachable() || !self.is_below_floor());
         (!is_left).then(|| InFlight::new(Arc::clone(endpoint)))
     }
 
@@ -163,9 +167,15 @@ impl Backend {
     /// `failed` are the endpoints at which the same request has failed, in that order. [`Drawbacks`] says which ones are chosen only
     /// if there is no other.
     pub(crate) fn choose(&self, failed: &[SocketAddr]) -> Option<InFlight> {
-        let chosen = match &self.preference {
-            None => self.choose_among(&self.endpoints, failed),
-            Some(preference) => preference.choose(self, failed),
+        self.choose_for(None, failed)
+    }
+
+    /// Does the same for a request that may have a hash.
+    pub(crate) fn choose_for(&self, hash: Option<KeyHash>, failed: &[SocketAddr]) -> Option<InFlight> {
+        let chosen = match (&self.selection, &self.preference) {
+            (None, None) => self.choose_among(&self.endpoints, failed),
+            (None, Some(preference)) => preference.choose(self, failed),
+            (Some(selection), _) => return selection.choose(self, failed, hash).cloned().map(InFlight::new),
         };
         Some(InFlight::new(Arc::clone(chosen?)))
     }
@@ -238,12 +248,20 @@ pub(super) fn draw_two(among: &[Arc<Endpoint>]) -> [&Arc<Endpoint>; 2] {
 
 /// Draws one of the endpoints with the least drawbacks. There has to be an endpoint.
 fn draw_best<'a>(among: &'a [Arc<Endpoint>], failed: &[SocketAddr]) -> &'a Arc<Endpoint> {
+    draw_best_by(among, |it| it.drawbacks(failed))
+}
+
+/// Does the same with another view of the drawbacks.
+pub(super) fn draw_best_by(
+    among: &[Arc<Endpoint>],
+    drawbacks: impl Fn(&Endpoint) -> Drawbacks,
+) -> &Arc<Endpoint> {
     let draw = || fastrand::usize(..among.len());
     let mut drawn = std::iter::repeat_with(|| &among[draw()]).take(MAX_REDRAWS);
-    drawn.find(|it| it.drawbacks(failed) == Drawbacks::NONE).unwrap_or_else(|| {
+    drawn.find(|it| drawbacks(it) == Drawbacks::NONE).unwrap_or_else(|| {
         // From a random place on, so that equal endpoints share the traffic.
         let (before, after) = among.split_at(draw());
-        after.iter().chain(before).min_by_key(|it| it.drawbacks(failed)).unwrap_or(&after[0])
+        after.iter().chain(before).min_by_key(|it| drawbacks(it)).unwrap_or(&after[0])
     })
 }
 
@@ -258,13 +276,21 @@ fn less_busy<'a>(a: &'a Arc<Endpoint>, b: &'a Arc<Endpoint>) -> &'a Arc<Endpoint
 pub(super) struct Drawbacks {
     /// Whether it has refused a connection. Even an endpoint that has responded with an error is more likely to serve a retry.
     pub(super) is_refusing: bool,
+    /// Whether active health checks have taken it out of service.
+    fails_checks: bool,
     /// The place of its last failure among those of the same request.
     failed_at: Option<usize>,
     is_ejected: bool,
 }
 
 impl Drawbacks {
-    pub(super) const NONE: Self = Self { is_refusing: false, failed_at: None, is_ejected: false };
+    pub(super) const NONE: Self =
+        Self { is_refusing: false, fails_checks: false, failed_at: None, is_ejected: false };
+
+    /// Leaves out ejection and health checks.
+    pub(super) fn without_health(self) -> Self {
+        Self { fails_checks: false, is_ejected: false, ..self }
+    }
 }
 
 impl Endpoint {
@@ -320,6 +346,7 @@ impl Endpoint {
     pub(super) fn drawbacks(&self, failed: &[SocketAddr]) -> Drawbacks {
         Drawbacks {
             is_refusing: self.health.is_unreachable() || self.has_just_failed(),
+            fails_checks: self.health.checks.is_down(),
             failed_at: failed.iter().rposition(|address| *address == self.address),
             is_ejected: self.health.is_ejected(),
         }

@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 
+use super::algorithm::KeyHash;
 use super::balance::{Backend, InFlight};
 
 /// The connection attempts for one request or connection. Nothing was sent to an endpoint that refuses, so another one
@@ -11,6 +12,8 @@ pub(crate) struct Connects {
     left: usize,
     /// The endpoints that have failed, in that order. They are chosen again only if there is no other.
     pub(crate) failed: Vec<SocketAddr>,
+    /// The hash that chooses the endpoint, if the backend has consistent hashing.
+    pub(crate) hash: Option<KeyHash>,
 }
 
 /// How many endpoints are tried until one accepts a connection.
@@ -22,7 +25,7 @@ impl Connects {
             None => backend.endpoints().len().min(MAX_CONNECTS),
             Some(preference) => preference.max_connects(),
         };
-        Self { left, failed: Vec::new() }
+        Self { left, failed: Vec::new(), hash: None }
     }
 
     /// Begins a retry after `endpoint` has failed. Like the first attempt, it may try several endpoints until one accepts.
@@ -33,7 +36,7 @@ impl Connects {
 
     /// Chooses the next endpoint; `None` if the backend has none.
     pub(crate) fn choose(&self, backend: &Backend) -> Option<InFlight> {
-        backend.choose(&self.failed)
+        backend.choose_for(self.hash, &self.failed)
     }
 
     /// Records that an endpoint has refused. Returns whether another one may be tried.

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use super::balance::{Backend, Endpoint};
 use super::capacity::{Admission, Full};
 use super::connection_limit::ConnectionLimit;
-use super::health::Outcome;
+use super::health::{Cause, Outcome};
 use super::login::{LoginRequest, Logins};
 use super::pool::{self, OwnConnections, PoolKey, SharedConnection};
 use super::proxy_protocol::ProxyHeader;
@@ -240,7 +240,8 @@ pub(crate) fn record_failure(backend: &Backend, endpoint: &Endpoint, error: &Dia
     endpoint.record_failure();
     // A probe only connects, so it cannot tell when handshakes work again.
     let has_accepted = matches!(error, DialError::Tls(_) | DialError::Http2(_));
-    backend.observe(endpoint, if has_accepted { Outcome::Failure } else { Outcome::NoConnection }, dialer);
+    let outcome = if has_accepted { Outcome::Failure(Cause::Connect) } else { Outcome::NoConnection };
+    backend.observe(endpoint, outcome, dialer);
     match (error, &backend.tls) {
         (DialError::Tls(error), Some(tls)) => {
             dialer.metrics.endpoint_handshake_failed();

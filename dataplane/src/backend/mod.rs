@@ -1,5 +1,6 @@
 //! Backends and their endpoints: load balancing, session persistence, pooled connections, and the exchanges on them.
 
+mod algorithm;
 mod balance;
 mod capacity;
 mod connection_limit;
@@ -19,6 +20,7 @@ mod retry_budget;
 pub(crate) mod upstream;
 mod weighted;
 
+pub(crate) use self::algorithm::KeyHash;
 pub(crate) use self::balance::{Backend, BackendIndex, Endpoint, InFlight, milliseconds};
 pub(crate) use self::capacity::{Admission, Capacity, Choice, Full};
 pub(crate) use self::connection_limit::ConnectionLimit;
@@ -27,7 +29,7 @@ pub(crate) use self::dial::{
     Caller, Connection, DialError, Dialer, connect, connect_unpooled, record_failure,
 };
 pub(crate) use self::dial_layer4::{Opening, connect_layer4};
-pub(crate) use self::health::Outcome;
+pub(crate) use self::health::{Cause, Checker, Outcome};
 pub(crate) use self::login::{LoginRequest, Logins, Purpose, User};
 pub(crate) use self::pool::{OwnConnections, clear, close_unused, sweep};
 pub(crate) use self::proxy_protocol::ProxyHeader;

@@ -61,17 +61,28 @@ impl Preference {
     /// Chooses an endpoint for a request that has failed at `failed`, in that order. Returns `None` if there are no endpoints.
     #[inline(never)]
     pub(super) fn choose(&self, backend: &Backend, failed: &[SocketAddr]) -> Option<&Arc<Endpoint>> {
-        let narrow: &[Arc<Endpoint>] = match failed.last() {
+        choose_if_working(backend, self.zone(failed), failed).or_else(|| {
+            self.choose_family(failed, |family| backend.choose_among(self.families()[family], failed))
+        })
+    }
+
+    /// Returns the endpoints that come first for such a request, as long as they work. There may be none.
+    pub(super) fn zone(&self, failed: &[SocketAddr]) -> &[Arc<Endpoint>] {
+        match failed.last() {
             None => &self.local,
             // The endpoints of a zone often fail together, and a request has too few attempts to find that out.
             Some(last) if find(&self.local, *last).is_some() => &self.remote,
             Some(_) => &[],
-        };
-        choose_if_working(backend, narrow, failed).or_else(|| self.choose_in_any_zone(backend, failed))
+        }
     }
 
-    fn choose_in_any_zone(&self, backend: &Backend, failed: &[SocketAddr]) -> Option<&Arc<Endpoint>> {
-        let first = backend.choose_among(&self.first, failed)?;
+    /// Chooses an endpoint in any zone. `choose_in` chooses one in the family that has this index in [`Self::families`].
+    pub(super) fn choose_family<'a>(
+        &self,
+        failed: &[SocketAddr],
+        choose_in: impl Fn(usize) -> Option<&'a Arc<Endpoint>>,
+    ) -> Option<&'a Arc<Endpoint>> {
+        let first = choose_in(0)?;
         if self.other.is_empty() {
             return Some(first);
         }
@@ -80,7 +91,7 @@ impl Preference {
         if !drawbacks.is_refusing && !is_last_attempt {
             return Some(first);
         }
-        let other = backend.choose_among(&self.other, failed)?;
+        let other = choose_in(1)?;
         Some(if is_last_attempt || other.drawbacks(failed) < drawbacks { other } else { first })
     }
 
@@ -99,16 +110,32 @@ fn choose_if_working<'a>(
     group: &'a [Arc<Endpoint>],
     failed: &[SocketAddr],
 ) -> Option<&'a Arc<Endpoint>> {
-    let works = |it: &&Arc<Endpoint>| it.health.is_working() && it.drawbacks(failed) == Drawbacks::NONE;
     if group.len() < 2 {
-        return group.first().filter(works);
+        return group.first().filter(|it| works(it, failed));
     }
-    let is_half_working = || {
-        let (before, after) = group.split_at(fastrand::usize(..group.len()));
-        after.iter().chain(before).take(MAX_SAMPLED).filter(works).count() * 2 >= group.len().min(MAX_SAMPLED)
-    };
     let drawn = draw_two(group);
-    (drawn.iter().all(works) || is_half_working()).then(|| backend.choose_of_two(group, drawn, failed))
+    (drawn.iter().all(|it| works(it, failed)) || is_half_working(group, failed))
+        .then(|| backend.choose_of_two(group, drawn, failed))
+}
+
+/// Returns whether [`choose_if_working`] would choose one of a group.
+pub(super) fn is_working(group: &[Arc<Endpoint>], failed: &[SocketAddr]) -> bool {
+    match group {
+        [] => false,
+        [only] => works(only, failed),
+        _ => draw_two(group).iter().all(|it| works(it, failed)) || is_half_working(group, failed),
+    }
+}
+
+fn is_half_working(group: &[Arc<Endpoint>], failed: &[SocketAddr]) -> bool {
+    let (before, after) = group.split_at(fastrand::usize(..group.len()));
+    let working = after.iter().chain(before).take(MAX_SAMPLED).filter(|it| works(it, failed));
+    working.count() * 2 >= group.len().min(MAX_SAMPLED)
+}
+
+#[inline]
+fn works(endpoint: &Endpoint, failed: &[SocketAddr]) -> bool {
+    endpoint.health.is_working() && endpoint.drawbacks(failed) == Drawbacks::NONE
 }
 
 #[cfg(test)]

@@ -28,15 +28,19 @@ impl<T> Weighted<T> {
 
     /// Returns the next choice; `None` if no item has a weight.
     pub(crate) fn choose(&self) -> Option<&T> {
-        let (sum, last) = match &*self.entries {
-            [] => return None,
-            [(_, only)] => return Some(only),
-            [.., (sum, last)] => (*sum, last),
-        };
-        let position = self.position.fetch_add(STEP, Relaxed);
+        match &*self.entries {
+            [(_, only)] => Some(only),
+            _ => self.at(self.position.fetch_add(STEP, Relaxed)),
+        }
+    }
+
+    /// Returns the item at a position. Each item has one range of positions, whose length is its share of the weights, so a small
+    /// change of the weights gives few positions to another item.
+    pub(crate) fn at(&self, position: u64) -> Option<&T> {
+        let (sum, last) = self.entries.last()?;
         // Scales the position to 0..sum: the high half of the product is below `sum`, and each value is
         // equally likely.
-        let point = u64::try_from((u128::from(position) * u128::from(sum)) >> 64).unwrap_or(u64::MAX);
+        let point = u64::try_from((u128::from(position) * u128::from(*sum)) >> 64).unwrap_or(u64::MAX);
         let index = self.entries.partition_point(|(upto, _)| *upto <= point);
         Some(self.entries.get(index).map_or(last, |(_, entry)| entry))
     }

@@ -1,6 +1,7 @@
 //! The control side: receives configurations from the operator, compiles them, and applies them to a running plane.
 
 mod channel;
+mod checks;
 mod compile;
 mod exporters;
 pub mod last_good;

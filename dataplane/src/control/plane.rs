@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use postern_config::{CertificateKey, Config, Port};
 
+use super::checks::Checks;
 use super::compile::Compiler;
 use super::exporters::Exporters;
 use super::retire::Reclaimer;
@@ -45,6 +46,7 @@ struct Control {
     workers: Workers,
     /// Started with the first external hostname.
     resolver: Option<HostResolver>,
+    checks: Checks,
     /// After the workers, whose last records they send.
     exporters: Exporters,
 }
@@ -70,6 +72,7 @@ impl Plane {
             reclaimer,
             workers,
             resolver: None,
+            checks: Checks::default(),
             exporters: Exporters::default(),
         };
         Ok(Self { shared, control: Arc::new(tokio::sync::Mutex::new(control)) })
@@ -83,12 +86,13 @@ impl Plane {
     pub async fn apply(&self, config: Arc<Config>) -> Applied {
         let mut control = self.control.lock().await;
         let hosts = self.resolve_hosts(&mut control, &config).await;
-        let Control { binds, ports, compiler, reclaimer, workers, exporters, .. } = &mut *control;
+        let Control { binds, ports, compiler, reclaimer, workers, checks, exporters, .. } = &mut *control;
         let (state, refused) = compiler.compile(&config, hosts);
         exporters.start(&state, &self.shared);
         self.shared.access_log.configure(config.access_log.values().next().cloned());
         self.shared.metrics.configure(config.metrics.values().next().map(|it| **it).unwrap_or_default());
         self.shared.metrics.keep_only(compiler.served());
+        checks.follow(compiler.take_checked_backends(), &self.shared);
         let wanted = state.ports();
         // Connections still queued on a port that closes are accepted under the routes they were made for.
         ports.close_unwanted(&wanted, workers, self.shared.settings.drain).await;
@@ -198,10 +202,11 @@ impl Plane {
 async fn update_hosts(control: Weak<tokio::sync::Mutex<Control>>, shared: Arc<Shared>) {
     let Some(control) = control.upgrade() else { return };
     let mut control = control.lock().await;
-    let Control { compiler, reclaimer, workers, resolver: Some(resolver), .. } = &mut *control else {
+    let Control { compiler, reclaimer, workers, checks, resolver: Some(resolver), .. } = &mut *control else {
         return;
     };
     let state = compiler.update_hosts(resolver.addresses());
+    checks.follow(compiler.take_checked_backends(), &shared);
     reclaimer.retire(shared.state.swap(Arc::new(state)));
     workers.sweep();
 }

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::backend::Backend;
+use crate::backend::{Backend, KeyHash};
 use crate::state::{State, Target};
 use crate::telemetry::report::RuleName;
 
@@ -35,6 +35,8 @@ pub(super) enum Fault {
 pub(super) struct Record {
     pub(super) rule: Option<Arc<RuleName>>,
     pub(super) backend: Option<Arc<Backend>>,
+    /// The hash that chooses the endpoint, if the backend has consistent hashing.
+    pub(super) hash: Option<KeyHash>,
     pub(super) endpoint: Option<SocketAddr>,
     pub(super) tries: u32,
     pub(super) connect: Option<Duration>,
@@ -42,18 +44,19 @@ pub(super) struct Record {
     pub(super) sent: u64,
 }
 
-/// Chooses the route, and one of its backends by weight.
+/// Chooses the route, and one of its backends by weight or by the hash of the client.
 pub(super) fn choose(
     state: &State,
     listener: &str,
     server_name: &str,
+    client: SocketAddr,
     record: &mut Record,
 ) -> Result<Arc<Backend>, Fault> {
     let route = state.layer4.select(listener, server_name).ok_or(Fault::NoRoute)?;
     record.rule = Some(Arc::clone(&route.action.rule));
-    let Some(Target::Backend(index)) = route.action.backends.choose() else {
-        return Err(Fault::InvalidBackend);
-    };
+    let (target, hash) = state.choose(&route.action.backends, |it| it, |it| KeyHash::of_client(it, client));
+    let Some(Target::Backend(index)) = target else { return Err(Fault::InvalidBackend) };
+    record.hash = hash;
     let backend = Arc::clone(state.backend(*index));
     record.backend = Some(Arc::clone(&backend));
     Ok(backend)

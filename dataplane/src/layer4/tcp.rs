@@ -78,7 +78,7 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
         Tls::Cancel { server_name, .. } => server_name,
         _ => connection.server_name().unwrap_or_default(),
     };
-    let backend = choose(&shared.state.load(), &connection.listener, server_name, record)?;
+    let backend = choose(&shared.state.load(), &connection.listener, server_name, connection.client, record)?;
     let (in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
     if let Tls::Cancel { request, .. } = &connection.tls {
         return cancel(&endpoint, request, shared.settings.limits.handshake).await;
@@ -138,6 +138,7 @@ async fn connect(
     let (opening, dialer) = (&connection.opening, &shared.dialer);
     let proxy_header = ProxyHeader::new(backend, connection.client, connection.local);
     let mut connects = Connects::new(backend);
+    connects.hash = record.hash;
     let mut admission = None;
     loop {
         record.tries += 1;

@@ -1,5 +1,6 @@
 //! The compiled configuration that requests read, and the rest of what all workers share.
 
+mod choice;
 mod destination;
 mod shared;
 

@@ -1,6 +1,7 @@
-//! Tests with clients and servers of others. They need curl, openssl and nginx, so they run only when they are named:
-//! `cargo t --test interop`.
+//! Tests with clients and servers of others. They need curl, openssl, nginx and HAProxy, so they run only when they are
+//! named: `cargo t --test interop`.
 
+mod haproxy_failures;
 mod nginx_backend;
 mod nginx_filters;
 mod tls_clients;

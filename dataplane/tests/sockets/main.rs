@@ -1,6 +1,7 @@
 //! The quick tests of the data plane, most of them over real sockets. A test that takes more than ten seconds belongs in `soak`.
 
 mod auth;
+mod balancing;
 mod bodies;
 mod capacity;
 mod compression;

@@ -1,26 +1,33 @@
-//! Passive health checks: what the outcomes of requests and connections say about an endpoint.
+//! The health of endpoints: what the outcomes of requests and connections say about them, and what health checks do.
 //!
-//! An endpoint can lose its traffic in two ways:
+//! An endpoint can lose its traffic in three ways:
 //! * It is **ejected** if it fails much more often than the other endpoints of its backend ([`outliers`]). From time to time it gets
 //!   one request as a trial, and a success brings it back.
 //! * It is **unreachable** if it does not accept a connection. It is then tried in the background ([`probe`]).
+//! * It is **down** if it fails the health checks that a BackendPolicy asks for ([`active`]).
 //!
-//! Either kind is still chosen when there is no other endpoint.
+//! Each kind is still chosen when there is no other endpoint.
 
+mod active;
 mod outcome;
 mod outliers;
 mod probe;
+mod settings;
 #[cfg(test)]
 mod tests;
 
-use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
+use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use postern_common::Backoff;
 
-pub(crate) use self::outcome::Outcome;
-pub(super) use self::outliers::readmit_if_too_few_work;
+use self::active::CheckStatus;
+pub(crate) use self::active::Checker;
+pub(crate) use self::outcome::{Cause, Outcome};
+use self::outliers::readmit_if_too_few_work;
+use self::settings::Counted;
 use super::balance::{Backend, Endpoint, milliseconds};
 use super::dial::Dialer;
 use crate::net::LogLimit;
@@ -29,6 +36,8 @@ use crate::telemetry::metrics::Metrics;
 /// When an endpoint of a backend is ejected, and for how long.
 #[derive(Clone, Debug)]
 pub(crate) struct EjectionPolicy {
+    /// What counts as a failure.
+    counted: Counted,
     /// The number of recent failures that eject an endpoint while the others have none.
     failures: u32,
     /// How many more failures it takes for each recent failure of the other endpoints.
@@ -47,6 +56,7 @@ pub(crate) struct EjectionPolicy {
 
 impl EjectionPolicy {
     pub(super) const DEFAULT: Self = Self {
+        counted: Counted::DEFAULT,
         failures: 8,
         peer_factor: 3,
         failure_percent: 33,
@@ -77,6 +87,9 @@ pub(super) struct Health {
     /// Whether a task is trying to connect to it.
     has_probe: AtomicBool,
     ejection: Mutex<Ejection>,
+    pub(super) checks: CheckStatus,
+    /// When the endpoint was added to others or has last recovered, as a time of [`milliseconds`]; 0 if neither has happened.
+    serving_since: AtomicU64,
 }
 
 /// The current or last ejection of an endpoint. Times are those of [`milliseconds`].
@@ -99,11 +112,40 @@ const LONG_WINDOW: u32 = 256;
 /// With this window, two failures in a row raise a rate above a third.
 const SESSION_WINDOW: u32 = 4;
 
+/// How often any endpoint has left or entered service, plus one.
+static CHANGES: AtomicU64 = AtomicU64::new(1);
+
+/// Returns a number that grows whenever any endpoint leaves or enters service, so that counts of them can be cached. Never 0.
+pub(super) fn changes() -> u64 {
+    CHANGES.load(Acquire)
+}
+
+/// Has to follow each change of what [`Health::is_in_service`] reads.
+fn announce_change() {
+    CHANGES.fetch_add(1, Release);
+}
+
 impl Health {
     /// Returns whether the endpoint is in service and has not failed for a long time.
     #[inline]
     pub(super) fn is_flawless(&self) -> bool {
-        self.long_rate.load(Relaxed) == 0 && !self.is_unreachable() && !self.is_ejected()
+        self.long_rate.load(Relaxed) == 0 && self.is_in_service()
+    }
+
+    /// Returns whether the endpoint is neither ejected, unreachable nor down.
+    #[inline]
+    pub(super) fn is_in_service(&self) -> bool {
+        !self.is_unreachable() && !self.is_ejected() && !self.checks.is_down()
+    }
+
+    /// Returns when the endpoint was added to others or has last recovered.
+    pub(super) fn serving_since(&self) -> Option<u64> {
+        Some(self.serving_since.load(Relaxed)).filter(|since| *since != 0)
+    }
+
+    /// Records that the endpoint was added to others or has recovered, which begins its slow start.
+    pub(super) fn begin_serving(&self, now: u64) {
+        self.serving_since.store(now, Relaxed);
     }
 
     #[inline]
@@ -121,12 +163,13 @@ impl Health {
         !self.is_ejected() && self.short_rate.load(Relaxed) < ALWAYS / 2
     }
 
-    /// Returns whether the endpoint has lost its traffic, and a trial or a probe has shown that it still fails.
+    /// Returns whether the endpoint has lost its traffic, and a trial, a probe or a check has shown that it still fails.
     ///
     /// An ejected endpoint also has to fail its sessions: one that is full or draining turns away new clients only.
     pub(super) fn is_down(&self) -> bool {
         let fails_sessions = || self.is_ejected() && self.session_rate.load(Relaxed) > ALWAYS / 3;
-        self.is_confirmed.load(Relaxed) && (self.is_unreachable() || fails_sessions())
+        self.checks.is_down()
+            || (self.is_confirmed.load(Relaxed) && (self.is_unreachable() || fails_sessions()))
     }
 
     fn record_in_session(&self, has_failed: bool) {
@@ -144,7 +187,9 @@ impl Health {
     /// Begins a trial of an ejected endpoint if one is due. Returns whether the caller has to send its request there.
     pub(super) fn begin_trial(&self, policy: &EjectionPolicy, now: u64) -> bool {
         let mut ejection = self.lock();
-        let is_due = self.is_ejected() && !self.is_unreachable() && now >= ejection.trial_at;
+        // No request is risked on an endpoint that is known to fail.
+        let may_work = !self.is_unreachable() && !self.checks.is_failing();
+        let is_due = self.is_ejected() && may_work && now >= ejection.trial_at;
         if is_due {
             ejection.is_on_trial = true;
             // A trial may have no outcome, for example if its client leaves.
@@ -195,6 +240,7 @@ impl Health {
         ejection.schedule_trial(policy, now);
         self.is_confirmed.store(false, Relaxed);
         self.session_rate.store(0, Relaxed);
+        announce_change();
         true
     }
 
@@ -203,13 +249,17 @@ impl Health {
         let mut ejection = self.lock();
         if self.is_ejected.swap(false, Relaxed) {
             (ejection.is_on_trial, ejection.ended_at) = (false, Some(now));
+            self.begin_serving(now);
+            announce_change();
         }
     }
 
     /// Records that the endpoint has accepted a connection.
     fn reached(&self) {
         if self.is_unreachable() {
+            self.begin_serving(milliseconds());
             self.is_unreachable.store(false, Relaxed);
+            announce_change();
         }
     }
 
@@ -229,7 +279,7 @@ impl Backend {
     /// Records the outcome of a request or a connection at one of the endpoints, which may eject it or bring it back.
     #[inline]
     pub(crate) fn observe(&self, endpoint: &Endpoint, outcome: Outcome, dialer: &Dialer) {
-        if outcome != Outcome::Success || !endpoint.health.is_flawless() {
+        if !matches!(outcome, Outcome::Success) || !endpoint.health.is_flawless() {
             self.observe_trouble(endpoint, outcome, dialer);
         }
     }
@@ -241,9 +291,9 @@ impl Backend {
             return;
         }
         let health = &endpoint.health;
-        match outcome {
+        match self.ejection.counted.judge(outcome) {
             Outcome::Inconclusive => {}
-            Outcome::InSession { has_failed } => health.record_in_session(has_failed),
+            Outcome::InSession { failure } => health.record_in_session(failure.is_some()),
             Outcome::Success => {
                 health.reached();
                 health.record_success(milliseconds);
@@ -252,7 +302,7 @@ impl Backend {
                 health.reached();
                 health.pass_trial(milliseconds);
             }
-            Outcome::Failure => {
+            Outcome::Failure(_) => {
                 if outliers::record_failure(self, endpoint, milliseconds()) {
                     let cause = "it fails much more often than the other endpoints";
                     Reporter::new(self, dialer).ejected(endpoint, cause);
@@ -284,6 +334,7 @@ impl Reporter {
     fn unreachable(&self, endpoint: &Endpoint) {
         if !endpoint.health.is_unreachable.swap(true, Relaxed) {
             endpoint.health.is_confirmed.store(false, Relaxed);
+            announce_change();
             self.ejected(endpoint, "it does not accept connections");
         }
     }

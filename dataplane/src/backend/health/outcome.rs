@@ -14,16 +14,32 @@ pub(crate) enum Outcome {
     /// The endpoint has begun to serve it, and a success or a failure follows later.
     Begun,
     /// The endpoint has reported an error of its own, broken off, or not responded in time.
-    Failure,
+    Failure(Cause),
     /// A success or a failure of a request whose session has decided the endpoint. Its client could aim bad requests there, so this
     /// only decides whether sessions leave an endpoint that other requests have ejected.
-    InSession { has_failed: bool },
+    InSession { failure: Option<Cause> },
     /// The endpoint has refused the connection, or not accepted it in time.
     NoConnection,
     /// The request has ended while there was no connection yet, which may or may not be the fault of the endpoint.
     AbandonedConnect,
     /// Nothing: the client or the gateway was at fault, or the failure is recorded elsewhere.
     Inconclusive,
+}
+
+/// How a request or a connection has failed. The settings of a backend say which causes count.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum Cause {
+    /// A TLS or HTTP/2 handshake has failed.
+    Connect,
+    /// The connection or the stream has broken, or the response is invalid.
+    Reset,
+    Timeout,
+    /// 502, 503 or 504.
+    GatewayError,
+    /// 501 or 505, which say that the request is not supported.
+    Unsupported,
+    /// Any other status from 500 to 599.
+    ServerError,
 }
 
 /// A forwarded connection that lasts this long has served its purpose, also if the endpoint has sent nothing.
@@ -35,7 +51,8 @@ impl Outcome {
     pub(crate) fn pinned_if(self, is_pinned: bool) -> Self {
         match self {
             _ if !is_pinned => self,
-            Self::Success | Self::Failure => Self::InSession { has_failed: self == Self::Failure },
+            Self::Success => Self::InSession { failure: None },
+            Self::Failure(cause) => Self::InSession { failure: Some(cause) },
             Self::Begun => Self::Inconclusive,
             _ => self,
         }
@@ -47,7 +64,7 @@ impl Outcome {
     /// Who has closed it makes no difference: clients that close at once do so with all endpoints alike.
     pub(crate) fn of_connection(bytes: u64, connected: Instant, is_reset: bool) -> Self {
         if bytes == 0 && (is_reset || connected.elapsed() < SHORT_CONNECTION) {
-            Self::Failure
+            Self::Failure(Cause::Reset)
         } else {
             Self::Success
         }
@@ -56,11 +73,15 @@ impl Outcome {
     /// Judges a response by its status, and by its gRPC status if it has one.
     #[inline]
     pub(crate) fn of_response(status: StatusCode, grpc_status: Option<u8>) -> Self {
-        // 501 and 505 say that the request is not supported.
-        let is_server_error = matches!(status.as_u16(), 500 | 502..=504 | 506..=599);
-        // UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE and DATA_LOSS, which correspond to the same statuses of HTTP.
-        let is_grpc_error = matches!(grpc_status, Some(2 | 4 | 13..=15));
-        if is_server_error || is_grpc_error { Self::Failure } else { Self::Success }
+        match (status.as_u16(), grpc_status) {
+            (..500, None) => Self::Success,
+            // DEADLINE_EXCEEDED and UNAVAILABLE correspond to 504 and 503.
+            (502..=504, _) | (_, Some(4 | 14)) => Self::Failure(Cause::GatewayError),
+            // UNKNOWN, INTERNAL and DATA_LOSS correspond to 500.
+            (500 | 506..=599, _) | (_, Some(2 | 13 | 15)) => Self::Failure(Cause::ServerError),
+            (501 | 505, _) => Self::Failure(Cause::Unsupported),
+            _ => Self::Success,
+        }
     }
 
     /// Judges a fault before the response head. `is_connected` says whether there was a connection for the request.
@@ -70,8 +91,10 @@ impl Outcome {
         match fault {
             Fault::Timeout | Fault::Idle if !is_connected => Self::NoConnection,
             Fault::ClientGone if !is_connected => Self::AbandonedConnect,
-            Fault::Timeout | Fault::Idle | Fault::Reset(_) => Self::Failure,
-            Fault::Stale(_) | Fault::Unprocessed(_) | Fault::Upstream(_) => Self::Failure,
+            Fault::Timeout | Fault::Idle => Self::Failure(Cause::Timeout),
+            Fault::Reset(_) | Fault::Stale(_) | Fault::Unprocessed(_) | Fault::Upstream(_) => {
+                Self::Failure(Cause::Reset)
+            }
             _ => Self::Inconclusive,
         }
     }

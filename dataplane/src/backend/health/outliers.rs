@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-use super::{ALWAYS, EjectionPolicy, Health, LONG_WINDOW};
+use super::{ALWAYS, EjectionPolicy, Health, LONG_WINDOW, SHORT_WINDOW};
 use crate::backend::balance::{Backend, Endpoint, find};
 
 /// How many endpoints a failure may compare on average. Larger backends are compared after only some of their failures.
@@ -22,7 +22,8 @@ pub(super) fn record_failure(backend: &Backend, endpoint: &Endpoint, now: u64) -
     }
     let [first, other] = backend.peer_groups();
     let peers = if find(other, endpoint.address).is_some() { other } else { first };
-    if are_enough(peers, policy, |peer| peer.is_working() && is_outlier(health, peer, policy)) {
+    let margin = margin(policy.failures);
+    if are_enough(peers, policy, |peer| peer.is_working() && is_outlier(health, peer, policy, margin)) {
         return health.eject(policy, now);
     }
     readmit_if_too_few_work(backend, now);
@@ -30,7 +31,7 @@ pub(super) fn record_failure(backend: &Backend, endpoint: &Endpoint, now: u64) -
 }
 
 /// Ends all ejections if the endpoints that would have to take the traffic are failing too, or are gone.
-pub(in crate::backend) fn readmit_if_too_few_work(backend: &Backend, now: u64) {
+pub(super) fn readmit_if_too_few_work(backend: &Backend, now: u64) {
     for peers in backend.peer_groups() {
         if !are_enough(peers, &backend.ejection, Health::is_working) {
             let ejected = peers.iter().filter(|endpoint| endpoint.health.is_ejected());
@@ -39,18 +40,28 @@ pub(in crate::backend) fn readmit_if_too_few_work(backend: &Backend, now: u64) {
     }
 }
 
-/// Returns whether the reachable endpoints that pass a test are at least the share that has to stay in service.
+/// Returns whether the reachable endpoints that pass a test are at least the share that has to stay in service. Those
+/// that fail their health checks take no traffic either, and are left out.
 fn are_enough(peers: &[Arc<Endpoint>], policy: &EjectionPolicy, test: impl Fn(&Health) -> bool) -> bool {
     let all = peers.iter().map(|endpoint| &endpoint.health);
     let (reachable, passed) = all
-        .filter(|health| !health.is_unreachable())
+        .filter(|health| !health.is_unreachable() && !health.checks.is_down())
         .fold((0, 0), |(reachable, passed), health| (reachable + 1, passed + usize::from(test(health))));
     passed > 0 && passed * 100 >= reachable * (100 - policy.max_ejected_percent)
 }
 
 /// Returns whether an endpoint has failed so much more often than a peer that chance does not explain it.
-fn is_outlier(health: &Health, peer: &Health, policy: &EjectionPolicy) -> bool {
-    // Less half a failure, since the first ones have faded a little when the last one is recorded.
-    let margin = policy.failures * (ALWAYS / LONG_WINDOW) - ALWAYS / LONG_WINDOW / 2;
+fn is_outlier(health: &Health, peer: &Health, policy: &EjectionPolicy, margin: u32) -> bool {
     health.long_rate.load(Relaxed) >= margin + policy.peer_factor * peer.long_rate.load(Relaxed)
+}
+
+/// Returns the long average that so many failures in a row exceed, and one fewer do not.
+fn margin(failures: u32) -> u32 {
+    if failures <= SHORT_WINDOW {
+        // Less half a failure, since the first ones have faded a little when the last one is recorded.
+        return failures * (ALWAYS / LONG_WINDOW) - ALWAYS / LONG_WINDOW / 2;
+    }
+    let rate = 1.0 - (1.0 - 1.0 / f64::from(LONG_WINDOW)).powf(f64::from(failures) - 0.5);
+    // Rounding keeps the average a little below `ALWAYS`.
+    ((rate * f64::from(ALWAYS)) as u32).min(ALWAYS - LONG_WINDOW)
 }

@@ -1,5 +1,7 @@
 //! Simulates the traffic of a backend, one request after another, with a clock and random numbers of the test's own.
 
+use postern_config::{self as config, BackendSettings};
+
 use super::*;
 
 /// Endpoints that each fail a share of their requests.
@@ -37,13 +39,30 @@ impl Simulation {
         counts
     }
 
+    /// Replaces the backend by one with the same endpoints and these settings.
+    fn configure(&mut self, passive: config::Ejection) {
+        let health = Some(config::Health { passive, ..config::Health::default() });
+        let settings = Arc::new(BackendSettings { health, ..BackendSettings::default() });
+        let (key, endpoints) = ("shop/web:80".parse().expect("a key"), self.backend.endpoints().to_vec());
+        let next = Backend::new(&key, endpoints, None, None, None, None).with_settings(Some(&settings));
+        self.backend = next.succeeding(&self.backend);
+    }
+
     fn ejected(&self) -> usize {
         self.backend.endpoints().iter().filter(|endpoint| endpoint.health.is_ejected()).count()
     }
 }
 
 fn backend(endpoints: impl Iterator<Item = Arc<Endpoint>>) -> Backend {
-    Backend::new(&"shop/web:80".parse().expect("a key"), endpoints, None, None, None, None)
+    let key = "shop/web:80".parse().expect("a key");
+    Backend::new(&key, endpoints, None, None, None, None).succeeding(&Backend::new(
+        &key,
+        [],
+        None,
+        None,
+        None,
+        None,
+    ))
 }
 
 #[test]
@@ -115,4 +134,85 @@ fn success_of_a_request_from_before_the_ejection_does_not_end_it() {
     simulation.run(1, &[100, 0]);
     simulation.backend.endpoints()[0].health.record_success(|| 1000);
     assert_eq!(simulation.ejected(), 1);
+}
+
+#[test]
+fn endpoint_is_ejected_by_as_many_failures_as_the_policy_says() {
+    for failures in (1..=40).chain([100, 300]) {
+        let mut simulation = Simulation::new(2);
+        simulation.configure(config::Ejection { failures: Some(failures), ..Default::default() });
+        let backend = &simulation.backend;
+        let ejects = |_: &u32| outliers::record_failure(backend, &backend.endpoints()[0], 1);
+        assert_eq!((1..1000).find(ejects), Some(failures));
+    }
+    let mut simulation = Simulation::new(2);
+    simulation.configure(config::Ejection { failures: Some(u32::MAX), ..Default::default() });
+    assert!(simulation.run(10, &[100, 0])[0] > 100);
+}
+
+#[test]
+fn time_of_the_policy_does_not_grow() {
+    let mut simulation = Simulation::new(2);
+    simulation.configure(config::Ejection { time: Some(Duration::from_secs(10)), ..Default::default() });
+    simulation.run(1, &[100, 0]);
+    assert_eq!(simulation.run(100, &[100, 0])[0], 10);
+}
+
+#[test]
+fn share_of_the_policy_caps_ejections_and_they_last_until_its_settings_change() {
+    for (percent, expected) in [(0, 0), (80, 4), (100, 4)] {
+        let (mut simulation, max_percent) = (Simulation::new(5), Some(percent));
+        simulation.configure(config::Ejection { max_percent, ..Default::default() });
+        simulation.run(5, &[100, 100, 100, 100, 0]);
+        simulation.configure(config::Ejection { max_percent, ..Default::default() });
+        assert_eq!(simulation.ejected(), expected, "{percent} %");
+        simulation.configure(config::Ejection { max_percent, failures: Some(50), ..Default::default() });
+        assert_eq!(simulation.ejected(), 0);
+    }
+}
+
+#[test]
+fn endpoint_that_fails_its_checks_gets_no_trial() {
+    let mut simulation = Simulation::new(2);
+    simulation.run(1, &[100, 0]);
+    simulation.backend.endpoints()[0].health.checks.set_down(true);
+    assert_eq!(simulation.run(60, &[0, 0])[0], 0);
+    simulation.backend.endpoints()[0].health.checks.set_down(false);
+    assert!(simulation.run(10, &[0, 0])[0] > 400);
+}
+
+#[test]
+fn only_the_listed_kinds_of_failures_count() {
+    use config::Failure::{ConnectFailure, GatewayError, Reset, ServerError, Timeout};
+
+    use crate::codec::fault::Fault;
+
+    let response = |status: u16, grpc| Outcome::of_response(status.try_into().expect("a status"), grpc);
+    let outcomes = [
+        Outcome::NoConnection,
+        Outcome::of_fault(&Fault::Upstream(String::new()), true),
+        Outcome::of_fault(&Fault::Timeout, true),
+        response(503, None),
+        response(200, Some(14)),
+        response(500, None),
+        response(200, Some(13)),
+        response(501, None),
+        response(404, None),
+    ];
+    for (count, expected) in [
+        (None, "xxxxxxx.."),
+        (Some(vec![]), "........."),
+        (Some(vec![ConnectFailure]), "x........"),
+        (Some(vec![Reset, Timeout]), ".xx......"),
+        (Some(vec![GatewayError]), "...xx...."),
+        (Some(vec![ServerError]), "...xxxxx."),
+    ] {
+        let mut simulation = Simulation::new(2);
+        simulation.configure(config::Ejection { count, ..Default::default() });
+        let marks = outcomes.map(|it| match simulation.backend.ejection.counted.judge(it) {
+            Outcome::Failure(_) | Outcome::NoConnection => 'x',
+            _ => '.',
+        });
+        assert_eq!(String::from_iter(marks), expected);
+    }
 }

@@ -20,6 +20,8 @@ pub(super) struct Backends {
     pub(super) addresses: Addresses,
     /// The names of those that the configuration has.
     pub(super) names: SharedMap<Arc<str>, ()>,
+    /// Those that have changed, and whose active health checks have yet to follow.
+    pub(super) checked: Vec<Arc<Backend>>,
     tls: EndpointTlsSettings,
     /// What they were made of.
     wanted: SharedMap<BackendKey, Arc<config::Backend>>,
@@ -106,10 +108,14 @@ impl Backends {
         else {
             return;
         };
+        next = next.succeeding(&before);
         Capacity::hand_over(&before, &mut next);
         self.count_addresses(&next, 1);
         self.count_addresses(&before, -1);
         self.all[index] = Arc::new(next);
+        if before.active_check().or(self.all[index].active_check()).is_some() {
+            self.checked.push(Arc::clone(&self.all[index]));
+        }
     }
 
     fn count_addresses(&mut self, backend: &Backend, more: i32) {

@@ -20,7 +20,7 @@ use self::backends::Backends;
 use self::rule_names::RuleNames;
 use crate::backend::persistence::{Persistence, SessionKeys};
 use crate::backend::resolver::HostAddresses;
-use crate::backend::{BackendIndex, Weighted};
+use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
 use crate::settings::Location;
@@ -142,6 +142,11 @@ impl Compiler {
     /// Returns the rules and backends of the latest configuration.
     pub(crate) fn served(&self) -> Served {
         Served { rules: self.rules.ids.clone(), backends: self.backends.names.clone() }
+    }
+
+    /// Returns the backends that have changed since the last call, and that have an active health check or had one.
+    pub(crate) fn take_checked_backends(&mut self) -> Vec<Arc<Backend>> {
+        std::mem::take(&mut self.backends.checked)
     }
 
     /// Brings everything up to date that refers to backends by their index.

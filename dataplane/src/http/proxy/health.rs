@@ -2,7 +2,7 @@
 
 use super::record::RequestRecord;
 use crate::backend::upstream::Upstream;
-use crate::backend::{BackendIndex, Outcome};
+use crate::backend::{BackendIndex, Cause, Outcome};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::state::Shared;
@@ -39,9 +39,10 @@ pub(super) fn of_head(head: Result<&Upstream, &Fault>, record: &RequestRecord) -
 pub(super) fn of_end(head: Outcome, ended: &Result<(), Fault>, grpc_status: Option<u8>) -> Option<Outcome> {
     match (head, ended) {
         // Timeouts are left out, since a client that reads slowly causes them too.
-        (Outcome::Success | Outcome::Begun, Err(Fault::Upstream(_) | Fault::Reset(_))) => {
-            Some(Outcome::Failure)
-        }
+        (
+            Outcome::Success | Outcome::Begun | Outcome::Failure(Cause::Unsupported),
+            Err(Fault::Upstream(_) | Fault::Reset(_)),
+        ) => Some(Outcome::Failure(Cause::Reset)),
         (Outcome::Begun, _) => Some(Outcome::of_response(http::StatusCode::OK, grpc_status)),
         _ => None,
     }
@@ -63,6 +64,10 @@ pub(super) fn report_cancelled(shared: &Shared, downstream: &Downstream, record:
     }
     let is_client_late = record.is_sent && record.upload.awaits_client(downstream);
     if !is_client_late {
-        backend.observe(endpoint, Outcome::Failure.pinned_if(attempt.is_pinned), &shared.dialer);
+        backend.observe(
+            endpoint,
+            Outcome::Failure(Cause::Timeout).pinned_if(attempt.is_pinned),
+            &shared.dialer,
+        );
     }
 }

@@ -5,6 +5,7 @@
 
 mod exchange;
 mod grpc_web;
+mod hash;
 mod health;
 mod kept_body;
 mod listener_filters;
@@ -252,7 +253,8 @@ async fn forward<'a>(
         Behavior::Forward(rule) => rule,
         Behavior::Fail(fault) => return Err(invalid(Fault::InvalidRule, fault)),
     };
-    let mut backend_ref = rule.backends.choose();
+    let hash_of = |attributes: &[_]| hash::of_request(attributes, downstream.request(), context, filters);
+    let (mut backend_ref, hash) = state.choose(&rule.backends, |it| &it.target, hash_of);
     if context.logins.has_any() {
         // The steps of a login have to reach one backend, whatever the weights say.
         let has_login = |it: &&state::BackendRef| match it.target {
@@ -333,6 +335,7 @@ async fn forward<'a>(
         limit: rule.timeouts.backend_request,
         retry: rule.retry.as_ref(),
         session: session.as_deref(),
+        hash,
         options: ResponseOptions {
             filters,
             session: None,

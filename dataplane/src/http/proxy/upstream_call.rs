@@ -17,8 +17,8 @@ use super::upload::Upload;
 use crate::backend::persistence::Session;
 use crate::backend::upstream::Upstream;
 use crate::backend::{
-    self, Admission, Backend, BackendIndex, Caller, Choice, Connection, DialError, InFlight, LoginRequest,
-    Purpose, Resends,
+    self, Admission, Backend, BackendIndex, Caller, Choice, Connection, DialError, InFlight, KeyHash,
+    LoginRequest, Purpose, Resends,
 };
 use crate::codec::body::Framing;
 use crate::codec::deadlines::Deadlines;
@@ -53,6 +53,8 @@ pub(super) struct UpstreamCall<'a> {
     pub(super) retry: Option<&'a Retry>,
     /// The client's session, which decides the endpoint.
     pub(super) session: Option<&'a Session>,
+    /// The hash that decides the endpoint, unless a session or a login does.
+    pub(super) hash: Option<KeyHash>,
     pub(super) options: ResponseOptions<'a>,
 }
 
@@ -69,6 +71,7 @@ impl UpstreamCall<'_> {
     ) -> Result<Option<LocalReply>, Fault> {
         let mut retries = Retries::new(self.retry, self.backend.retry_budget.clone());
         let mut resends = Resends::new(&self.backend);
+        resends.connects.hash = self.hash;
         self.login = self.context.caller().login_for(
             &self.backend,
             Purpose::Request,

@@ -192,8 +192,8 @@ impl Receiver {
         }
         let listener = self.state.udp_listener(self.port).ok_or(Fault::NoRoute)?;
         let mut record = route::Record::default();
-        let backend = route::choose(&self.state, listener, "", &mut record)?;
-        let endpoint = backend.choose(refusing.as_slice()).ok_or(Fault::NoEndpoint)?;
+        let backend = route::choose(&self.state, listener, "", client.address, &mut record)?;
+        let endpoint = backend.choose_for(record.hash, refusing.as_slice()).ok_or(Fault::NoEndpoint)?;
         let permit =
             self.shared.udp_sessions.admit(client.address.ip()).map_err(|refused| match refused {
                 Refused::Connections => Refusal::NoRoom(refused.reason()),

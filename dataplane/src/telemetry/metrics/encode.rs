@@ -65,8 +65,18 @@ impl Tally {
             retries,
         );
         let ejections = all().map(|(labels, it)| (labels, it.ejections as f64));
-        let help = "Ejections of endpoints that failed requests or refused connections";
+        let help = "Ejections of endpoints that failed requests, refused connections or failed health checks";
         out.numbers(Kind::Counter, "postern_endpoint_ejections", help, ejections);
+        let checked = || all().filter(|(_, it)| it.checks > 0);
+        let checks = checked().map(|(labels, it)| (labels, it.checks as f64));
+        out.numbers(Kind::Counter, "postern_health_checks", "Active health checks of endpoints", checks);
+        let failed = checked().map(|(labels, it)| (labels, it.failed_checks as f64));
+        out.numbers(
+            Kind::Counter,
+            "postern_health_checks_failed",
+            "Active health checks that failed",
+            failed,
+        );
     }
 }
 

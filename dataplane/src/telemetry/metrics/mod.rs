@@ -108,6 +108,9 @@ struct BackendSeries {
     retries: u64,
     /// How often an endpoint was taken out of service.
     ejections: u64,
+    /// Active health checks, and those of them that failed.
+    checks: u64,
+    failed_checks: u64,
 }
 
 /// The limit on series, unless the configuration has another.
@@ -180,6 +183,11 @@ impl Metrics {
     /// Gives the current worker a shard of its own.
     pub(crate) fn register_thread(&self) {
         lock(&self.0.runtimes).push(Handle::current().metrics());
+        self.register_shard();
+    }
+
+    /// Gives the current thread a shard of its own, without counting it as a worker.
+    pub(crate) fn register_shard(&self) {
         let (shard, mut shards) = (Arc::<Mutex<Shard>>::default(), lock(&self.0.shards));
         lock(&shard).tally.settings = self.settings();
         shards.push(Arc::clone(&shard));
@@ -240,6 +248,16 @@ impl Metrics {
     /// Counts an endpoint of a backend that was taken out of service.
     pub(crate) fn endpoint_ejected(&self, backend: &str) {
         update(|shard| shard.tally.update_backend(backend, |series| series.ejections += 1));
+    }
+
+    /// Counts an active health check of an endpoint of a backend.
+    pub(crate) fn endpoint_checked(&self, backend: &str, has_passed: bool) {
+        update(|shard| {
+            shard.tally.update_backend(backend, |series| {
+                series.checks += 1;
+                series.failed_checks += u64::from(!has_passed);
+            });
+        });
     }
 
     /// Counts a failed connection to an endpoint.
@@ -341,6 +359,8 @@ impl BackendSeries {
         self.first_byte.add(&other.first_byte);
         self.retries += other.retries;
         self.ejections += other.ejections;
+        self.checks += other.checks;
+        self.failed_checks += other.failed_checks;
     }
 }
 

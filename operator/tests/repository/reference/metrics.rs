@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read as _, Write as _};
-use std::net::{SocketAddr, TcpStream, UdpSocket};
+use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -64,7 +64,10 @@ fn parse(scrape: &str) -> Metrics {
 fn of_data_plane() -> Metrics {
     let binds = ["80", "81", "82", "83", "84/udp"].map(|port| format!("--bind={port}=127.0.0.1:0"));
     let arguments = ["-f", "metrics.yaml", "--all-parameters", "--admin", "127.0.0.1:0"].map(String::from);
-    let mut server = Server::start_in(&Path::new(ROOT).join(FOLDER), arguments.into_iter().chain(binds));
+    let checked = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let backend = format!("--backend=default/checked=http://{}", checked.local_addr().expect("it is bound"));
+    let arguments = arguments.into_iter().chain(binds).chain([backend]);
+    let mut server = Server::start_in(&Path::new(ROOT).join(FOLDER), arguments);
     let [http, proxied, tcp, tls, udp] =
         ["a-http", "b-proxied", "c-tcp", "d-tls", "e-udp"].map(|name| server.listener(name));
     server.says("admin: http://");

@@ -26,7 +26,23 @@ kind: HTTPRoute
 metadata: {name: web}
 spec:
   parentRefs: [{name: web, sectionName: a-http}]
-  rules: [{backendRefs: [{name: empty, port: 80}]}]
+  rules:
+  - backendRefs: [{name: empty, port: 80}]
+  - matches: [{path: {value: /checked}}]
+    backendRefs: [{name: checked, port: 80}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: checked}
+spec:
+  ports: [{port: 80}]
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {name: checked}
+spec:
+  targetRefs: [{group: "", kind: Service, name: checked}]
+  health: {active: {}}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: TCPRoute
