@@ -145,7 +145,8 @@ async fn connect(
         let mut endpoint = connects.choose(backend).ok_or(Fault::NoEndpoint)?;
         if let Some(capacity) = &backend.capacity {
             let (failed, previous) = (&connects.failed, admission.take());
-            let choice = Choice { endpoint, is_pinned: false, failed, may_wait: true, previous };
+            let is_pinned = connects.hash.is_some();
+            let choice = Choice { endpoint, is_pinned, failed, may_wait: true, previous };
             let admitting = capacity.admit_connection(backend, choice, dialer);
             // Boxed: few backends have limits.
             let admitted =

@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant};
 use std::{fmt, thread};
 
-use postern_config::{Algorithm, AppProtocol};
+use postern_config::AppProtocol;
 use tokio::sync::{oneshot, watch};
 use tokio::time::sleep;
 
@@ -35,7 +35,7 @@ pub(crate) struct Capacity(Mutex<Ledger>);
 /// The endpoint that load balancing has chosen for a request or a forwarded connection.
 pub(crate) struct Choice<'a> {
     pub(crate) endpoint: InFlight,
-    /// Whether no other endpoint may take its place, as long as the backend has it.
+    /// Whether no other endpoint may take its place, as long as the backend has it: a session, a login or a hash has chosen it.
     pub(crate) is_pinned: bool,
     /// The endpoints that have failed the same request.
     pub(crate) failed: &'a [SocketAddr],
@@ -133,13 +133,12 @@ impl Capacity {
         usage: Usage,
         dialer: &Dialer,
     ) -> Answer {
-        let balancing = backend.settings.as_ref().and_then(|it| it.load_balancing.as_ref());
-        let is_hashed = balancing.is_some_and(|it| matches!(it.algorithm, Algorithm::ConsistentHash(_)));
         let demand = Demand {
             drawbacks: endpoint.drawbacks(failed),
             // A request that waits is no load of its endpoint.
             chosen: endpoint.into_endpoint(),
-            is_pinned: is_pinned || is_hashed,
+            is_pinned,
+            ignores_health: backend.is_below_floor(),
             failed: failed.to_vec(),
             key,
             usage,

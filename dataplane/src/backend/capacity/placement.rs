@@ -17,6 +17,8 @@ pub(super) struct Demand {
     /// The drawbacks that it had then.
     pub(super) drawbacks: Drawbacks,
     pub(super) is_pinned: bool,
+    /// Whether so few endpoints are healthy that the others get traffic too.
+    pub(super) ignores_health: bool,
     /// The endpoints that have failed the same request.
     pub(super) failed: Vec<SocketAddr>,
     /// The key of a connection to the chosen endpoint.
@@ -115,8 +117,11 @@ impl Ledger {
         let is_ipv4 = demand.chosen.address.is_ipv4();
         let groups = || self.groups.iter().filter(|group| !group.is_empty());
         let group = groups().find(|group| group[0].address.is_ipv4() == is_ipv4).or_else(|| groups().next());
-        let mut rated =
-            Vec::from_iter(group.into_iter().flatten().map(|it| (it.drawbacks(&demand.failed), it)));
+        let rate = |endpoint: &Endpoint| {
+            let drawbacks = endpoint.drawbacks(&demand.failed);
+            if demand.ignores_health { drawbacks.without_health() } else { drawbacks }
+        };
+        let mut rated = Vec::from_iter(group.into_iter().flatten().map(|it| (rate(it), it)));
         rated.sort_by(|one, other| one.0.cmp(&other.0));
         let best = rated.chunk_by(|one, other| one.0 == other.0).next().unwrap_or_default();
         best.iter().map(|(_, endpoint)| Arc::clone(endpoint)).collect()

@@ -32,7 +32,7 @@ pub(super) fn start(backend: &Backend, endpoint: &Endpoint, dialer: &Dialer) {
     let probe = Probe {
         endpoint: Arc::downgrade(shared),
         pause: backend.ejection.probe_pause.clone(),
-        connect_timeout: dialer.limits.connect,
+        connect_timeout: dialer.connect_timeout(backend),
         connections: Arc::clone(dialer.connections.open()),
         reporter: Reporter::new(backend, dialer),
     };

@@ -180,6 +180,7 @@ impl UpstreamCall<'_> {
     ) -> Result<InFlight, Fault> {
         let Some(capacity) = &self.backend.capacity else { return Ok(chosen) };
         let (failed, previous) = (&resends.connects.failed, self.admission.take());
+        let is_pinned = is_pinned || resends.connects.hash.is_some();
         let choice = Choice { endpoint: chosen, is_pinned, failed, may_wait: true, previous };
         let wanted = (self.protocol, resends.needs_own_connection(self.protocol));
         self.deadlines.start_attempt(self.limit);

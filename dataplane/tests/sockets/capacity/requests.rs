@@ -1,6 +1,6 @@
 //! The limit on requests, and the queue.
 
-use postern_dataplane_support::blocking::{filtered, h2c};
+use postern_dataplane_support::blocking::{Backend, filtered, h2c};
 use postern_dataplane_support::reserved_address;
 
 use super::*;
@@ -172,6 +172,55 @@ fn session_waits_for_its_endpoint_and_holds_up_nobody() {
     assert_eq!(gateway.ask(&request("/")).status, 200);
     drop(held);
     assert_eq!((second.answer().status, own.requests()), (200, 3));
+}
+
+#[test]
+fn hashed_request_waits_for_its_endpoint_and_one_without_a_key_does_not() {
+    let origins = [Origin::http1(), Origin::http1()];
+    let settings = json!({
+        "loadBalancing": { "algorithm": { "consistentHash": ["url.query.user"] } },
+        "limits": { "requests": 1, "pending": 5, "isPerEndpoint": true },
+    });
+    let gateway = start(with_settings(&[rule("/", WEB)], &origins.each_ref().map(|it| it.address), settings));
+    let _first = send(&gateway, "/hold?user=a");
+    until("the request has arrived", || origins.iter().any(|it| it.requests() == 1));
+    let own = origins.iter().find(|origin| origin.requests() == 1).expect("its endpoint");
+    let mut second = queue(&gateway, "/?user=a");
+    assert!((0..10).all(|_| gateway.ask(&request("/")).status == 200));
+    drop(own.next());
+    assert_eq!((second.answer().status, own.requests()), (200, 2));
+}
+
+#[test]
+fn unhealthy_endpoint_relieves_a_full_one_only_below_the_floor() {
+    let healthy = Origin::http1();
+    let unhealthy = Backend::start(|mut peer| {
+        while let Some(received) = peer.request() {
+            let status = if received.line().contains("/ready") { 500 } else { 200 };
+            peer.send(format!("HTTP/1.1 {status} X\r\ncontent-length: 0\r\n\r\n"));
+        }
+    });
+    let config = |endpoints: &[SocketAddr], floor: u8| {
+        let http = json!({ "path": "/ready", "host": "a", "protocol": "http1", "statuses": ["200"] });
+        let active =
+            json!({ "http": http, "interval": 50, "timeout": 60_000, "failures": 1, "successes": 1 });
+        let settings = json!({
+            "health": { "active": active, "minHealthyPercent": floor },
+            "limits": { "requests": 1, "pending": 1, "isPerEndpoint": true },
+        });
+        with_settings(&[rule("/", WEB)], endpoints, settings)
+    };
+    let mut gateway = start(config(&[healthy.address], 0));
+    let _first = send(&gateway, "/hold");
+    let _held = healthy.next();
+    let both = [healthy.address, unhealthy.address()];
+    gateway.apply(config(&both, 0));
+    // The second check begins after the first has failed.
+    unhealthy.await_received(2);
+    drop(queue(&gateway, "/"));
+    await_value(&gateway, PENDING, 0);
+    gateway.apply(config(&both, 100));
+    assert!((0..20).all(|_| gateway.ask(&request("/")).status == 200));
 }
 
 #[test]
