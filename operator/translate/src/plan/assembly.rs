@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{
-    BackendKey, Config, Delta, Filter, ListenerName, Resource, ResourceKey, RouteKind, RouteName, RuleAction,
-};
+use postern_config::{BackendKey, Config, Delta, Filter, ListenerName, Resource, ResourceKey, RouteName};
 
 use crate::gateway::OurGateway;
 use crate::plan::backends::ServedBackends;
@@ -21,8 +19,6 @@ pub(super) struct Assembly {
     base: Arc<Config>,
     /// How many references there are to each backend.
     backends: BTreeMap<BackendKey, usize>,
-    /// How many of those references get the requests of GRPCRoutes.
-    grpc_backends: BTreeMap<BackendKey, usize>,
     /// The routes of each listener that a host has to itself, in order.
     host_listeners: BTreeMap<ListenerName, Vec<RouteName>>,
     /// The certificates and authorities that those listeners and backends bring along.
@@ -87,9 +83,6 @@ impl Assembly {
         let [old, new] =
             [before.as_ref(), route].map(|route| route.map(ServedRoute::backends).unwrap_or_default());
         self.refer(old, new);
-        if name.kind == RouteKind::Grpc {
-            recount(&mut self.grpc_backends, grpc_backends(before.as_ref()), grpc_backends(route));
-        }
         for (route, is_new) in [(before.as_ref(), false), (route, true)] {
             for listener in
                 route.and_then(ServedRoute::http).into_iter().flat_map(|it| host_listeners::of_route(it))
@@ -130,8 +123,7 @@ impl Assembly {
     ) -> Config {
         for key in std::mem::take(&mut self.outdated.backends) {
             let backend = backends.peek(&key).filter(|_| self.backends.contains_key(&key));
-            let is_only_for_grpc = self.grpc_backends.get(&key) == self.backends.get(&key);
-            self.config.backend_settings.set(&key, backend.and_then(|it| it.settings(is_only_for_grpc)));
+            self.config.backend_settings.set(&key, backend.and_then(|it| it.settings.clone()));
             let served = backend.map(|it| it.at_gateway(&key, gateway));
             self.config.balancing.set(&key, served.as_ref().and_then(|it| it.balancing.clone()));
             let (backend, credentials) = served.map(|it| (it.backend, it.credentials)).unzip();
@@ -185,18 +177,6 @@ fn recount(counts: &mut BTreeMap<BackendKey, usize>, old: Vec<&BackendKey>, new:
             _ => _ = counts.remove(key),
         }
     }
-}
-
-/// Returns the references of a GRPCRoute that get its requests or copies of them, unlike those to authorization services.
-fn grpc_backends(route: Option<&ServedRoute>) -> Vec<&BackendKey> {
-    let mut all = Vec::new();
-    for rule in route.and_then(ServedRoute::http).into_iter().flat_map(|route| &route.rules) {
-        let RuleAction::Forward { filters, backends, .. } = &rule.action else { continue };
-        let filters = filters.iter().chain(backends.iter().flat_map(|backend| &backend.filters));
-        all.extend(filters.filter(|it| matches!(it, Filter::RequestMirror(_))).filter_map(Filter::backend));
-        all.extend(backends.iter().filter_map(|backend| backend.target.backend()));
-    }
-    all
 }
 
 /// Returns the backends that a Gateway needs whatever its routes are: those of its listeners' filters, and collectors.

@@ -30,7 +30,7 @@ pub(crate) struct ServedBackend {
     /// The certificate that every Gateway presents to it. Without one, each presents its own.
     certificate: Option<(CertificateKey, Pair)>,
     /// The settings of its BackendPolicies.
-    settings: Option<Arc<BackendSettings>>,
+    pub(crate) settings: Option<Arc<BackendSettings>>,
 }
 
 /// A backend as the data planes of one Gateway get it.
@@ -77,13 +77,6 @@ impl ServedBackend {
             certificate: None,
             settings,
         })
-    }
-
-    /// Returns the settings of its BackendPolicies at a Gateway, which may send it nothing but gRPC.
-    pub(crate) fn settings(&self, is_only_for_grpc: bool) -> Option<Arc<BackendSettings>> {
-        let settings = self.settings.as_ref()?;
-        let for_grpc = is_only_for_grpc.then(|| policy::backend::with_http2_check(settings)).flatten();
-        Some(for_grpc.map_or_else(|| settings.clone(), Arc::new))
     }
 
     /// Returns the backend as a Gateway gets it, by its parameters and its certificate for backends. Data planes get the private key

@@ -1,5 +1,4 @@
-# A check speaks the protocol of the port that gets the traffic, which is HTTP/2 where only GRPCRoutes use it. A check of another
-# port speaks HTTP/1.
+# A check speaks the `appProtocol` of the port that gets the traffic, whichever routes use it. A check of another port speaks HTTP/1.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: web, namespace: shop}

@@ -150,7 +150,8 @@ pub struct HealthSettings {
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ActiveHealthCheck {
-    /// Sends a GET request. Default: the check only opens a TCP connection.
+    /// Sends a GET request, over HTTP/2 if the port's `appProtocol` is `kubernetes.io/h2c`. Default: the check only opens a TCP
+    /// connection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub http: Option<HttpHealthCheck>,
     /// The port of the endpoint that is checked. Default: the port that gets the traffic.

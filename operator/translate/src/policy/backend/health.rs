@@ -9,8 +9,7 @@ use postern_api::types::{
     XBackend,
 };
 use postern_config::{
-    ActiveCheck, AppProtocol, BackendKey, BackendKind, BackendSettings, Ejection, Failure, Health, HttpCheck,
-    StatusRange,
+    ActiveCheck, AppProtocol, BackendKey, BackendKind, Ejection, Failure, Health, HttpCheck, StatusRange,
 };
 
 use super::values::{duration, percentage, positive_count, positive_duration};
@@ -69,15 +68,6 @@ pub(super) fn translate(wanted: &HealthSettings, backend: &CheckedBackend) -> Re
         passive: wanted.passive.as_ref().map(ejection).transpose()?.unwrap_or_default(),
         min_healthy_percent: percentage("health.minHealthy", wanted.min_healthy.as_deref())?.unwrap_or(0),
     })
-}
-
-/// Returns the settings for a backend that only gRPC requests go to; `None` if they need no change. Such a port need not have an
-/// `appProtocol`, and would fail every check in HTTP/1.
-pub(crate) fn with_http2_check(settings: &BackendSettings) -> Option<BackendSettings> {
-    let mut changed = settings.clone();
-    let check = changed.health.as_mut()?.active.as_mut().filter(|check| check.port.is_none())?;
-    check.http.as_mut()?.protocol = AppProtocol::H2c;
-    Some(changed)
 }
 
 fn active_check(wanted: &ActiveHealthCheck, backend: &CheckedBackend) -> Result<ActiveCheck, String> {

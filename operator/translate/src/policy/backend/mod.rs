@@ -14,7 +14,6 @@ use postern_api::types::{BackendPolicy, BackendPolicySpec, BackendSetting, Unver
 use postern_config::{BackendKey, BackendSettings, Inherited, ObjectKey, Transport, inherit};
 
 use self::health::CheckedBackend;
-pub(crate) use self::health::with_http2_check;
 use super::{AttachedPolicy, Merge, Policy, Scope, effective};
 use crate::inputs::Inputs;
 use crate::inputs::targets::ObjectKind;

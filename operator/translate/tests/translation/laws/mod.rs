@@ -314,11 +314,6 @@ fn without(config: &Config, route: &RouteName) -> Config {
     let needed: Vec<_> = http.chain(layer4).chain(of_listeners(&config)).cloned().collect();
     config.backends.retain(|key, _| needed.contains(key));
     config.backend_settings.retain(|key, _| needed.contains(key));
-    // The protocol of a health check follows from all routes that use the backend.
-    config.backend_settings.for_each_mut(|_, settings| {
-        let check = Arc::make_mut(settings).health.as_mut().and_then(|it| it.active.as_mut()?.http.as_mut());
-        check.into_iter().for_each(|check| check.protocol = postern_config::AppProtocol::Http1);
-    });
     // What TLS with backends needs goes with them.
     let (mut authorities, mut certificates) = (BTreeSet::new(), BTreeSet::new());
     for tls in config.backends.values().filter_map(|backend| backend.tls.clone()) {
