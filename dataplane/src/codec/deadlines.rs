@@ -111,6 +111,19 @@ impl IdleTimeout {
     pub(crate) fn of_grpc_call(limits: &Limits, rule: &Timeouts) -> Self {
         Self { backend: of_backend(limits.tunnel_idle, rule), ..limits.tunnel_idle.into() }
     }
+
+    /// Gives the client another time. A shorter one asks for fewer bytes, so that the lowest rate does not rise.
+    pub(crate) fn with_client(self, time: Duration) -> Self {
+        let client = nanoseconds(time);
+        let scaled = u128::from(self.min_bytes) * u128::from(client) / u128::from(self.client.max(1));
+        let min_bytes = u64::try_from(scaled).unwrap_or(u64::MAX).min(self.min_bytes).max(1);
+        Self { client, min_bytes, ..self }
+    }
+
+    /// Gives both sides the idle timeout of a TrafficPolicy, if there is one.
+    pub(crate) fn replaced_by(self, time: Option<Duration>) -> Self {
+        time.map_or(self, |time| Self { backend: nanoseconds(time), ..self.with_client(time) })
+    }
 }
 
 impl From<Duration> for IdleTimeout {

@@ -125,6 +125,15 @@ impl Downstream {
         }
     }
 
+    /// Gives the request body a known length, because all of it has been read.
+    pub(crate) fn set_length(&mut self, length: u64) {
+        match self {
+            Self::H1(downstream) => downstream.framing = Framing::Length(length),
+            // Inserting fails only for invalid names and values.
+            Self::H2(downstream) => _ = downstream.request.insert_header(header::CONTENT_LENGTH, length),
+        }
+    }
+
     fn transform(&mut self) -> &mut Option<Box<dyn BodyTransform>> {
         match self {
             Self::H1(downstream) => &mut downstream.transform,

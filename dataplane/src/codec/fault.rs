@@ -29,9 +29,9 @@ pub(crate) enum Fault {
     Loop,
     /// 404: no rule matches.
     NoRoute,
-    /// 413: the body is larger than a filter of the rule allows.
+    /// 413: the body is larger than a TrafficPolicy or a filter allows.
     BodyTooLarge,
-    /// 503: the budget for buffered bodies has no room for one that a filter needs.
+    /// 503: the budget for buffered bodies has no room for one that a filter or a TrafficPolicy needs.
     BufferFull,
     /// 503: there is no decision of the authorization service of the rule.
     Authorization(String),

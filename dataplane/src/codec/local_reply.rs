@@ -99,25 +99,26 @@ impl LocalReply {
         Self { status: StatusCode::OK, body: Bytes::new(), ..self }
     }
 
-    /// Sends the response. Returns its status.
-    pub(crate) async fn send(self, downstream: &mut Downstream, route: Option<&str>) -> u16 {
+    /// Sends the response. Returns how many bytes of its body were sent: none in response to HEAD, or if the client does not take
+    /// all of them.
+    pub(crate) async fn send(self, downstream: &mut Downstream, route: Option<&str>) -> u64 {
         let Self { status, mut headers, body, is_of_backend, .. } = self;
+        let head_only = downstream.request().method == Method::HEAD;
         // RFC 9110 section 8.6: the length in a 304 would be that of the representation that the client has.
-        if status != StatusCode::NOT_MODIFIED
-            && (!is_of_backend || downstream.request().method != Method::HEAD)
-        {
+        if status != StatusCode::NOT_MODIFIED && (!is_of_backend || !head_only) {
             headers.insert(header::CONTENT_LENGTH, body.len().into());
         }
         let response = ResponseHead { route, ..ResponseHead::new(status, &headers) };
+        let length = if response.is_bodiless(head_only) { 0 } else { body.len() as u64 };
         // A client that has disconnected needs no response.
-        if let Ok(mut writer) = downstream.respond(&response, body.is_empty(), false) {
-            let written = writer.write(body).and_then(|()| writer.finish(None));
-            let sent = timeout(TIMEOUT, poll_fn(|cx| writer.poll_flush(cx))).await;
-            if written.is_err() || !matches!(sent, Ok(Ok(()))) {
-                downstream.abort(h2::Reason::INTERNAL_ERROR);
-            }
+        let Ok(mut writer) = downstream.respond(&response, body.is_empty(), false) else { return 0 };
+        let written = writer.write(body).and_then(|()| writer.finish(None));
+        let sent = timeout(TIMEOUT, poll_fn(|cx| writer.poll_flush(cx))).await;
+        if written.is_err() || !matches!(sent, Ok(Ok(()))) {
+            downstream.abort(h2::Reason::INTERNAL_ERROR);
+            return 0;
         }
-        status.as_u16()
+        length
     }
 }
 

@@ -22,6 +22,6 @@ pub(crate) mod sanitize;
 pub(crate) mod target;
 pub(crate) mod transform;
 pub(crate) mod upgrade;
-mod via;
+pub(crate) mod via;
 
 pub(crate) use pingora::http::RequestHeader;

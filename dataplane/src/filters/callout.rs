@@ -26,6 +26,8 @@ pub(super) struct Callout {
     pub(super) host: String,
     pub(super) path_and_query: String,
     pub(super) body: Bytes,
+    /// The error status that the service is asked to respond with, which is therefore no failure of its endpoint.
+    pub(super) asks_for: Option<StatusCode>,
 }
 
 /// The whole response.
@@ -62,6 +64,7 @@ impl Callout {
             && let Some(endpoint) = backend.find(address)
         {
             let outcome = match &responded {
+                Ok(response) if Some(response.status) == self.asks_for => Outcome::Success,
                 Ok(response) => Outcome::of_response(response.status, response.grpc_status()),
                 Err(fault) => Outcome::of_fault(fault, is_connected),
             };

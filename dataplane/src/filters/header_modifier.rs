@@ -1,6 +1,6 @@
 //! RequestHeaderModifier and ResponseHeaderModifier: set, add and remove headers, in this order.
 
-use http::{HeaderName, HeaderValue, header};
+use http::{HeaderMap, HeaderName, HeaderValue, header};
 use postern_config::HeaderModifier;
 
 use super::{FilteredRequest, FilteredResponse, HttpFilter, external_auth};
@@ -85,6 +85,19 @@ impl ResponseHeaders {
     pub(super) fn new(modifier: &HeaderModifier) -> Self {
         Self(HeaderChanges::new(modifier))
     }
+
+    /// Changes the headers of a response, whoever has made it.
+    pub(super) fn apply(&self, headers: &mut HeaderMap) {
+        for (name, value) in &self.0.set {
+            headers.insert(name, value.clone());
+        }
+        for (name, value) in &self.0.add {
+            headers.append(name, value.clone());
+        }
+        for name in &self.0.remove {
+            headers.remove(name);
+        }
+    }
 }
 
 impl HttpFilter for ResponseHeaders {
@@ -96,15 +109,7 @@ impl HttpFilter for ResponseHeaders {
             }
             return;
         }
-        for (name, value) in &self.0.set {
-            response.headers.insert(name, value.clone());
-        }
-        for (name, value) in &self.0.add {
-            response.headers.append(name, value.clone());
-        }
-        for name in &self.0.remove {
-            response.headers.remove(name);
-        }
+        self.apply(response.headers);
     }
 
     fn changes_responses(&self) -> bool {

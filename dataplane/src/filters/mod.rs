@@ -296,7 +296,9 @@ impl PassedFilters<'_> {
 
     /// Returns whether any of them changes responses.
     pub(crate) fn change_responses(&self) -> bool {
-        self.grpc_web.is_some() || self.iter().any(|filters| filters.change_responses)
+        self.grpc_web.is_some()
+            || self.policy_headers().is_some()
+            || self.iter().any(|filters| filters.change_responses)
     }
 
     /// Applies the filters to the headers of a response, and returns what its body has to pass. `is_fault` is
@@ -313,6 +315,9 @@ impl PassedFilters<'_> {
         let mut response = FilteredResponse { status, headers, extensions, is_fault, transforms };
         if let Some(call) = &self.grpc_web {
             call.response(&mut response);
+        }
+        if let Some(changes) = self.policy_headers() {
+            changes.apply(response.headers);
         }
         for filter in self.iter().flat_map(|filters| &filters.filters) {
             filter.response(&mut response);

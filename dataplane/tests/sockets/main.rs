@@ -18,3 +18,4 @@ mod observability;
 mod own_filters;
 mod plane;
 mod tls_settings;
+mod traffic;

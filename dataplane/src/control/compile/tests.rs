@@ -102,6 +102,42 @@ fn route_change_keeps_actions_and_ids_of_other_rules() {
     }
 }
 
+/// Returns the resident memory of this process, in bytes.
+fn resident() -> usize {
+    let status = std::fs::read_to_string("/proc/self/status").expect("Linux");
+    let size = status.lines().find_map(|line| line.strip_prefix("RssAnon:")?.strip_suffix("kB"));
+    1024 * size.expect("a size").trim().parse::<usize>().expect("a number")
+}
+
+/// Every state stays alive, so no edit can reuse the memory of another. The edits are so many that other tests do not matter.
+#[test]
+fn edit_of_a_gateway_policy_above_5000_routes_compiles_no_rule_and_takes_less_than_1_mib() {
+    const EDITS: usize = 200;
+    let limited =
+        |max: usize| Arc::new(config::TrafficPolicy { request_body: Some(max as u64), ..Default::default() });
+    let (mut compiler, mut now) = (Compiler::new().expect("random numbers"), config(0..5000));
+    now.traffic_policies.insert("test/gateway".into(), limited(1));
+    now.traffic_policies.insert("test/routes".into(), Arc::default());
+    now.listener_policies.insert("web".into(), Arc::new(vec![vec!["test/gateway".into()]]));
+    let of_route =
+        Arc::new(config::RoutePolicies { route: vec!["test/routes".into()], ..Default::default() });
+    let names: Vec<RouteName> = now.routes.keys().cloned().collect();
+    now.route_policies.extend(names.iter().map(|name| (name.clone(), Arc::clone(&of_route))));
+    let mut states = vec![compile(&mut compiler, now.clone())];
+    let before = resident();
+    for max in 2..2 + EDITS {
+        now.traffic_policies.insert("test/gateway".into(), limited(max));
+        let state = compile(&mut compiler, now.clone());
+        assert!(Arc::ptr_eq(&states[0].table, &state.table));
+        let traffic = state.traffic.as_ref().and_then(|table| table.of_rule("web", &names[max], 0));
+        assert_eq!(traffic.and_then(|it| it.body_limit()).map(u64::from), Some(max as u64));
+        states.push(state);
+    }
+    let each = resident().saturating_sub(before) / EDITS;
+    postern_dataplane_support::report(format_args!("{each} bytes for each edit"));
+    assert!(each < 1024 * 1024, "{each} bytes for each edit");
+}
+
 #[test]
 fn rules_of_deleted_routes_are_forgotten() {
     let mut compiler = Compiler::new().expect("random numbers");

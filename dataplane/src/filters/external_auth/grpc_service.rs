@@ -76,7 +76,8 @@ impl GrpcService {
         if let Some((name, id)) = request.identity().and_then(|identity| identity.id.clone()) {
             let _ = head.insert_header(name, id);
         }
-        Callout { head, host: self.authority.clone(), path_and_query: PATH.into(), body: body.freeze() }
+        let (host, body) = (self.authority.clone(), body.freeze());
+        Callout { head, host, path_and_query: PATH.into(), body, asks_for: None }
     }
 
     fn http_request(&self, request: &FilteredRequest<'_>, body: Bytes) -> HttpRequest {

@@ -83,6 +83,7 @@ impl HttpService {
             host: request.rewrites.host(from).to_owned(),
             path_and_query: format!("{}{slash}{target}", self.path_prefix),
             body,
+            asks_for: None,
         }
     }
 

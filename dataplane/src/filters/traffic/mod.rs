@@ -1,12 +1,23 @@
 //! The settings of TrafficPolicies, compiled for use on requests and responses.
 
+mod error_responses;
+mod page_service;
 mod table;
 
+use std::num::NonZeroU64;
 use std::sync::Arc;
+use std::time::Duration;
 
-use postern_config::{self as config, DefaultRetry, DefaultTimeouts, TrafficField, TrafficPolicy, inherit};
+use http::StatusCode;
+use postern_config::{
+    self as config, DefaultRetry, DefaultTimeouts, ErrorSource, Retry, Timeouts, TrafficField, TrafficPolicy,
+    inherit,
+};
 
+pub(crate) use self::error_responses::{FailedRequest, Replacement};
 pub(crate) use self::table::TrafficTable;
+use super::PassedFilters;
+use super::header_modifier::ResponseHeaders;
 use crate::backend::BackendIndex;
 
 /// The settings of one policy, or those that a request inherits from all of its policies. See [`TrafficPolicy`].
@@ -14,39 +25,43 @@ use crate::backend::BackendIndex;
 pub(crate) struct Traffic {
     enforce: Vec<TrafficField>,
     pub(crate) compression: Option<Arc<config::Compression>>,
-    pub(crate) timeouts: Option<DefaultTimeouts>,
-    pub(crate) retry: Option<DefaultRetry>,
-    pub(crate) request_body: Option<u64>,
-    pub(crate) request_buffer: Option<u64>,
-    pub(crate) response_headers: Option<Arc<config::HeaderModifier>>,
+    timeouts: Option<DefaultTimeouts>,
+    retry: Option<Arc<DefaultRetry>>,
+    request_body: Option<u64>,
+    request_buffer: Option<u64>,
+    error_responses: Option<Arc<[Replacement]>>,
+    response_headers: Option<Arc<ResponseHeaders>>,
 }
+
+/// A policy, and the number of its level.
+type Leveled<'a> = (usize, &'a Traffic);
 
 impl Traffic {
     /// Compiles a policy. `backend` finds the services that provide its error pages.
-    fn compile(
-        policy: &TrafficPolicy,
-        _backend: &mut dyn FnMut(&config::BackendKey) -> BackendIndex,
-    ) -> Self {
+    fn compile(policy: &TrafficPolicy, backend: &mut dyn FnMut(&config::BackendKey) -> BackendIndex) -> Self {
         Self {
             enforce: policy.enforce.clone(),
             compression: policy.compression.clone().map(Arc::new),
             timeouts: policy.timeouts,
-            retry: policy.retry.clone(),
+            retry: policy.retry.clone().map(Arc::new),
             request_body: policy.request_body,
             request_buffer: policy.request_buffer,
-            response_headers: policy.response_headers.clone().map(Arc::new),
+            error_responses: (policy.error_responses.as_ref())
+                .map(|all| all.iter().filter_map(|it| Replacement::compile(it, backend)).collect()),
+            response_headers: policy.response_headers.as_ref().map(|it| Arc::new(ResponseHeaders::new(it))),
         }
     }
 
-    /// Returns what is inherited from levels of policies, which go from the highest to the lowest.
-    fn inherited(levels: &[Vec<&Self>]) -> Self {
+    /// Returns what is inherited from policies, which go from the highest level to the lowest.
+    fn inherited(levels: &[Leveled<'_>]) -> Self {
         fn of<T: Clone>(
-            levels: &[Vec<&Traffic>],
+            levels: &[Leveled<'_>],
             field: TrafficField,
             get: fn(&Traffic) -> &Option<T>,
         ) -> Option<T> {
-            let found =
-                inherit(levels, |policy| Some((get(policy).as_ref()?, policy.enforce.contains(&field))));
+            let found = inherit(levels.chunk_by(|a, b| a.0 == b.0), |(_, policy)| {
+                Some((get(policy).as_ref()?, policy.enforce.contains(&field)))
+            });
             found.map(|it| it.value.clone())
         }
         Self {
@@ -56,7 +71,54 @@ impl Traffic {
             retry: of(levels, TrafficField::Retry, |it| &it.retry),
             request_body: of(levels, TrafficField::RequestBody, |it| &it.request_body),
             request_buffer: of(levels, TrafficField::RequestBuffer, |it| &it.request_buffer),
+            error_responses: of(levels, TrafficField::ErrorResponses, |it| &it.error_responses),
             response_headers: of(levels, TrafficField::ResponseHeaders, |it| &it.response_headers),
         }
+    }
+
+    /// Returns the timeouts for a rule that has `own`; `None` if the policies have none, or the rule sets any itself.
+    pub(crate) fn timeouts(&self, own: &Timeouts) -> Option<&DefaultTimeouts> {
+        self.timeouts.as_ref().filter(|_| !own.is_set())
+    }
+
+    /// Returns the retries of rules that have none of their own.
+    pub(crate) fn retry(&self) -> Option<&Retry> {
+        match self.retry.as_deref()? {
+            DefaultRetry::On(retry) => Some(retry),
+            DefaultRetry::Off => None,
+        }
+    }
+
+    /// Returns the size of the largest request body in bytes, if there is a limit.
+    pub(crate) fn body_limit(&self) -> Option<NonZeroU64> {
+        NonZeroU64::new(self.request_body?)
+    }
+
+    /// Returns how many bytes of a request body are read before a backend is contacted, if any are.
+    pub(crate) fn buffer_size(&self) -> Option<NonZeroU64> {
+        NonZeroU64::new(self.request_buffer?)
+    }
+}
+
+impl PassedFilters<'_> {
+    /// Returns the timeouts of a request whose rule has `own`, and the idle timeout of its policies if that applies.
+    #[inline]
+    pub(crate) fn timeouts<'t>(&'t self, own: &'t Timeouts) -> (&'t Timeouts, Option<Duration>) {
+        match self.traffic.as_ref().and_then(|traffic| traffic.timeouts(own)) {
+            Some(default) => (&default.of_rule, default.idle),
+            None => (own, None),
+        }
+    }
+
+    /// Returns what replaces a response with this status. `from` is who has made it: the gateway or a backend.
+    #[inline]
+    pub(crate) fn replacement(&self, status: StatusCode, from: ErrorSource) -> Option<&Replacement> {
+        self.traffic.as_ref()?.error_responses.as_ref()?.iter().find(|it| it.matches(status, from))
+    }
+
+    /// Returns the changes that policies make to the headers of all responses.
+    #[inline]
+    pub(super) fn policy_headers(&self) -> Option<&ResponseHeaders> {
+        self.traffic.as_ref()?.response_headers.as_deref()
     }
 }

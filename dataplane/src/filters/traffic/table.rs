@@ -2,10 +2,11 @@
 //!
 //! Compiled rules know nothing of policies, so that an edit of a policy compiles only that policy, however many rules it reaches.
 
+use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use foldhash::HashMap;
-use postern_config::{BackendKey, Config, DefaultRetry, PolicyName, RouteName, SharedMap};
+use postern_config::{BackendKey, Config, PolicyName, RouteName, SharedMap};
 
 use super::Traffic;
 use crate::backend::BackendIndex;
@@ -16,6 +17,8 @@ pub(crate) struct TrafficTable {
     policies: SharedMap<PolicyName, Arc<Traffic>>,
     /// What the requests of each listener inherit, unless their route has policies.
     listeners: Arc<HashMap<Box<str>, Arc<Traffic>>>,
+    /// The largest limit on request bodies that any policy has, in bytes. A policy that lifts the limit counts as `u64::MAX`.
+    largest_body: u64,
 }
 
 impl TrafficTable {
@@ -39,7 +42,13 @@ impl TrafficTable {
                 None => policies.remove(change.key),
             };
         }
-        let mut table = Self { config: Arc::clone(config), policies, listeners: Arc::default() };
+        let largest_body = match previous {
+            Some(previous) if before == config.traffic_policies => previous.largest_body,
+            _ => (policies.values().filter_map(|it| it.request_body))
+                .fold(0, |largest, limit| if limit == 0 { u64::MAX } else { largest.max(limit) }),
+        };
+        let mut table =
+            Self { config: Arc::clone(config), policies, listeners: Arc::default(), largest_body };
         let is_same = |it: &&Self| {
             before == config.traffic_policies && it.config.listener_policies == config.listener_policies
         };
@@ -60,17 +69,30 @@ impl TrafficTable {
     /// Returns the settings for the requests of a rule; `None` if they are those of its listener.
     pub(crate) fn of_rule(&self, listener: &str, route: &RouteName, index: usize) -> Option<Arc<Traffic>> {
         let policies = self.config.route_policies.get(route)?;
+        let is_without_retries = policies.without_retries.contains(&index);
+        if policies.route.is_empty() && !policies.rules.contains_key(&index) && !is_without_retries {
+            return None;
+        }
         let mut traffic = self.inherited(listener, Some((route, index)));
-        if policies.without_retries.contains(&index) {
-            traffic.retry = Some(DefaultRetry::Off);
+        if is_without_retries {
+            traffic.retry = None;
         }
         Some(Arc::new(traffic))
+    }
+
+    /// Returns a size in bytes that no rule of a listener with these settings lets a request body exceed. The listener's own limit
+    /// is not such a size, since a policy of the route may raise it.
+    pub(crate) fn body_limit_of_any_rule(&self, listener: &Traffic) -> Option<NonZeroU64> {
+        listener.body_limit().and(NonZeroU64::new(self.largest_body))
     }
 
     fn inherited(&self, listener: &str, rule: Option<(&RouteName, usize)>) -> Traffic {
         // A policy that this data plane has refused is missing, and the others still hold.
         let compiled = |name: &PolicyName| self.policies.get(name).map(Arc::as_ref);
-        let levels = self.config.traffic_levels(listener, rule);
-        Traffic::inherited(&Vec::from_iter(levels.map(|level| level.iter().filter_map(compiled).collect())))
+        let mut policies = Vec::new();
+        for (level, names) in self.config.traffic_levels(listener, rule).enumerate() {
+            policies.extend(names.iter().filter_map(compiled).map(|policy| (level, policy)));
+        }
+        Traffic::inherited(&policies)
     }
 }

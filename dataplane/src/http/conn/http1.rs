@@ -16,7 +16,7 @@ use crate::codec::http1::downstream::{AfterResponse, Http1Downstream};
 use crate::codec::http1::{head_scanner, header_case};
 use crate::codec::local_reply;
 use crate::http::context::ConnectionContext;
-use crate::http::proxy::serve;
+use crate::http::proxy::{Ended, serve};
 use crate::net::Conn;
 
 /// How soon the next request of a busy client follows. Until then, its connection does not look for a drain, whose signal all
@@ -25,6 +25,8 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// How long to keep reading after a final response, in total and per pause. Closing a socket with unread data
 /// resets the connection, and the client could lose the response.
 const LINGER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(1));
+/// The same after a body was refused for its size, as in nginx. Many clients read the response only when they have sent all of it.
+const UPLOAD_LINGER: (Duration, Duration) = (Duration::from_secs(30), Duration::from_secs(5));
 /// The bytes that a new connection sends without waiting (RFC 6928). More may still be in the kernel, where a reset discards them.
 const FIRST_FLIGHT: u64 = 14_600;
 
@@ -128,7 +130,7 @@ async fn exchange(
     if *remaining == 0 || context.should_close() {
         downstream.disable_keep_alive();
     }
-    let now = serve(&mut downstream, context, deadlines, timer).await.at;
+    let Ended { at: now, is_body_refused, .. } = serve(&mut downstream, context, deadlines, timer).await;
     let Downstream::H1(downstream) = downstream else { return None };
     match downstream.after_response() {
         AfterResponse::KeepAlive => {}
@@ -139,7 +141,7 @@ async fn exchange(
             return None;
         }
         AfterResponse::Done | AfterResponse::Close => {
-            linger(conn).await;
+            linger(conn, if is_body_refused { UPLOAD_LINGER } else { LINGER }).await;
             return None;
         }
         AfterResponse::Reset => return None,
@@ -189,7 +191,7 @@ async fn reject(conn: &Conn, fault: &Fault, context: &ConnectionContext) {
         }
         out.extend_from_slice(&body);
     });
-    linger(conn).await;
+    linger(conn, LINGER).await;
 }
 
 /// Closes an idle connection.
@@ -199,8 +201,7 @@ async fn close_idle(conn: &Conn) {
 }
 
 /// Closes after a response so that the client receives all of it.
-async fn linger(conn: &Conn) {
-    let (whole, pause) = LINGER;
+async fn linger(conn: &Conn, (whole, pause): (Duration, Duration)) {
     let lingering = async {
         let mut rest = BytesMut::new();
         let mut more = conn.close().await.is_ok();

@@ -4,6 +4,7 @@ use std::future::poll_fn;
 use std::net::SocketAddr;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll};
+use std::time::Duration;
 
 use bytes::Bytes;
 use http::{HeaderMap, StatusCode};
@@ -38,8 +39,10 @@ pub(super) struct ResponseOptions<'a> {
     /// response.
     pub(super) connection: &'a ConnectionContext,
     pub(super) limits: &'a Limits,
-    /// The timeouts of the rule.
+    /// The timeouts of the rule, or those of its policies.
     pub(super) timeouts: &'a Timeouts,
+    /// The idle timeout of the policies, which replaces those of `limits`.
+    pub(super) idle: Option<Duration>,
 }
 
 /// How far a response got, including one that broke off.
@@ -103,7 +106,10 @@ pub(super) async fn respond(
     progress.first_byte = Some(now);
     if progress.is_grpc && !is_grpc(upstream.head().headers) {
         // Any client may claim to make a call, and only a backend makes it one.
-        deadlines.set_idle(now, IdleTimeout::of_request(options.limits, options.timeouts));
+        deadlines.set_idle(
+            now,
+            IdleTimeout::of_request(options.limits, options.timeouts).replaced_by(options.idle),
+        );
     }
     if !upload.is_read() && downstream.framing() == Framing::Chunked {
         deadlines.set_duplex();

@@ -1,4 +1,5 @@
-//! What is kept of a request body in memory, within the budget: all of it for a filter, or its beginning for a retry.
+//! What is kept of a request body in memory, within the budget: all of it for a filter, or its beginning for a retry
+//! or for request buffering.
 
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use crate::net::{Claim, STALL, Step, UNCOUNTED};
 pub(super) struct KeptBody {
     context: Arc<ConnectionContext>,
     content: Content,
-    /// The claim of a body that a filter needed, until an endpoint has taken all of it.
+    /// The claim of a body that was read before there was an endpoint, until an endpoint has taken all of it.
     required: Option<Claim>,
     /// The claim of a copy that only a retry needs.
     optional: Option<Claim>,
@@ -25,10 +26,12 @@ pub(super) struct KeptBody {
 enum Content {
     /// What has been passed on so far.
     Beginning(Vec<u8>),
-    /// It is being read for a filter.
+    /// It is being read before there is an endpoint.
     Arriving,
-    /// It was read for a filter.
+    /// All of it was read before there was an endpoint.
     Whole(Bytes),
+    /// Its beginning was read before there was an endpoint, and nothing more since.
+    Buffered(Bytes),
     /// It cannot be sent again.
     Dropped,
 }
@@ -54,28 +57,58 @@ impl KeptBody {
         deadlines: &Deadlines,
         count: &mut u64,
     ) -> Result<Bytes, Fault> {
-        let most = match downstream.framing() {
-            Framing::Length(length) => usize::try_from(length).unwrap_or(usize::MAX),
-            _ => limit,
-        };
-        if most > limit {
+        if announced(downstream).is_some_and(|length| length > limit) {
             return Err(Fault::BodyTooLarge);
         }
+        self.read(downstream, limit, deadlines, count).await?;
+        self.whole().cloned().ok_or_else(|| {
+            self.drop_copy();
+            self.required = None;
+            Fault::BodyTooLarge
+        })
+    }
+
+    /// Reads and keeps the body until it has more than `size` bytes, or more than the whole budget has room for. Adds its bytes to
+    /// `count` as they arrive. Returns whether it has ended. Fails if others use up the budget.
+    pub(super) async fn read_beginning(
+        &mut self,
+        downstream: &mut Downstream,
+        size: usize,
+        deadlines: &Deadlines,
+        count: &mut u64,
+    ) -> Result<bool, Fault> {
+        let size = size.min(self.context.shared.bodies.for_filters.max(UNCOUNTED));
+        self.read(downstream, size, deadlines, count).await?;
+        Ok(self.whole().is_some())
+    }
+
+    /// Reads until the body ends, which makes it [`Content::Whole`], or has more than `size` bytes, which makes it
+    /// [`Content::Buffered`]. The chunk that exceeds the size needs no claim, like the other buffers of a request.
+    async fn read(
+        &mut self,
+        downstream: &mut Downstream,
+        size: usize,
+        deadlines: &Deadlines,
+        count: &mut u64,
+    ) -> Result<(), Fault> {
+        let most = announced(downstream).map_or(size, |length| length.min(size));
         downstream.send_continue().await?;
         self.content = Content::Arriving;
         let (mut body, mut reported) = (Vec::new(), 0);
-        loop {
+        let content: fn(Bytes) -> Content = loop {
             let chunk = tokio::select! {
                 biased;
                 fault = self.revoked() => return Err(fault),
                 chunk = downstream.read_body() => chunk?,
             };
-            let Some(chunk) = chunk else { break };
+            let Some(chunk) = chunk else { break Content::Whole };
             deadlines.record_bytes(chunk.len() as u64);
             *count += chunk.len() as u64;
             let length = body.len() + chunk.len();
-            if length > limit {
-                return Err(Fault::BodyTooLarge);
+            if length > size {
+                body.reserve_exact(chunk.len());
+                body.extend_from_slice(&chunk);
+                break Content::Buffered;
             }
             if length - reported > UNCOUNTED {
                 match &self.required {
@@ -89,16 +122,15 @@ impl KeptBody {
                 body.reserve_exact(most.saturating_sub(body.len()));
             }
             body.extend_from_slice(&chunk);
-        }
+        };
         deadlines.record_activity();
         body.shrink_to_fit();
         if let Some(claim) = &self.required {
             claim.record_end();
             claim.shrink(most.saturating_sub(body.len()));
         }
-        let body = Bytes::from(body);
-        self.content = Content::Whole(body.clone());
-        Ok(body)
+        self.content = content(body.into());
+        Ok(())
     }
 
     /// Waits until the budget has `size` bytes for this body. Meanwhile, flow control stops the client.
@@ -122,6 +154,12 @@ impl KeptBody {
     /// Keeps a chunk that is passed on. Gives up the copy if it grows beyond the limit for the endpoint's protocol, or the budget
     /// has no room for it.
     pub(super) fn append(&mut self, chunk: &[u8], is_http2: bool) {
+        if let Content::Buffered(buffered) = &mut self.content {
+            // The endpoint has taken what was buffered, so that only a retry still needs it.
+            let buffered = std::mem::take(buffered);
+            (self.content, self.required) = (Content::Beginning(Vec::new()), None);
+            self.append(&buffered, is_http2);
+        }
         let Content::Beginning(copy) = &mut self.content else { return };
         let (length, max) = (copy.len() + chunk.len(), if is_http2 { MAX_REPLAY_HTTP2 } else { MAX_REPLAY });
         if length > max {
@@ -144,7 +182,7 @@ impl KeptBody {
     /// minutes to respond keeps no other request waiting for room.
     pub(super) fn sent(&mut self) {
         if self.required.take().is_some()
-            && let Content::Whole(body) = &self.content
+            && let Content::Whole(body) | Content::Buffered(body) = &self.content
         {
             self.optional = self.context.shared.bodies.for_retry(self.context.owner(), body.len());
             if self.optional.is_none() {
@@ -162,12 +200,12 @@ impl KeptBody {
     pub(super) fn replay(&self) -> Option<Bytes> {
         match &self.content {
             Content::Beginning(copy) => Some(Bytes::copy_from_slice(copy)),
-            Content::Whole(body) => Some(body.clone()),
+            Content::Whole(body) | Content::Buffered(body) => Some(body.clone()),
             Content::Arriving | Content::Dropped => None,
         }
     }
 
-    /// Returns the body if it was read for a filter. It may be replaced by one that is no larger.
+    /// Returns the body if all of it was read before there was an endpoint. It may be replaced by one that is no larger.
     pub(super) fn whole(&mut self) -> Option<&mut Bytes> {
         match &mut self.content {
             Content::Whole(body) => Some(body),
@@ -177,10 +215,10 @@ impl KeptBody {
 
     /// Returns whether [`Self::replay`] has anything to return.
     pub(super) fn is_replayable(&self) -> bool {
-        matches!(self.content, Content::Beginning(_) | Content::Whole(_))
+        matches!(self.content, Content::Beginning(_) | Content::Whole(_) | Content::Buffered(_))
     }
 
-    /// Returns whether the body is being read for a filter.
+    /// Returns whether the body is being read before there is an endpoint.
     pub(super) fn is_arriving(&self) -> bool {
         matches!(self.content, Content::Arriving)
     }
@@ -210,5 +248,13 @@ impl KeptBody {
             fault = self.revoked() => fault,
             fault = overloaded => fault,
         }
+    }
+}
+
+/// Returns the length that the request announces for its body, if it does.
+fn announced(downstream: &Downstream) -> Option<usize> {
+    match downstream.framing() {
+        Framing::Length(length) => Some(usize::try_from(length).unwrap_or(usize::MAX)),
+        _ => None,
     }
 }

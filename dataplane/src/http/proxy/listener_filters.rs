@@ -42,6 +42,10 @@ pub(super) async fn run(
     passed: &mut PassedFilters<'_>,
     record: &mut RequestRecord,
 ) -> Result<ControlFlow<LocalReply, Rewrites>, Fault> {
+    if let (Some(table), Some(traffic)) = (&state.traffic, &passed.traffic) {
+        // A filter does not read a body that every rule would refuse.
+        record.upload.set_limit(table.body_limit_of_any_rule(traffic));
+    }
     let PassedFilters { listener: Some(filters), extensions, .. } = passed else {
         return Ok(ControlFlow::Continue(rewrites));
     };

@@ -3,6 +3,9 @@
 //! [`serve`] is all of it. The loops of connections read request heads and call it. The protocols stay behind [`Downstream`] and
 //! [`crate::backend::upstream::Upstream`].
 
+mod body_limit;
+mod conclude;
+mod error_page;
 mod exchange;
 mod grpc_web;
 mod hash;
@@ -14,6 +17,7 @@ mod not_found;
 mod record;
 mod retry;
 mod rule_filters;
+mod traffic;
 mod transformed;
 mod tunnel;
 mod upload;
@@ -29,6 +33,7 @@ use postern_config::routing;
 use postern_config::{AppProtocol, RouteKind, Timeouts};
 use tokio::time::{Instant, Sleep};
 
+use self::conclude::conclude;
 use self::exchange::ResponseOptions;
 use self::record::RequestRecord;
 use self::upload::Upload;
@@ -58,6 +63,8 @@ pub(super) struct Ended {
     pub(super) at: Instant,
     /// Whether the client has left, or has reset the stream, before the end of the response.
     pub(super) is_abandoned: bool,
+    /// Whether its body was too large, so that the client may still be sending it.
+    pub(super) is_body_refused: bool,
 }
 
 /// The rule that takes a request.
@@ -100,11 +107,14 @@ pub(super) async fn serve(
                 }
                 ended => ended.map(ControlFlow::break_value),
             };
-            conclude(downstream, outcome, &filters, None, &mut record).await;
+            conclude(downstream, context, outcome, &filters, None, &mut record).await;
             return record.report(downstream, context, None, began);
         }
     };
     deadlines.set_request(began, matched.timeouts().request);
+    if let Some(settings) = &filters.traffic {
+        traffic::start_timeouts(settings, &matched.timeouts(), began, context, deadlines);
+    }
     let outcome = tokio::select! {
         biased;
         outcome = forward(downstream, context, &matched, state, deadlines, &mut filters, &mut record) => outcome,
@@ -113,7 +123,7 @@ pub(super) async fn serve(
             Err(overdue(expired, downstream, &record))
         }
     };
-    conclude(downstream, outcome, &filters, matched.label(context), &mut record).await;
+    conclude(downstream, context, outcome, &filters, matched.label(context), &mut record).await;
     record.report(downstream, context, Some(&matched), began)
 }
 
@@ -143,6 +153,13 @@ async fn route(
         filters.extensions.insert(identity);
         record.sender = Some(sender);
     }
+    let mut state = context.shared.state.load();
+    // Before the checks, since the policies of a listener also apply to the requests that it refuses.
+    if let Some(table) = &state.traffic {
+        let host = routing::host(target::without_userinfo(target::authority(downstream.request())));
+        let listener = state.listener(&context.inbound, &host);
+        filters.traffic = listener.ok().and_then(|it| table.of_listener(it.name()));
+    }
     if context.shared.overload.stops(Step::Requests) {
         return Err(Fault::Overload);
     }
@@ -156,14 +173,8 @@ async fn route(
     }
     record.user = context.logins.user(&downstream.request().headers);
     let mut rewrites = Rewrites::normalized(downstream.request());
-    let mut state = context.shared.state.load();
     if let Some(tracer) = &state.tracer {
         record.trace = RequestTrace::begin(tracer, downstream.request(), &context.shared.spans);
-    }
-    if let Some(table) = &state.traffic {
-        let listener =
-            state.listener(&context.inbound, &routing::host(target::authority(downstream.request())));
-        filters.traffic = listener.ok().and_then(|it| table.of_listener(it.name()));
     }
     if let Some((listener, found)) = listener_filters::find(downstream.request(), context, &state) {
         record.listener = Some(listener);
@@ -272,10 +283,13 @@ async fn forward<'a>(
     {
         return Ok(Some(reply));
     }
+    if filters.traffic.is_some() {
+        traffic::limit_body(downstream, context, matched, filters, record)?;
+    }
     // Counted before mirrors copy the request, and answered after the filters that guard the rule.
     let ends_here = max_forwards::count(downstream.request_mut());
     let waits = rule.filters.wait() || backend_ref.is_some_and(|chosen| chosen.filters.wait());
-    let state = if waits { without_slot(state) } else { state };
+    let mut state = if waits { without_slot(state) } else { state };
     let PassedFilters { backend_ref: passed, extensions, .. } = &mut *filters;
     let filtered = if waits {
         let mut head = Box::new(downstream.request().clone());
@@ -301,10 +315,18 @@ async fn forward<'a>(
         state::Target::Backend(index) => *index,
         state::Target::Invalid(fault) => return Err(invalid(Fault::InvalidBackend, fault)),
     };
-    let backend = Arc::clone(state.backend(backend_index));
+    let filters = &*filters;
+    let mut backend = Arc::clone(state.backend(backend_index));
+    if let Some(size) = traffic::buffer_size(filters, downstream, record) {
+        state = without_slot(state);
+        // Boxed: few rules need it, and its future would enlarge that of every connection.
+        Box::pin(record.upload.buffer(downstream, size, deadlines)).await?;
+        upstream_call::refresh(&mut backend, backend_index, context);
+    }
+    let (timeouts, idle) = filters.timeouts(&rule.timeouts);
     let is_call = downstream.is_grpc_call() || filters.grpc_web.is_some();
     if !mirrors.is_empty() {
-        let idle = mirror::idle_timeout(context.limits(), &rule.timeouts, is_call);
+        let idle = mirror::idle_timeout(context.limits(), timeouts, idle, is_call);
         record.upload.copy_to(mirror::start(
             mirrors,
             downstream.framing(),
@@ -315,9 +337,14 @@ async fn forward<'a>(
             &record.trace,
         ));
     }
-    deadlines.set_backend_idle(context.limits(), &rule.timeouts);
+    deadlines.set_backend_idle(context.limits(), timeouts);
     if backend_ref.protocol == AppProtocol::H2c && is_call {
-        deadlines.set_idle(Instant::now(), IdleTimeout::of_grpc_call(context.limits(), &rule.timeouts));
+        let timeout = IdleTimeout::of_grpc_call(context.limits(), timeouts);
+        deadlines.set_idle(Instant::now(), timeout.replaced_by(idle));
+        record.upload.limit_each_message();
+    } else if idle.is_some() {
+        deadlines
+            .set_idle(Instant::now(), IdleTimeout::of_request(context.limits(), timeouts).replaced_by(idle));
     }
     // A tunnel may live for hours and must not keep a whole configuration alive.
     drop(state);
@@ -332,8 +359,8 @@ async fn forward<'a>(
         backend,
         backend_index,
         rewrites,
-        limit: rule.timeouts.backend_request,
-        retry: rule.retry.as_ref(),
+        limit: timeouts.backend_request,
+        retry: rule.retry.as_ref().or_else(|| filters.traffic.as_ref()?.retry()),
         session: session.as_deref(),
         hash,
         options: ResponseOptions {
@@ -342,70 +369,11 @@ async fn forward<'a>(
             route: matched.label(context),
             connection: context,
             limits: context.limits(),
-            timeouts: &rule.timeouts,
+            timeouts,
+            idle,
         },
     };
     call.run(downstream, record).await
-}
-
-/// Sends the local reply that a filter or a fault asks for. A response that has begun is aborted instead.
-async fn conclude(
-    downstream: &mut Downstream,
-    outcome: Result<Option<LocalReply>, Fault>,
-    filters: &PassedFilters<'_>,
-    label: Option<&str>,
-    record: &mut RequestRecord,
-) {
-    if let Some(status) = record.progress.status {
-        record.status = status.as_u16();
-    }
-    let mut reply = match outcome {
-        Ok(None) => return,
-        Ok(Some(reply)) => {
-            record.reason = reply.reason;
-            reply
-        }
-        Err(mut fault) => {
-            if let Some(call) = &filters.grpc_web {
-                fault = call.interpret(fault);
-            }
-            tracing::debug!(reason = fault.reason(), cause = fault.cause(), "request failed");
-            record.reason = Some(fault.reason());
-            record.is_abandoned = matches!(fault, Fault::ClientGone);
-            if record.progress.has_reported_fault {
-                return;
-            }
-            let (status, code) = match fault {
-                // A browser tells its scripts nothing about a reset.
-                Fault::Reset(code) if downstream.is_grpc_call() && filters.grpc_web.is_none() => {
-                    // Servers end calls like this when their deadline is over, which only the client can tell from a cancellation.
-                    record.progress.grpc_status = Some(fault.grpc_status());
-                    (None, code)
-                }
-                _ => (fault.status(), h2::Reason::INTERNAL_ERROR),
-            };
-            let Some(status) = status.filter(|_| !downstream.is_response_started()) else {
-                record.is_aborted = true;
-                return downstream.abort(code);
-            };
-
-            if fault.closes_connection() {
-                downstream.disable_keep_alive();
-            }
-            LocalReply::fault(&fault, status, &downstream.request().headers)
-        }
-    };
-    record.progress.read_grpc_status(&reply.headers);
-    let mut transforms = filters.response(reply.status, &mut reply.headers, reply.is_fault);
-    // Of a body that a transform cannot read, the client gets nothing.
-    reply.body = transforms.whole(reply.body).unwrap_or_default();
-    if let Some(compression) = &filters.compression {
-        compression.of_reply(&mut reply);
-    }
-    if downstream.request().method != http::Method::HEAD {
-        record.progress.bytes = reply.body.len() as u64;
-    }
-    record.status = reply.send(downstream, label).await;
 }
 
 impl MatchedRoute {

@@ -26,6 +26,8 @@ pub(super) struct RequestRecord {
     pub(super) reason: Option<&'static str>,
     /// See [`Ended::is_abandoned`].
     pub(super) is_abandoned: bool,
+    /// See [`Ended::is_body_refused`].
+    pub(super) is_body_refused: bool,
     /// The listener whose filters the request has reached.
     pub(super) listener: Option<Arc<str>>,
     pub(super) backend: Option<Arc<str>>,
@@ -87,6 +89,6 @@ impl RequestRecord {
         };
         context.shared.report(&report);
         self.trace.end(&report, self.is_aborted, self.progress.grpc_status);
-        Ended { at: ended, is_abandoned: self.is_abandoned }
+        Ended { at: ended, is_abandoned: self.is_abandoned, is_body_refused: self.is_body_refused }
     }
 }

@@ -17,7 +17,7 @@ use crate::codec::upgrade;
 use crate::net::{Cause, Conn, Relay};
 
 /// Turns the exchange into a tunnel. The timeouts of the request end with its response, the 101; a tunnel has only
-/// an idle timeout, which is at least as long as the rule lets a backend take.
+/// an idle timeout, which is at least as long as the rule lets a backend take, unless a policy sets it.
 pub(super) async fn run(
     downstream: &mut Downstream,
     mut upstream: Upstream,
@@ -65,7 +65,7 @@ pub(super) async fn run(
 
     let before = (client.bytes_read(), endpoint.bytes_read());
     let idle_limit = options.limits.tunnel_idle.max(options.timeouts.shortest().unwrap_or_default());
-    let ended = copy_both_ways(&client, &endpoint, idle_limit).await;
+    let ended = copy_both_ways(&client, &endpoint, options.idle.unwrap_or(idle_limit)).await;
     upload.bytes += client.bytes_read() - before.0;
     progress.bytes = endpoint.bytes_read() - before.1 + begun.len() as u64;
     ended

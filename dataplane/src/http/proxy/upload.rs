@@ -1,6 +1,7 @@
 //! The body of a request on its way to a backend.
 
 use std::future::poll_fn;
+use std::num::NonZeroU64;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
@@ -9,9 +10,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio::time::timeout;
 
+use super::body_limit::BodyLimit;
 use super::kept_body::KeptBody;
 use super::mirror::MirrorBody;
-use crate::codec::body::{BodyError, BodyWriter};
+use crate::codec::body::{BodyError, BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
@@ -34,6 +36,8 @@ pub(super) struct Upload {
     pub(super) bytes: u64,
     /// Where copies of it go.
     mirrors: Vec<MirrorBody>,
+    /// The limit of a TrafficPolicy. Boxed, since few requests have one.
+    limit: Option<Box<BodyLimit>>,
 }
 
 /// How long a body may stand still while a response is held back for it.
@@ -46,6 +50,54 @@ impl Upload {
         Self { kept, is_read: !has_body, is_sent: !has_body, ..Self::default() }
     }
 
+    /// Sets the size of the largest body in bytes, or lifts the limit.
+    pub(super) fn set_limit(&mut self, max: Option<NonZeroU64>) {
+        self.limit = max.filter(|_| self.kept.is_some()).map(|max| Box::new(BodyLimit::new(max.get())));
+    }
+
+    /// Applies the limit to each message of a gRPC call instead of the whole body. Has to come before the first attempt.
+    pub(super) fn limit_each_message(&mut self) {
+        if let Some(limit) = &mut self.limit {
+            limit.apply_to_messages();
+        }
+    }
+
+    /// Fails if more than the limit was announced, or has been read.
+    pub(super) fn check_limit(&self, downstream: &Downstream) -> Result<(), Fault> {
+        let Some(limit) = &self.limit else { return Ok(()) };
+        match downstream.framing() {
+            Framing::Length(length) => limit.check(length),
+            _ => limit.check(self.bytes),
+        }
+    }
+
+    /// Returns `size`, or the limit if that is smaller.
+    fn within_limit(&self, size: usize) -> usize {
+        let max = self.limit.as_ref().and_then(|limit| usize::try_from(limit.max()).ok());
+        max.map_or(size, |max| max.min(size))
+    }
+
+    /// Reads the body before there is an endpoint, until it ends or has more than `size` bytes. The rest is streamed later. A body
+    /// that has ended gets a known length. Fails if it exceeds the limit, or the budget for bodies has no room for it.
+    pub(super) async fn buffer(
+        &mut self,
+        downstream: &mut Downstream,
+        size: usize,
+        deadlines: &Deadlines,
+    ) -> Result<(), Fault> {
+        let size = self.within_limit(size);
+        let Some(kept) = &mut self.kept else { return Ok(()) };
+        if !self.is_read {
+            deadlines.set_awaits_sender(true);
+            self.is_read = kept.read_beginning(downstream, size, deadlines, &mut self.bytes).await?;
+            deadlines.set_awaits_sender(false);
+        }
+        if let Some(body) = kept.whole() {
+            downstream.set_length(body.len() as u64);
+        }
+        self.check_limit(downstream)
+    }
+
     /// Reads and returns the whole body before there is an endpoint, for a filter that decides by it. Every endpoint that is
     /// tried gets it later. Rejects a body of more than `limit` bytes, unless it was read for another filter before, and
     /// one that the budget for bodies has no room for. The caller has to watch [`Self::revoked`] while it uses the body.
@@ -55,6 +107,7 @@ impl Upload {
         limit: usize,
         deadlines: &Deadlines,
     ) -> Result<Bytes, Fault> {
+        let limit = self.within_limit(limit);
         let Some(kept) = &mut self.kept else { return Ok(Bytes::new()) };
         if self.is_read {
             return kept.replay().ok_or(Fault::BufferFull);
@@ -81,9 +134,13 @@ impl Upload {
 
     /// Sends copies of the body to mirrors.
     pub(super) fn copy_to(&mut self, mirrors: Vec<MirrorBody>) {
+        let read = self.kept.as_ref().and_then(KeptBody::replay);
         if !self.is_read {
             self.mirrors = mirrors;
-        } else if let Some(body) = self.kept.as_ref().and_then(KeptBody::replay) {
+            if let Some(buffered) = read.filter(|read| !read.is_empty()) {
+                self.mirrors.retain_mut(|mirror| mirror.write(&buffered));
+            }
+        } else if let Some(body) = read {
             mirrors.into_iter().for_each(|mirror| mirror.write_whole(&body));
         }
     }
@@ -242,6 +299,9 @@ impl Upload {
             return writer.finish(None).map(Ok).map_err(|_| Fault::ClientGone);
         };
         self.bytes += chunk.len() as u64;
+        if let Some(limit) = &mut self.limit {
+            limit.admit(&chunk, self.bytes)?;
+        }
         self.mirrors.retain_mut(|mirror| mirror.write(&chunk));
         if let Some(kept) = &mut self.kept {
             kept.append(&chunk, matches!(writer, BodyWriter::H2 { .. }));

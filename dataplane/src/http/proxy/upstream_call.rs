@@ -2,6 +2,7 @@
 //! if an attempt failed and that is safe, and then as often as the rule says.
 
 use std::net::SocketAddr;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,6 +10,7 @@ use http::StatusCode;
 use postern_config::{AppProtocol, Retry};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
+use super::error_page;
 use super::exchange::{ResponseOptions, receive_head, respond};
 use super::health::{self, PendingAttempt};
 use super::record::RequestRecord;
@@ -59,7 +61,7 @@ pub(super) struct UpstreamCall<'a> {
 }
 
 /// How long a client may have to wait for a fault because the response of the backend is being discarded.
-const DISCARD_TIME: Duration = Duration::from_millis(25);
+pub(super) const DISCARD_TIME: Duration = Duration::from_millis(25);
 
 impl UpstreamCall<'_> {
     /// Sends the request and copies the response to the client. Returns the response of an earlier attempt if the client has to get
@@ -129,10 +131,29 @@ impl UpstreamCall<'_> {
             let verdict = health::of_head(outcome.as_ref(), record);
             self.backend.observe(&endpoint, verdict.pinned_if(is_pinned), &self.context.shared.dialer);
             if !retries.applies(&outcome, &downstream.request().method, record) {
-                let upstream = match outcome {
+                let mut upstream = match outcome {
                     Ok(upstream) => upstream,
                     Err(fault) => return retries.last_response(fault).map(Some),
                 };
+                if let Some(replacement) = error_page::for_response(&upstream, self.options.filters, record) {
+                    let options = self.options_for(endpoint.address);
+                    // Boxed: few requests need it, and its future would enlarge that of every request.
+                    let replacing = Box::pin(error_page::replace_response(
+                        replacement,
+                        upstream,
+                        downstream,
+                        options,
+                        self.deadlines,
+                        record,
+                    ));
+                    match replacing.await {
+                        ControlFlow::Continue(unchanged) => upstream = unchanged,
+                        ControlFlow::Break(reply) => {
+                            span.end(Ok(()));
+                            return Ok(Some(reply));
+                        }
+                    }
+                }
                 let options = self.options_for(endpoint.address);
                 let RequestRecord { upload, progress, .. } = record;
                 let ended = tokio::select! {
@@ -159,7 +180,7 @@ impl UpstreamCall<'_> {
             let unwanted = outcome.ok().filter(|_| record.upload.is_sent());
             let admission = self.admission.take();
             Box::pin(self.pause(&mut retries, unwanted, admission, downstream)).await?;
-            self.refresh_backend();
+            refresh(&mut self.backend, self.backend_index, self.context);
             resends.connects.retry(&self.backend, failed);
         }
     }
@@ -193,16 +214,6 @@ impl UpstreamCall<'_> {
         self.deadlines.record_activity();
         self.admission = Some(admission);
         Ok(endpoint)
-    }
-
-    /// Takes over the endpoints that the backend has by now: a retry may be for one that is being replaced. As long as there
-    /// are none, the old ones are tried.
-    fn refresh_backend(&mut self) {
-        let state = self.context.shared.state.load();
-        let now = state.backends.get(self.backend_index.0);
-        if let Some(now) = now.filter(|now| now.name == self.backend.name && !now.endpoints().is_empty()) {
-            self.backend = Arc::clone(now);
-        }
     }
 
     /// Waits before a retry, or fails at once if there is none. `unwanted` is the response that is retried. Its rest is read,
@@ -338,6 +349,16 @@ impl UpstreamCall<'_> {
             forwarding: rewrites.forwarding(&self.context.forwarding),
             trace,
         }
+    }
+}
+
+/// Takes over the endpoints that a backend has by now: a retry may be for one that is being replaced, and buffering may have taken
+/// long. As long as there are none, the old ones are tried.
+pub(super) fn refresh(backend: &mut Arc<Backend>, index: BackendIndex, context: &ConnectionContext) {
+    let state = context.shared.state.load();
+    let now = state.backends.get(index.0);
+    if let Some(now) = now.filter(|now| now.name == backend.name && !now.endpoints().is_empty()) {
+        *backend = Arc::clone(now);
     }
 }
 

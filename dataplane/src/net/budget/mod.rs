@@ -26,6 +26,8 @@ pub(crate) struct BodyBudget {
     retries: Arc<Mutex<Share>>,
     mirrors: Arc<Mutex<Share>>,
     wait: Duration,
+    /// The size of the filters' share, in bytes.
+    pub(crate) for_filters: usize,
     /// The memory for compressing responses, which is counted apart from that for request bodies.
     pub(crate) encoders: Arc<EncoderBudget>,
 }
@@ -66,6 +68,7 @@ impl BodyBudget {
             retries: share(4),
             mirrors: share(4),
             wait: limits.buffer_wait,
+            for_filters: total / 2,
             encoders: EncoderBudget::new(memory_limit),
         })
     }

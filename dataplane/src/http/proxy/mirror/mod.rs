@@ -101,9 +101,15 @@ pub(super) fn start(
 
 /// Returns how long a mirror may be silent: as long as the backend of its rule. Where that has no limit, the mirror has that of
 /// tunnels, since no client ends the wait by leaving, and it keeps a slot from the mirrors of other rules.
-pub(super) fn idle_timeout(limits: &Limits, rule: &Timeouts, is_grpc_call: bool) -> Duration {
+pub(super) fn idle_timeout(
+    limits: &Limits,
+    rule: &Timeouts,
+    of_policy: Option<Duration>,
+    is_grpc_call: bool,
+) -> Duration {
     let default = if is_grpc_call { limits.tunnel_idle } else { limits.backend_idle };
-    let timeout = rule.shortest().map_or(default, |timeout| timeout.max(default));
+    let timeout =
+        of_policy.unwrap_or_else(|| rule.shortest().map_or(default, |timeout| timeout.max(default)));
     if timeout == Timeouts::UNLIMITED { limits.tunnel_idle } else { timeout }
 }
 

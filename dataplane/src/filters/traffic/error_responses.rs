@@ -1,0 +1,145 @@
+//! The error responses of TrafficPolicies: which responses they replace, and what the client gets instead.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
+use postern_config::{BackendKey, Body, ErrorAction, ErrorResponse, ErrorSource, Scheme, StatusRange};
+
+use super::page_service::PageService;
+use crate::backend::BackendIndex;
+use crate::codec::headers::list;
+use crate::codec::identity::Identity;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::{RequestHeader, target};
+use crate::filters::FilterContext;
+
+/// A compiled entry of `errorResponses`.
+#[derive(Debug)]
+pub(crate) struct Replacement {
+    statuses: Vec<StatusRange>,
+    from: ErrorSource,
+    /// The status that the client gets; `None` keeps that of the error.
+    status: Option<StatusCode>,
+    source: Source,
+}
+
+#[derive(Debug)]
+enum Source {
+    Bodies(Vec<Body>),
+    Service(PageService),
+    Redirect(HeaderValue),
+}
+
+/// A request whose response is an error.
+pub(crate) struct FailedRequest<'a> {
+    pub(crate) head: &'a RequestHeader,
+    pub(crate) identity: Option<&'a Identity>,
+    /// The status of the error.
+    pub(crate) status: StatusCode,
+}
+
+/// What the client gets in place of an error.
+pub(crate) struct Page {
+    status: StatusCode,
+    /// The headers that describe the new body, or `Location`.
+    headers: HeaderMap,
+    body: Bytes,
+    /// Whether `Accept` had a say in it.
+    is_negotiated: bool,
+}
+
+impl Replacement {
+    /// Compiles an entry. Returns `None` if HTTP does not allow one of its values; translation has rejected those before.
+    pub(super) fn compile(
+        entry: &ErrorResponse,
+        backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
+    ) -> Option<Self> {
+        let source = match &entry.action {
+            ErrorAction::Bodies(bodies) => Source::Bodies(bodies.clone()),
+            ErrorAction::Service { backend: key, protocol, path } => {
+                Source::Service(PageService::new(key, backend(key), *protocol, path)?)
+            }
+            ErrorAction::Redirect(location) => Source::Redirect(HeaderValue::from_str(location).ok()?),
+        };
+        let status = match entry.status_code {
+            Some(code) => Some(StatusCode::from_u16(code).ok().filter(|it| !it.is_informational())?),
+            None => matches!(source, Source::Redirect(_)).then_some(StatusCode::FOUND),
+        };
+        Some(Self { statuses: entry.statuses.clone(), from: entry.from, status, source })
+    }
+
+    /// Returns whether it replaces a response of the gateway or of a backend.
+    pub(super) fn matches(&self, status: StatusCode, from: ErrorSource) -> bool {
+        (self.from == from || self.from == ErrorSource::Any)
+            && self.statuses.iter().any(|range| range.contains(status.as_u16()))
+    }
+
+    /// Returns whether [`Self::page`] sends a request.
+    pub(crate) fn calls_service(&self) -> bool {
+        matches!(self.source, Source::Service(_))
+    }
+
+    /// Returns the page for a request. Returns `None` if the error has to stay as it is: the service has failed, or a redirect
+    /// would lead to the same URL.
+    pub(crate) async fn page(
+        &self,
+        request: &FailedRequest<'_>,
+        context: &FilterContext<'_>,
+    ) -> Option<Page> {
+        let (headers, body, is_negotiated) = match &self.source {
+            Source::Bodies(bodies) => {
+                let Body { content_type, text } = Body::choose(bodies, &request.head.headers)?;
+                let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, content_type.parse().ok()?)]);
+                (headers, Bytes::from_owner(Arc::<[u8]>::from(Arc::clone(text))), bodies.len() > 1)
+            }
+            Source::Service(service) => {
+                let (headers, body) = service.fetch(request, context).await?;
+                (headers, body, true)
+            }
+            Source::Redirect(location) => {
+                if is_requested(location, request.head, context.caller.inbound.scheme()) {
+                    return None;
+                }
+                (HeaderMap::from_iter([(header::LOCATION, location.clone())]), Bytes::new(), false)
+            }
+        };
+        Some(Page { status: self.status.unwrap_or(request.status), headers, body, is_negotiated })
+    }
+}
+
+impl Page {
+    /// Puts the page into an error response. The headers that are not about the old body stay, such as `Retry-After` and cookies.
+    pub(crate) fn replace(self, reply: &mut LocalReply) {
+        let headers = &mut reply.headers;
+        for name in Vec::from_iter(headers.keys().filter(|name| is_about_body(name)).cloned()) {
+            headers.remove(name);
+        }
+        headers.extend(self.headers);
+        // The page may have a status that caches store by default, and must not outlast the error.
+        headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+        let covers_accept = |name: &[u8]| name == b"*" || name.eq_ignore_ascii_case(b"accept");
+        if self.is_negotiated && !headers.get_all(header::VARY).iter().flat_map(list).any(covers_accept) {
+            headers.append(header::VARY, HeaderValue::from_static("Accept"));
+        }
+        (reply.status, reply.body, reply.is_of_backend) = (self.status, self.body, false);
+    }
+}
+
+/// Returns whether a header describes the body of a response, or how long it may be cached.
+fn is_about_body(name: &HeaderName) -> bool {
+    let name = name.as_str();
+    name.starts_with("content-")
+        || name.ends_with("cache-control")
+        || matches!(name, "etag" | "last-modified" | "accept-ranges" | "digest" | "repr-digest" | "trailer")
+        || matches!(name, "age" | "expires" | "pragma" | "surrogate-control" | "edge-control")
+}
+
+/// Returns whether a location is the URL of the request itself, to which a client would be redirected again and again.
+fn is_requested(location: &HeaderValue, request: &RequestHeader, scheme: Scheme) -> bool {
+    let Ok(location) = location.to_str() else { return false };
+    let location = location.split('#').next().unwrap_or(location);
+    let origin = format!("{}://{}", scheme.as_str(), target::authority(request));
+    let path = location.strip_prefix(&origin).unwrap_or(location);
+    target::path_and_query(request) == if path.is_empty() { "/" } else { path }
+}

@@ -1,0 +1,104 @@
+//! Replaces error responses as TrafficPolicies say, both those of the gateway and those of backends.
+
+use std::ops::ControlFlow;
+
+use bytes::Bytes;
+use postern_config::ErrorSource;
+use tokio::time::{Instant, timeout};
+
+use super::exchange::ResponseOptions;
+use super::record::RequestRecord;
+use super::upstream_call::DISCARD_TIME;
+use crate::backend::upstream::Upstream;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::filters::PassedFilters;
+use crate::filters::traffic::{FailedRequest, Replacement};
+use crate::http::context::ConnectionContext;
+
+/// Returns what replaces a local reply. Redirects and direct responses of filters are no errors, whatever their status is.
+pub(super) fn for_reply<'a>(
+    reply: &LocalReply,
+    filters: &'a PassedFilters<'_>,
+    record: &RequestRecord,
+) -> Option<&'a Replacement> {
+    let from = match reply {
+        _ if record.progress.is_grpc => return None,
+        LocalReply { is_of_backend: true, .. } => ErrorSource::Backend,
+        LocalReply { is_fault: true, .. } => ErrorSource::Gateway,
+        LocalReply { .. } => return None,
+    };
+    // A request to a service would add to an overload.
+    let is_overload = reply.reason == Some(Fault::Overload.reason());
+    filters.replacement(reply.status, from).filter(|it| !(is_overload && it.calls_service()))
+}
+
+/// Returns what replaces the response of a backend, whose head has been received.
+#[inline]
+pub(super) fn for_response<'a>(
+    upstream: &Upstream,
+    filters: &'a PassedFilters<'_>,
+    record: &RequestRecord,
+) -> Option<&'a Replacement> {
+    if filters.traffic.is_none() || record.progress.is_grpc {
+        return None;
+    }
+    filters.replacement(upstream.head().status, ErrorSource::Backend)
+}
+
+/// Puts the page into a local reply. Returns `false` and leaves the reply as it is if there is no page, or the client has left.
+pub(super) async fn replace_reply(
+    replacement: &Replacement,
+    reply: &mut LocalReply,
+    downstream: &mut Downstream,
+    context: &ConnectionContext,
+    filters: &PassedFilters<'_>,
+    record: &RequestRecord,
+) -> bool {
+    // A copy, because watching the client takes all of its session.
+    let head = downstream.request().clone();
+    let request = FailedRequest { head: &head, identity: filters.identity(), status: reply.status };
+    let state = context.shared.state.load_full();
+    let context = context.for_filters(&state, Bytes::new(), &record.trace);
+    let page = tokio::select! {
+        biased;
+        page = replacement.page(&request, &context) => page,
+        () = downstream.closed() => None,
+    };
+    page.map(|page| page.replace(reply)).is_some()
+}
+
+/// Breaks off with the reply that the client gets in place of a backend's response. If there is no page, it returns the response
+/// with its body unread.
+pub(super) async fn replace_response(
+    replacement: &Replacement,
+    upstream: Upstream,
+    downstream: &mut Downstream,
+    options: ResponseOptions<'_>,
+    deadlines: &Deadlines,
+    record: &mut RequestRecord,
+) -> ControlFlow<LocalReply, Upstream> {
+    let now = Instant::now();
+    record.progress.first_byte = Some(now);
+    let mut reply =
+        LocalReply { headers: upstream.head().headers.clone(), ..LocalReply::new(upstream.head().status) };
+    // Neither the client nor the backend is to blame for the time that a service takes.
+    deadlines.pause(now + options.limits.callout + DISCARD_TIME);
+    if !replace_reply(replacement, &mut reply, downstream, options.connection, options.filters, record).await
+    {
+        deadlines.restart_attempt();
+        deadlines.pause(Instant::now());
+        return ControlFlow::Continue(upstream);
+    }
+    if let Some((session, endpoint)) = options.session {
+        session.insert_token(&mut reply.headers, endpoint);
+    }
+    record.upload.stop();
+    if record.upload.is_sent() {
+        // A connection whose response is too long or too slow is closed.
+        let _ = timeout(DISCARD_TIME, upstream.discard(options.limits)).await;
+    }
+    ControlFlow::Break(reply)
+}

@@ -1,0 +1,92 @@
+//! Error pages that a service provides.
+
+use std::time::Duration;
+
+use postern_dataplane::Settings;
+use postern_dataplane_support::blocking::{Backend, Gateway, config, rule};
+use postern_dataplane_support::reserved_address;
+use serde_json::{Value, json};
+
+use super::{WEB, answering, ejections, get, response, serving, under};
+
+const PAGES: &str = "shop/pages:80";
+
+fn from_service() -> Value {
+    let service = json!({ "backend": PAGES, "protocol": "http1", "path": "/errors" });
+    json!({ "errorResponses": [{ "statuses": ["400-599"], "from": "any", "action": { "service": service } }] })
+}
+
+#[test]
+fn service_learns_the_error_but_no_credentials_and_the_status_is_kept() {
+    let backend = answering(response(503, "retry-after: 5\r\n", "original"));
+    let pages = answering(response(200, "content-type: text/html\r\nset-cookie: of=service\r\n", "page"));
+    let backends = [(WEB, backend.address()), (PAGES, pages.address())];
+    let with_ids = |settings: &mut Settings| settings.request_id = "x-request-id".parse().ok();
+    let gateway = Gateway::with(with_ids, under(from_service(), config(&[rule("/web", WEB)], &backends)));
+    let mut client = gateway.client();
+    let lines =
+        "Accept: text/html\r\nAuthorization: secret\r\nCookie: secret\r\nX-Key: secret\r\nX-Code: secret\r\n";
+    for (index, (target, status)) in [("/web/a?b=c", 503), ("/unknown", 404)].into_iter().enumerate() {
+        client.send(format!("POST {target} HTTP/1.1\r\nHost: a\r\n{lines}Content-Length: 0\r\n\r\n"));
+        let answer = client.answer();
+        let headers = ["content-type", "vary", "set-cookie"].map(|name| answer.header(name));
+        assert_eq!((answer.status, &*answer.body), (status, "page"));
+        assert_eq!(headers, [Some("text/html"), Some("Accept"), None]);
+        let asked = pages.received().remove(index);
+        let told =
+            ["host", "x-code", "x-format", "accept", "x-original-uri"].map(|it| asked.header(it).join(","));
+        assert_eq!(told, ["a", &status.to_string(), "text/html", "text/html", target]);
+        assert_eq!(asked.header("x-request-id"), [answer.header("x-request-id").expect("an ID")]);
+        assert!(asked.line() == "GET /errors HTTP/1.1" && !asked.head.contains("secret"), "{}", asked.head);
+    }
+    client.send("HEAD /unknown HTTP/1.1\r\nHost: a\r\n\r\n");
+    assert_eq!(client.answer_to("HEAD").header("content-length"), Some("4"));
+    client.send(get("/web", ""));
+    assert_eq!(client.answer().header("retry-after"), Some("5"));
+    assert_eq!((backend.connections(), pages.connections()), (1, 1));
+}
+
+#[test]
+fn endpoint_that_responds_with_the_status_that_it_is_asked_for_is_not_ejected() {
+    let (echoing, plain) = (answering(response(502, "", "page")), answering(response(200, "", "page")));
+    let mut config = under(from_service(), config(&[rule("/", WEB)], &[(WEB, reserved_address())]));
+    let mut endpoints = [echoing.address(), plain.address()];
+    endpoints.sort_unstable();
+    config["backends"][PAGES] = json!({ "endpoints": endpoints });
+    let gateway = Gateway::with(|_| (), config);
+    for _ in 0..100 {
+        let answer = gateway.ask(&get("/", ""));
+        assert_eq!((answer.status, &*answer.body), (502, "page"));
+    }
+    assert_eq!(ejections(&gateway, PAGES), 0);
+}
+
+#[test]
+fn client_gets_the_original_error_if_the_service_fails() {
+    let original = "x".repeat(300_000);
+    let backend = answering(response(503, "etag: \"1\"\r\n", &original));
+    let services = [
+        answering(response(500, "", "its own error")),
+        answering(response(200, "", &"too large".repeat(100_000))),
+        Backend::start(|mut peer| _ = peer.closed()),
+    ];
+    let impatient = |settings: &mut Settings| settings.limits.callout = Duration::from_millis(200);
+    for service in services.iter().map(Backend::address).chain([reserved_address()]) {
+        let config = config(&[rule("/web", WEB)], &[(WEB, backend.address()), (PAGES, service)]);
+        let gateway = Gateway::with(impatient, under(from_service(), config));
+        let answer = gateway.ask(&get("/web", ""));
+        assert_eq!(
+            (answer.status, answer.header("etag"), answer.body == original),
+            (503, Some("\"1\""), true)
+        );
+        let answer = gateway.ask(&get("/unknown", ""));
+        assert_eq!((answer.status, &*answer.body), (404, "no route for this request\n"));
+    }
+}
+
+#[test]
+fn service_that_leads_back_to_the_gateway_causes_no_endless_loop() {
+    let mut gateway = serving(from_service(), &[rule("/web", WEB)], &[]);
+    gateway.apply(under(from_service(), config(&[rule("/web", WEB)], &[(PAGES, gateway.address(80))])));
+    assert_eq!(gateway.ask(&get("/unknown", "")).body, "no route for this request\n");
+}

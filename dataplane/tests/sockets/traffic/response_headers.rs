@@ -1,0 +1,65 @@
+//! The headers that policies change in all responses.
+
+use postern_dataplane_support::blocking::{filtered, rule};
+use postern_dataplane_support::reserved_address;
+use serde_json::json;
+
+use super::{UPGRADE, WEB, answering, get, in_front_of, response, serving, websocket_echo};
+
+#[test]
+fn headers_of_a_policy_are_on_all_responses_of_its_scope() {
+    let (backend, tunnel) = (answering(response(200, "", "")), websocket_echo());
+    let rules = [
+        rule("/web", WEB),
+        rule("/ws", "shop/ws:80"),
+        rule("/gone", "shop/gone:80"),
+        filtered("/moved", WEB, json!([{ "type": "requestRedirect", "statusCode": 301 }])),
+    ];
+    let backends =
+        [(WEB, backend.address()), ("shop/ws:80", tunnel.address()), ("shop/gone:80", reserved_address())];
+    let set = json!([{ "name": "strict-transport-security", "value": "max-age=60" }]);
+    let gateway = serving(json!({ "responseHeaders": { "set": set } }), &rules, &backends);
+    for (request, status) in [
+        (get("/web", ""), 200),
+        (get("/ws", UPGRADE), 101),
+        (get("/gone", ""), 502),
+        (get("/moved", ""), 301),
+        (get("/unknown", ""), 404),
+        (get("/web", "Connection: cookie\r\n"), 400),
+        (get("/web", &"Via: 1.1 postern\r\n".repeat(10)), 508),
+    ] {
+        let answer = gateway.ask(&request);
+        assert_eq!(
+            (answer.status, answer.headers("strict-transport-security")),
+            (status, vec!["max-age=60"])
+        );
+    }
+}
+
+#[test]
+fn filters_of_the_rule_come_after_the_policy() {
+    let backend = answering(response(200, "server: old\r\nx-set: backend\r\nx-add: backend\r\n", ""));
+    let line = |name| json!({ "name": name, "value": "policy" });
+    let changes = json!({ "set": [line("x-set"), line("x-rule"), line("x-hidden")], "add": [line("x-add")], "remove": ["server"] });
+    let modifier = json!({
+        "type": "responseHeaderModifier", "set": [{ "name": "x-rule", "value": "rule" }], "remove": ["x-hidden"],
+    });
+    let rules = [filtered("/", WEB, json!([modifier]))];
+    let gateway = serving(json!({ "responseHeaders": changes }), &rules, &[(WEB, backend.address())]);
+    let answer = gateway.ask(&get("/", ""));
+    let values =
+        ["server", "x-set", "x-add", "x-rule", "x-hidden"].map(|name| answer.headers(name).join(","));
+    assert_eq!(values, ["", "policy", "backend,policy", "rule", ""]);
+}
+
+#[test]
+fn policy_cannot_change_how_a_response_is_framed() {
+    let backend = answering(response(200, "", "hello"));
+    let set = [("content-length", "1"), ("transfer-encoding", "chunked"), ("connection", "close")]
+        .map(|(name, value)| json!({ "name": name, "value": value }));
+    let gateway =
+        in_front_of(&backend, json!({ "responseHeaders": { "set": set, "remove": ["content-length"] } }));
+    let answer = gateway.ask(&get("/", ""));
+    let framing = ["content-length", "transfer-encoding", "connection"].map(|name| answer.header(name));
+    assert_eq!((framing, &*answer.body), ([Some("5"), None, None], "hello"));
+}
