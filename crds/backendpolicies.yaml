@@ -240,7 +240,7 @@ spec:
                     - ConsistentHash
                     type: string
                   hashOn:
-                    description: "The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. A request that has none of them is balanced by `LeastRequest`. Default: none."
+                    description: "The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. They are the same as in `setHeaders` of an HTTPFilter. A request that has none of them is balanced by `LeastRequest`. Default: none."
                     items:
                       maxLength: 512
                       pattern: >-

@@ -68,7 +68,7 @@ spec:
                     pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
                     x-kubernetes-int-or-string: true
                   types:
-                    description: "The media types that are compressed, such as `text/*`, `application/json` or `application/*+json`. Default: common text formats."
+                    description: "The media types that are compressed. `*` stands for any subtype. Default: `text/*`, `application/json`, `application/*+json`, `application/x-ndjson`, `application/javascript`, `application/x-javascript`, `application/xml`, `application/*+xml`, `application/yaml`, `application/wasm`, `image/svg+xml`, `font/otf` and `font/ttf`."
                     items:
                       maxLength: 256
                       pattern: ^(\*/\*|[-+.!#$&^_A-Za-z0-9]+/(\*|(\*\+)?[-+.!#$&^_A-Za-z0-9]+))$
@@ -108,7 +108,7 @@ spec:
                           minLength: 1
                           type: string
                         namespace:
-                          description: "The namespace of the Service, which needs a ReferenceGrant. Default: the policy's namespace."
+                          description: "The namespace of the Service. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
                           maxLength: 63
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           type: string

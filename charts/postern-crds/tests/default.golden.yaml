@@ -244,7 +244,7 @@ spec:
                     - ConsistentHash
                     type: string
                   hashOn:
-                    description: "The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. A request that has none of them is balanced by `LeastRequest`. Default: none."
+                    description: "The request attributes that `ConsistentHash` hashes together, such as `client.address` or `http.request.header.x-user`. They are the same as in `setHeaders` of an HTTPFilter. A request that has none of them is balanced by `LeastRequest`. Default: none."
                     items:
                       maxLength: 512
                       pattern: >-
@@ -812,7 +812,7 @@ spec:
                       description: A header whose value is an attribute of the request.
                       properties:
                         from:
-                          description: The attribute, such as `client.address` or `url.path`.
+                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -834,7 +834,7 @@ spec:
                       description: A header whose value is an attribute of the request.
                       properties:
                         from:
-                          description: The attribute, such as `client.address` or `url.path`.
+                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -2134,7 +2134,7 @@ spec:
                     pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
                     x-kubernetes-int-or-string: true
                   types:
-                    description: "The media types that are compressed, such as `text/*`, `application/json` or `application/*+json`. Default: common text formats."
+                    description: "The media types that are compressed. `*` stands for any subtype. Default: `text/*`, `application/json`, `application/*+json`, `application/x-ndjson`, `application/javascript`, `application/x-javascript`, `application/xml`, `application/*+xml`, `application/yaml`, `application/wasm`, `image/svg+xml`, `font/otf` and `font/ttf`."
                     items:
                       maxLength: 256
                       pattern: ^(\*/\*|[-+.!#$&^_A-Za-z0-9]+/(\*|(\*\+)?[-+.!#$&^_A-Za-z0-9]+))$
@@ -2174,7 +2174,7 @@ spec:
                           minLength: 1
                           type: string
                         namespace:
-                          description: "The namespace of the Service, which needs a ReferenceGrant. Default: the policy's namespace."
+                          description: "The namespace of the Service. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
                           maxLength: 63
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           type: string

@@ -69,7 +69,7 @@ fn stated_defaults_are_those_of_the_code() {
     };
     let defaults = [
         ("compression.encodings", vec![format!("[{}]", Encoding::ALL.map(Encoding::as_str).join(", "))]),
-        ("compression.minBytes", value("policy/traffic.rs DEFAULT_MIN_BYTES bytes")),
+        ("compression.minBytes", value("model/policy/traffic.rs DEFAULT_MIN_BYTES bytes")),
         ("compression.types", Compression::DEFAULT_TYPES.map(String::from).into()),
         ("connection.idleTimeout", value("settings/mod.rs upstream_idle_time")),
         ("health.active.failures", value("policy/backend/health.rs DEFAULT_FAILURES")),
