@@ -50,7 +50,8 @@ mod tests {
             rule: None,
             differences,
         };
-        let difference = Difference { part: "route", expected: "a/<b>".into(), found: "a/\"c\"".into() };
+        let difference =
+            Difference { part: "route".into(), expected: "a/<b>".into(), found: "a/\"c\"".into() };
         let outcomes = [outcome("GET http://a/?b&c", Vec::new()), outcome("GET http://a/", vec![difference])];
         let expected = [
             r#"<?xml version="1.0" encoding="UTF-8"?>"#,
