@@ -161,7 +161,7 @@ fn behind_cluster_ip(
         _ if setting.described.is_neutral => return None,
         "loadBalancing" => "cannot choose the endpoints",
         "health" if *value != serde_json::json!({ "passive": { "enabled": false } }) => {
-            "cannot take single endpoints out of service"
+            "cannot judge the single endpoints"
         }
         "limits" if value["per"] == "Endpoint" => "cannot count for each endpoint",
         _ => return None,

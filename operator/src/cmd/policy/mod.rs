@@ -7,7 +7,7 @@ use postern_translate::api::{BackendPolicySpec, Kind, OwnFilterSpec, TrafficPoli
 use postern_translate::kinds::KindInfo;
 
 use crate::describe::policy::Policies;
-use crate::describe::policy::entries::Applied;
+use crate::describe::policy::entries::{Applied, Entry};
 use crate::input::Input;
 use crate::input::name::{GatewayName, Selector};
 use crate::input::origin::Origin;
@@ -77,9 +77,25 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if let Some(asked) = &asked {
         entries.iter_mut().for_each(|entry| asked.narrow(&mut entry.applied));
         entries.retain(|entry| !entry.applied.is_empty());
+        entries = regrouped(entries);
     }
     output::print(args.output, || &entries, || view::text(&entries, asked.as_ref()))?;
     Ok(input.verdict(input.has_errors))
+}
+
+/// Joins the entries of a rule whose listeners differed only in settings that are no longer shown.
+fn regrouped(entries: Vec<Entry>) -> Vec<Entry> {
+    let mut joined: Vec<Entry> = Vec::new();
+    for mut entry in entries {
+        let is_of_rule =
+            |it: &&mut Entry| (&it.gateway, &it.route, it.rule) == (&entry.gateway, &entry.route, entry.rule);
+        let equal = joined.iter_mut().rev().take_while(is_of_rule).find(|it| it.applied == entry.applied);
+        match equal {
+            Some(equal) => equal.listeners.append(&mut entry.listeners),
+            None => joined.push(entry),
+        }
+    }
+    joined
 }
 
 fn see_status() -> String {

@@ -39,7 +39,7 @@ fn entry_text(entry: &Entry, asked: Option<&Asked>) -> String {
     };
     let mut columns = Columns::new(4);
     for setting in &entry.applied.settings {
-        setting.add_rows(&mut columns, setting.name, &remark(setting));
+        setting.add_rows(&mut columns, &remark(setting));
     }
     for filter in &entry.applied.filters {
         columns.row(["HTTPFilter", filter]);
@@ -47,10 +47,7 @@ fn entry_text(entry: &Entry, asked: Option<&Asked>) -> String {
     let mut text = format!("{title}\n{}", columns.render());
     for backend in &entry.applied.backends {
         let mut columns = Columns::new(6);
-        backend
-            .settings
-            .iter()
-            .for_each(|setting| setting.add_rows(&mut columns, setting.name, &remark(setting)));
+        backend.settings.iter().for_each(|setting| setting.add_rows(&mut columns, &remark(setting)));
         text += &format!("    backend {}\n{}", backend.backend, columns.render());
     }
     text

@@ -297,7 +297,7 @@ impl Explained {
 
     fn setting_lines(&self) -> String {
         let mut columns = Columns::new(2);
-        self.settings.iter().for_each(|it| it.add_rows(&mut columns, it.name, &it.full_origin()));
+        self.settings.iter().for_each(|it| it.add_rows(&mut columns, &it.full_origin()));
         let title = if self.settings.is_empty() { "" } else { "settings:\n" };
         let headers = self.response_headers.iter().map(|(name, values)| match &values[..] {
             [] => format!("{name} is removed"),

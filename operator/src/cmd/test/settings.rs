@@ -44,7 +44,7 @@ pub fn differences(
                 continue;
             }
             let found = setting.map_or("none".into(), |it| {
-                format!("{} from {}", it.described.description.join("; "), it.origin())
+                format!("{}, from {}", it.described.description.join("; "), it.origin())
             });
             let backend = backend.map_or(String::new(), |backend| format!(" for {backend}"));
             differences.push(Difference {

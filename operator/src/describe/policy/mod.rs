@@ -94,11 +94,11 @@ impl Setting {
         )
     }
 
-    /// Adds its label, its value and a remark to a table. A value with several parts takes several rows.
-    pub fn add_rows(&self, columns: &mut Columns, label: &str, remark: &str) {
+    /// Adds its name, a text about its origin, and its value to a table. A value with several parts takes several rows.
+    pub fn add_rows(&self, columns: &mut Columns, origin: &str) {
         let mut parts = self.described.description.iter();
-        columns.row([label, parts.next().map_or("", String::as_str), &paint(DIM, remark)]);
-        parts.for_each(|part| columns.row(["", part, ""]));
+        columns.row([self.name, &paint(DIM, origin), parts.next().map_or("", String::as_str)]);
+        parts.for_each(|part| columns.row(["", "", part]));
     }
 }
 

@@ -65,8 +65,9 @@ fn compression(Compression { encodings, min_bytes, types }: &Compression) -> Des
     // The order of the types has no meaning.
     let mut sorted = types.clone();
     sorted.sort();
-    let of_types = (*types != Compression::DEFAULT_TYPES).then(|| format!(", for {}", sorted.join(", ")));
-    let text = format!("{} from {}{}", names.join(", "), size(*min_bytes), of_types.unwrap_or_default());
+    let of_types = (*types != Compression::DEFAULT_TYPES).then(|| format!(" of {}", sorted.join(", ")));
+    let text =
+        format!("{} for {} or more{}", names.join(", "), size(*min_bytes), of_types.unwrap_or_default());
     let value = json!({ "encodings": names, "minBytes": min_bytes, "types": sorted });
     Described::new(value, (!names.is_empty()).then_some(text), "off")
 }

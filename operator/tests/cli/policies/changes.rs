@@ -30,7 +30,7 @@ fn diff_shows_one_change_for_all_rules_of_a_policy() {
 #[test]
 fn diff_finds_no_change_while_the_settings_in_force_stay() {
     let neutral =
-        object("TrafficPolicy", "off", &(target("HTTPRoute", "api") + ", compression: {encodings: []}"));
+        object("TrafficPolicy", "plain", &(target("HTTPRoute", "api") + ", compression: {encodings: []}"));
     for input in [
         edited(&[
             ("name: defaults", "name: renamed"),
