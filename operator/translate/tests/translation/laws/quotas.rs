@@ -21,9 +21,18 @@ proptest! {
         let (within, beyond) = judged(&all);
         prop_assert!(within.len() <= 2 * quotas.routes, "there are two namespaces");
         objects.retain(|object| name(object).is_none_or(|name| !beyond.contains(&name)));
-        let rest = limited(&objects, quotas);
+        let mut rest = limited(&objects, quotas);
+        // A policy tells its author which of its targets do not exist, and a route beyond a quota does exist.
+        for policy in objects.iter().filter(|it| kind(it) == "TrafficPolicy" && it["spec"].to_string().contains("Route")) {
+            let name = ("TrafficPolicy", key(policy));
+            if beyond.iter().any(|route| route.key.namespace == name.1.namespace) {
+                all.statuses.descendants.remove(&name);
+                rest.statuses.descendants.remove(&name);
+            }
+        }
         all.statuses.routes.retain(|name, _| !beyond.contains(name));
         prop_assert_eq!(&all.plans, &rest.plans);
+        prop_assert_eq!(&all.policy_generations, &rest.policy_generations);
         prop_assert_eq!(&all.statuses, &rest.statuses);
     }
 
