@@ -100,7 +100,7 @@ spec:
                         minimum: 1
                         type: integer
                       http:
-                        description: "Sends a GET request. Default: the check only opens a TCP connection."
+                        description: "Sends a GET request, over HTTP/2 if the port's `appProtocol` is `kubernetes.io/h2c`. Default: the check only opens a TCP connection."
                         properties:
                           host:
                             description: "The `Host` header. Default: the DNS name of the backend."
