@@ -8,7 +8,7 @@ configs:
             http:
               host: grpc.shop.svc
               path: /
-              protocol: h2c
+              protocol: http1
               statuses:
               - 200-399
             interval: 5000
