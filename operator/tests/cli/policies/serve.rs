@@ -84,11 +84,12 @@ fn policies_filters_and_pages_are_reloaded() {
     let page = || get(web, "a.test", "/empty", &[]).body;
     let token = || get(web, "a.test", "/api", &[]).echo()["headers"]["authorization"].clone();
     assert_eq!((page(), token()), ("<h1>Sorry</h1>".into(), "Bearer hunter2".into()));
-    let edits = [("<h1>Sorry</h1>", "Later"), ("prefix: \"Bearer \"", "prefix: \"Token \""), ("DENY", "NO")];
+    let edits =
+        [("<h1>Sorry</h1>", "Later"), ("prefix: \"Bearer \"", "prefix: \"Token \""), ("DENY", "NEVER")];
     fs::write(folder.file(), edited(&edits)).expect("writable");
     eventually("the new page", page, |page| page == "Later");
     assert_eq!(token(), "Token hunter2");
-    assert_eq!(get(web, "a.test", "/api", &[]).header("x-frame-options"), "NO");
+    assert_eq!(get(web, "a.test", "/api", &[]).header("x-frame-options"), "NEVER");
 
     fs::write(folder.file(), edited(&[("{name: pages, namespace", "{name: other, namespace")]))
         .expect("writable");
