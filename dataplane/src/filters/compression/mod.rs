@@ -162,7 +162,14 @@ fn is_changeable(headers: &HeaderMap) -> bool {
     let mut codings = headers.get_all(header::CONTENT_ENCODING).iter().flat_map(list);
     codings.all(|it| it.is_empty() || it.eq_ignore_ascii_case(b"identity"))
         && !forbids_transforms(headers)
-        && !DIGESTS.iter().any(|name| headers.contains_key(*name))
+        && !has_digest(headers)
+}
+
+/// Returns whether a response has a digest among its headers, or announces one as a trailer (RFC 9530 section 2).
+fn has_digest(headers: &HeaderMap) -> bool {
+    let is_digest = |name: &[u8]| DIGESTS.iter().any(|it| name.eq_ignore_ascii_case(it.as_bytes()));
+    DIGESTS.iter().any(|name| headers.contains_key(*name))
+        || headers.get_all(header::TRAILER).iter().flat_map(list).any(is_digest)
 }
 
 /// Returns whether a request or a response has `Cache-Control: no-transform` (RFC 9111 sections 5.2.1.6 and 5.2.2.6).

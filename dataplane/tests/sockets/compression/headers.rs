@@ -80,6 +80,7 @@ fn responses_that_must_not_change_pass_as_they_are() {
         (format!("{HTML}\r\nCache-Control: public, No-Transform"), 500),
         (format!("{HTML}\r\nContent-Encoding: deflate"), 500),
         (format!("{HTML}\r\nContent-Digest: sha-256=:AAAA:"), 500),
+        (format!("{HTML}\r\nTrailer: Server-Timing, Repr-Digest"), 500),
         ("416 Range Not Satisfiable\r\nContent-Type: text/html\r\nContent-Range: bytes */9".into(), 500),
     ] {
         let (gateway, _backend) = serving(&head, length);
