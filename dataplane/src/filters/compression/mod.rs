@@ -89,6 +89,9 @@ impl Compression {
                 && let Some(weak) = weak_tag(headers).filter(|weak| self.accepted.has_stored(weak))
             {
                 headers.insert(header::ETAG, weak);
+            }
+            // Section 8.6: the length has to be that of the stored response, which may be compressed unless its tag is strong.
+            if status == StatusCode::NOT_MODIFIED && weak_tag(headers).is_none() {
                 headers.remove(header::CONTENT_LENGTH);
             }
             return None;

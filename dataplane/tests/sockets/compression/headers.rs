@@ -149,3 +149,12 @@ fn not_modified_has_the_tag_that_the_client_has_stored() {
         assert_eq!((vary(&reply), header(&reply, "content-encoding")), (vec!["accept-encoding"], None));
     }
 }
+
+#[test]
+fn not_modified_without_a_strong_tag_has_no_length() {
+    for head in ["304 Not Modified\r\nETag: W/\"v1\"", "304 Not Modified"] {
+        let (gateway, _backend) = serving(head, 500);
+        let reply = ask(&gateway, "GET", &[GZIP, ("if-none-match", "W/\"v1\"")]);
+        assert_eq!((reply.head.status.as_u16(), header(&reply, "content-length")), (304, None), "{head}");
+    }
+}
