@@ -112,7 +112,11 @@ impl Page {
     /// Puts the page into an error response. The headers that are not about the old body stay, such as `Retry-After` and cookies.
     pub(crate) fn replace(self, reply: &mut LocalReply) {
         let headers = &mut reply.headers;
-        for name in Vec::from_iter(headers.keys().filter(|name| is_about_body(name)).cloned()) {
+        // RFC 9110 section 15.5.17: in a 416, `Content-Range` has the length of the resource, which resumed downloads need.
+        let has_range = self.status == StatusCode::RANGE_NOT_SATISFIABLE && reply.status == self.status;
+        let is_stale =
+            |name: &HeaderName| is_about_body(name) && !(has_range && *name == header::CONTENT_RANGE);
+        for name in Vec::from_iter(headers.keys().filter(|name| is_stale(name)).cloned()) {
             headers.remove(name);
         }
         headers.extend(self.headers);

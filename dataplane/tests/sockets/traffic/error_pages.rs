@@ -106,6 +106,16 @@ fn headers_about_the_replaced_body_go_and_the_others_stay() {
 }
 
 #[test]
+fn page_for_a_416_keeps_the_length_of_the_resource() {
+    for (status, range) in [(416, Some("bytes */5")), (500, None)] {
+        let backend = answering(response(status, "content-range: bytes */5\r\n", "original"));
+        let gateway = in_front_of(&backend, json!({ "errorResponses": [page("400-599", "backend", "new")] }));
+        let answer = gateway.ask(&get("/", ""));
+        assert_eq!((&*answer.body, answer.header("content-range")), ("new", range));
+    }
+}
+
+#[test]
 fn redirect_replaces_an_error_unless_it_leads_to_the_same_url() {
     let backend = answering(response(503, "location: /old\r\n", "original"));
     for location in ["/sorry", "http://a/sorry"] {
