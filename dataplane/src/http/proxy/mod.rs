@@ -75,8 +75,8 @@ struct MatchedRoute {
     rewrites: Rewrites,
     /// How many bytes of the path follow the matched prefix.
     after_prefix: Option<usize>,
-    /// Whether gRPC-Web is translated for it.
-    takes_grpc_web: bool,
+    /// Whether it belongs to a GRPCRoute.
+    is_grpc_route: bool,
 }
 
 /// Serves a request whose head was read, from routing to the access log.
@@ -237,8 +237,7 @@ fn select(
         listener: Arc::clone(listener.name()),
         action: Arc::clone(selected.action),
         after_prefix: selected.candidate.after_prefix(path).map(str::len),
-        takes_grpc_web: context.shared.settings.grpc_web
-            && selected.candidate.route().kind == RouteKind::Grpc,
+        is_grpc_route: selected.candidate.route().kind == RouteKind::Grpc,
         rewrites,
     })
 }
@@ -278,7 +277,8 @@ async fn forward<'a>(
     let (headers, scheme) = (&downstream.request().headers, context.inbound.scheme());
     let session = backend_ref.and_then(|chosen| state.session(chosen, headers, scheme));
     filters.rule = Some(&rule.filters);
-    if matched.takes_grpc_web
+    if matched.is_grpc_route
+        && context.shared.settings.grpc_web
         && let Some(reply) = grpc_web::translate(downstream, filters, record)?
     {
         return Ok(Some(reply));
@@ -341,7 +341,10 @@ async fn forward<'a>(
     if backend_ref.protocol == AppProtocol::H2c && is_call {
         let timeout = IdleTimeout::of_grpc_call(context.limits(), timeouts);
         deadlines.set_idle(Instant::now(), timeout.replaced_by(idle));
-        record.upload.limit_each_message();
+        // Any client can claim to make a call. Only the kind of the route says that the backend reads messages.
+        if matched.is_grpc_route {
+            record.upload.limit_each_message();
+        }
     } else if idle.is_some() {
         deadlines
             .set_idle(Instant::now(), IdleTimeout::of_request(context.limits(), timeouts).replaced_by(idle));

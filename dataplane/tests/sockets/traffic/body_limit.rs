@@ -196,8 +196,14 @@ fn limit_applies_to_each_message_of_a_grpc_call() {
     let rules =
         [h2c_rule("/echo", WEB), h2c_rule("/unary", "shop/unary:80"), rule("/http1", "shop/http1:80")];
     let backends = [(WEB, echo), ("shop/unary:80", silent), ("shop/http1:80", http1.address())];
-    let gateway = serving(json!({ "requestBody": 100 }), &rules, &backends);
+    let gateway = super::serving_grpc(json!({ "requestBody": 100 }), &rules, &backends);
+    let of_http_route = serving(json!({ "requestBody": 100 }), &rules, &backends);
     gateway.runtime().block_on(async {
+        // On an HTTPRoute, a client does not lift the limit by claiming to make a call.
+        let (response, mut up) = call(&of_http_route, "/unary").await;
+        up.send_data([message(90), message(90)].concat().into(), true).expect("a stream");
+        assert_eq!(within("a response", response).await.expect("a response").headers()["grpc-status"], "8");
+
         // A backend that cannot serve gRPC has the limit for the whole body, whatever the client claims.
         for (path, body) in [("/unary", message(101)), ("/http1", [message(90), message(90)].concat().into())]
         {

@@ -37,6 +37,13 @@ fn serving(policy: Value, rules: &[Value], backends: &[(&str, SocketAddr)]) -> G
     Gateway::with(|_| (), under(policy, config(rules, backends)))
 }
 
+/// Starts a gateway with a policy and these rules of a GRPCRoute.
+fn serving_grpc(policy: Value, rules: &[Value], backends: &[(&str, SocketAddr)]) -> Gateway {
+    let mut config = under(policy, config(rules, backends));
+    config["routes"] = json!({ "GRPCRoute/shop/web": config["routes"]["HTTPRoute/shop/web"] });
+    Gateway::with(|_| (), config)
+}
+
 /// Starts a gateway with a policy, which forwards everything to one backend.
 fn in_front_of(backend: &Backend, policy: Value) -> Gateway {
     serving(policy, &[rule("/", WEB)], &[(WEB, backend.address())])

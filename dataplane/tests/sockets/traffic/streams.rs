@@ -63,7 +63,7 @@ fn websocket_carries_more_than_the_body_limit() {
 fn grpc_stream_carries_more_than_the_body_limit() {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let backend = runtime.block_on(h2c::serve(grpc_echo));
-    let gateway = serving(everything(30_000), &[h2c_rule("/", WEB)], &[(WEB, backend)]);
+    let gateway = super::serving_grpc(everything(30_000), &[h2c_rule("/", WEB)], &[(WEB, backend)]);
     gateway.runtime().block_on(async {
         let (response, mut up) = call(&gateway, "/shop.Cart/Chat").await;
         let mut down = within("a response", response).await.expect("a response").into_body();

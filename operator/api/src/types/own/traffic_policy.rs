@@ -62,7 +62,8 @@ pub struct TrafficPolicySpec {
     /// The timeouts of rules that have no `timeouts` of their own. Default: inherited, or else none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeouts: Option<PolicyTimeouts>,
-    /// The retries of rules that have no `retry` of their own. Default: inherited, or else as for a rule without `retry`.
+    /// The retries of rules that have no `retry` of their own. Like a rule's, they can repeat a POST. Default:
+    /// inherited, or else as for a rule without `retry`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retry: Option<PolicyRetry>,
     /// Limits the size of request bodies without buffering them. Default: inherited, or else no limit.
