@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::{
-    BackendTlsPolicySpec, Condition, ConditionStatus, GROUP, GatewaySpec, Kind, ListenerSetSpec,
-    ParentStatus, PolicyTargetReference, RouteStatus,
+    BackendPolicySpec, BackendTlsPolicySpec, Condition, ConditionStatus, GROUP, GatewaySpec, Kind,
+    ListenerSetSpec, ParentStatus, PolicyTargetReference, RouteStatus,
 };
 use postern_translate::kinds::{AnyRoute, ObjectSet, Role};
 use postern_translate::snapshot::Snapshot;
@@ -165,14 +165,20 @@ fn replace(snapshot: &Snapshot, some: &[ObjectRef], other: &ObjectSet) -> Snapsh
     snapshot
 }
 
-/// Leaves out the Services and ServiceImports of BackendTLSPolicies that are left out: nothing may go to them in cleartext.
+/// Leaves out the Services and ServiceImports in the `targetRefs` of policies for TLS that are left out: nothing may go to them
+/// in cleartext.
 fn without_cleartext(harmless: Snapshot, all: &ObjectSet, poisoned: &[ObjectRef]) -> Snapshot {
-    let kept = &harmless.objects.backend_tls_policies;
-    let left_out =
-        poisoned.iter().filter(|(kind, key)| *kind == BackendTlsPolicySpec::KIND && !kept.contains_key(key));
-    let policies = left_out.filter_map(|(_, key)| all.backend_tls_policies.get_key_value(key));
-    let services = policies.flat_map(|(key, policy)| {
-        let names = policy.spec.target_refs.iter().filter_map(PolicyTargetReference::service);
+    let left_out = poisoned.iter().filter(|(kind, key)| harmless.objects.get(kind, key).is_none());
+    let policies = left_out.filter_map(|(kind, key)| match *kind {
+        BackendTlsPolicySpec::KIND => Some((key, &all.backend_tls_policies.get(key)?.spec.target_refs)),
+        BackendPolicySpec::KIND => {
+            let spec = &all.backend_policies.get(key)?.spec;
+            spec.tls.is_some().then_some((key, &spec.target_refs))
+        }
+        _ => None,
+    });
+    let services = policies.flat_map(|(key, targets)| {
+        let names = targets.iter().filter_map(PolicyTargetReference::service);
         names.map(|(kind, name)| (kind, ObjectKey::new(key.namespace.as_str(), name)))
     });
     replace(&harmless, &services.collect::<Vec<_>>(), &ObjectSet::default())

@@ -23,6 +23,7 @@ pub fn panic_if_poisoned(snapshot: &Snapshot) {
     objects.services.values().for_each(|it| panics(&it.metadata));
     if !objects.http_routes.is_empty() {
         objects.backend_tls_policies.values().for_each(|it| panics(&it.metadata));
+        objects.backend_policies.values().for_each(|it| panics(&it.metadata));
     }
 }
 
@@ -117,6 +118,19 @@ fn poisoned_backend_tls_policy_leaves_no_backend_in_cleartext() {
     let guarded = guarded(&mut Translator::default(), snapshot, &ObjectSet::default(), &Suspects::default());
     assert_eq!(guarded.suspects.names, [("BackendTLSPolicy", key("tls"))]);
     assert_eq!(served(&guarded, "web").len(), 101);
+    let plans = guarded.translation.expect("a translation").plans;
+    assert!(plans.values().all(|plan| plan.config.backends.is_empty()));
+}
+
+#[test]
+fn poisoned_backend_policy_with_tls_leaves_no_backend_in_cleartext() {
+    let policy = "---\napiVersion: postern.dev/v1alpha1\nkind: BackendPolicy\n\
+                  metadata: {name: tls, namespace: shop, generateName: panics}\n\
+                  spec: {targetRefs: [{group: \"\", kind: Service, name: web}], tls: {verify: None}}\n";
+    let route = route("web", 100, "").replace("[{}]", "[{backendRefs: [{name: web, port: 80}]}]");
+    let snapshot = snapshot(&[shop(), route, policy.into()].concat());
+    let guarded = guarded(&mut Translator::default(), snapshot, &ObjectSet::default(), &Suspects::default());
+    assert_eq!(guarded.suspects.names, [("BackendPolicy", key("tls"))]);
     let plans = guarded.translation.expect("a translation").plans;
     assert!(plans.values().all(|plan| plan.config.backends.is_empty()));
 }
