@@ -267,7 +267,8 @@ impl Store {
         // While required kinds fail as well, the API server has an outage, and nothing follows for this one.
         let is_outage = absence == Absence::Failing
             && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
-        let can_do_without = self.can_do_without(target);
+        let can_do_without =
+            self.can_do_without(target) && (self.has_started || target.may_be_left_out(absence));
         self.had_outage |= !can_do_without;
         let Some(watch) = self.watches.get_mut(&target) else { return false };
         if is_outage || watch.unread == Some(absence) || watch.is_synced && absence == Absence::Failing {

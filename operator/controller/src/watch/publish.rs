@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use postern_translate::kinds::KindInfo;
+use postern_translate::snapshot::Absence;
 use tokio::time::Instant;
 
 use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
@@ -46,11 +47,19 @@ impl Store {
 impl Watch {
     /// Returns whether nothing has to wait for this watch.
     fn is_settled(&self, target: WatchTarget) -> bool {
-        self.is_synced || self.unread.is_some() && target.is_optional()
+        self.is_synced || self.unread.is_some_and(|absence| target.may_be_left_out(absence))
     }
 }
 
 impl WatchTarget {
+    /// Returns whether the first state may be published while the kind cannot be read for this reason.
+    ///
+    /// A BackendPolicy can turn on TLS, so a failure that will pass is waited for. A missing permission is not: an installation
+    /// with its own RBAC rules has to keep serving when the CRD arrives.
+    pub(super) fn may_be_left_out(self, absence: Absence) -> bool {
+        self.is_optional() && !(absence == Absence::Failing && self.kind == "BackendPolicy")
+    }
+
     /// Returns whether everything else can be served safely without its objects.
     pub(super) fn is_optional(self) -> bool {
         match self.managed {

@@ -123,6 +123,18 @@ async fn optional_kind_that_cannot_be_listed_stops_no_other() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn nothing_is_served_while_the_list_of_backend_policies_fails() {
+    let cluster = Cluster::default();
+    cluster.hide("backendpolicies", Some(StatusCode::INTERNAL_SERVER_ERROR));
+    cluster.put(SHOP);
+    let running = start(&cluster);
+    sleep(Duration::from_secs(60)).await;
+    assert!(running.desired.borrow().is_none());
+    cluster.hide("backendpolicies", None);
+    running.until("the route is accepted", |it| parents(it).len() == 1).await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn kind_that_is_installed_later_and_cannot_be_listed_stops_no_other() {
     let cluster = Cluster::default();
     cluster.uninstall("grpcroutes", true);
