@@ -125,11 +125,11 @@ fn edit_of_a_gateway_policy_above_5000_routes_compiles_no_rule_and_takes_less_th
     now.route_policies.extend(names.iter().map(|name| (name.clone(), Arc::clone(&of_route))));
     let mut states = vec![compile(&mut compiler, now.clone())];
     let before = resident();
-    for max in 2..2 + EDITS {
+    for (max, name) in names.iter().enumerate().skip(2).take(EDITS) {
         now.traffic_policies.insert("test/gateway".into(), limited(max));
         let state = compile(&mut compiler, now.clone());
         assert!(Arc::ptr_eq(&states[0].table, &state.table));
-        let traffic = state.traffic.as_ref().and_then(|table| table.of_rule("web", &names[max], 0));
+        let traffic = state.traffic.as_ref().and_then(|table| table.of_rule("web", name, 0));
         assert_eq!(traffic.and_then(|it| it.body_limit()).map(u64::from), Some(max as u64));
         states.push(state);
     }

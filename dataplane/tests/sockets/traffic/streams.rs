@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::{
     CHUNKED, LAST_CHUNK, OK, UPGRADE, WEB, call, chunk, echoed, get, grpc_echo, in_front_of, message, page,
-    serving, websocket_echo,
+    serving_grpc, websocket_echo,
 };
 
 /// Builds a policy with all settings except buffering.
@@ -63,7 +63,7 @@ fn websocket_carries_more_than_the_body_limit() {
 fn grpc_stream_carries_more_than_the_body_limit() {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let backend = runtime.block_on(h2c::serve(grpc_echo));
-    let gateway = super::serving_grpc(everything(30_000), &[h2c_rule("/", WEB)], &[(WEB, backend)]);
+    let gateway = serving_grpc(everything(30_000), &[h2c_rule("/", WEB)], &[(WEB, backend)]);
     gateway.runtime().block_on(async {
         let (response, mut up) = call(&gateway, "/shop.Cart/Chat").await;
         let mut down = within("a response", response).await.expect("a response").into_body();

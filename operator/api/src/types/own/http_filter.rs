@@ -158,7 +158,7 @@ pub struct HeaderFromAttribute {
     pub name: String,
     /// The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`,
     /// `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or
-    /// `http.request.cookie.NAME`.
+    /// `http.request.cookie.NAME`. Values are not percent-decoded.
     #[schemars(schema_with = "values::attribute")]
     pub from: String,
 }
