@@ -272,7 +272,7 @@ spec:
                       description: A header whose value is an attribute of the request.
                       properties:
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`."
+                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -294,7 +294,7 @@ spec:
                       description: A header whose value is an attribute of the request.
                       properties:
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`."
+                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$

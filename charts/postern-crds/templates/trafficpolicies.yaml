@@ -312,7 +312,7 @@ spec:
                     type: array
                 type: object
               retry:
-                description: "The retries of rules that have no `retry` of their own. Default: inherited, or else as for a rule without `retry`."
+                description: "The retries of rules that have no `retry` of their own. Like a rule's, they can repeat a POST. Default: inherited, or else as for a rule without `retry`."
                 properties:
                   attempts:
                     description: "How often a request is retried. `0` disables retries. Default: `1`."

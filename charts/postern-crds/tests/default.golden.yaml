@@ -812,7 +812,7 @@ spec:
                       description: A header whose value is an attribute of the request.
                       properties:
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`."
+                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -834,7 +834,7 @@ spec:
                       description: A header whose value is an attribute of the request.
                       properties:
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`."
+                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -2378,7 +2378,7 @@ spec:
                     type: array
                 type: object
               retry:
-                description: "The retries of rules that have no `retry` of their own. Default: inherited, or else as for a rule without `retry`."
+                description: "The retries of rules that have no `retry` of their own. Like a rule's, they can repeat a POST. Default: inherited, or else as for a rule without `retry`."
                 properties:
                   attempts:
                     description: "How often a request is retried. `0` disables retries. Default: `1`."
