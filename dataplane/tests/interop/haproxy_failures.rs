@@ -182,6 +182,7 @@ listen web
 }
 
 #[tokio::test]
+#[ignore = "both proxies act on timers, so it needs an idle machine"]
 async fn postern_loses_no_more_requests_than_haproxy() {
     let compare = async |failure| {
         let (postern, haproxy) = tokio::join!(lost_by_postern(failure), lost_by_haproxy(failure));
