@@ -1,4 +1,5 @@
-//! Stands in for zlib-ng, which pingora-core depends on for compression and whose build needs CMake. Postern never
-//! compresses, so plain zlib, which needs a C compiler only, satisfies the linker.
+//! Satisfies pingora-core's dependency on zlib-ng, whose build needs CMake, with plain zlib, which needs only a C compiler.
+//!
+//! Postern never calls pingora's gzip encoder. It compresses responses with zlib-rs (decision 72).
 
 pub use libz_sys::*;
