@@ -15,7 +15,9 @@ import load
 ROOT = Path(__file__).resolve().parents[3]
 LENGTH = 64 << 10
 NGINX_LEVELS = range(1, 7)
-STREAMS = 10_000
+FILES = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+# Postern gives one endpoint three eighths of its files at most.
+STREAMS = min(10_000, FILES * 3 // 8 - 500)
 # The media type and the encoding of each kind of stream.
 STREAM_KINDS = {
     "uncompressed": ("text/event-stream", "identity"),
@@ -81,7 +83,7 @@ def size(proxy: Any, document: str) -> int:
 
 def streams(started: Any, media_type: str, encoding: str) -> tuple[int, float]:
     """Opens streams through a new Postern. Returns how many are compressed, and the resident MiB while all are open."""
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (FILES, FILES))
     text = documents()["json"][:4096]
     head = f"HTTP/1.1 200 OK\r\nContent-Type: {media_type}\r\nTransfer-Encoding: chunked\r\n\r\n{len(text):x}\r\n"
     compressed = 0
