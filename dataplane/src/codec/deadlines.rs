@@ -196,6 +196,12 @@ impl Deadlines {
         self.request.store(until, Relaxed);
     }
 
+    /// Returns whether less time is left for the whole exchange than has passed since an instant.
+    pub(crate) fn has_less_left_than_since(&self, since: Instant) -> bool {
+        let now = self.elapsed(Instant::now());
+        self.request.load(Relaxed).saturating_sub(now) < now.saturating_sub(self.elapsed(since))
+    }
+
     /// Starts an attempt, whose response has to be complete within a timeout if there is one.
     pub(crate) fn start_attempt(&self, timeout: Option<Duration>) {
         self.attempt_timeout.store(timeout.map_or(NEVER, nanoseconds), Relaxed);

@@ -94,11 +94,12 @@ impl UpstreamCall<'_> {
             let mut is_pinned = kept.is_some();
             let mut endpoint =
                 kept.or_else(|| resends.connects.choose(&self.backend)).ok_or(Fault::NoEndpoint)?;
+            let mut is_late = false;
             if self.backend.capacity.is_some() {
                 // The writer of a failed attempt would keep its connection open and counted.
                 record.upload.stop();
                 // Boxed: few backends have limits.
-                endpoint = Box::pin(self.admit(endpoint, is_pinned, &resends, downstream)).await?;
+                (endpoint, is_late) = Box::pin(self.admit(endpoint, is_pinned, &resends, downstream)).await?;
                 is_pinned &= held == Some(endpoint.address);
             }
             record.endpoint = Some(endpoint.address);
@@ -107,7 +108,7 @@ impl UpstreamCall<'_> {
                 record.trace.client_span(downstream.request(), path, self.backend.callee(&endpoint));
             span.resent(record.tries - 1);
             let is_new = resends.needs_own_connection(self.protocol);
-            record.pending = Some(PendingAttempt { backend: self.backend_index, is_pinned });
+            record.pending = (!is_late).then_some(PendingAttempt { backend: self.backend_index, is_pinned });
             let outcome = self.attempt(&endpoint, is_new, trace.as_ref(), downstream, record).await;
             record.pending = None;
             span.answered(outcome.as_ref().map(|upstream| upstream.head().status).map_err(Fault::reason));
@@ -191,15 +192,17 @@ impl UpstreamCall<'_> {
     }
 
     /// Waits until the limits of the backend allow an attempt, for no longer than an attempt may take. Returns its endpoint, which is
-    /// another than the `chosen` one if that is full. No endpoint is blamed for a failure here.
+    /// another than the `chosen` one if that is full, and whether the wait has used most of the request's timeout. No endpoint is
+    /// blamed for a failure here, nor for the timeout of such a request.
     async fn admit(
         &mut self,
         chosen: InFlight,
         is_pinned: bool,
         resends: &Resends,
         downstream: &mut Downstream,
-    ) -> Result<InFlight, Fault> {
-        let Some(capacity) = &self.backend.capacity else { return Ok(chosen) };
+    ) -> Result<(InFlight, bool), Fault> {
+        let Some(capacity) = &self.backend.capacity else { return Ok((chosen, false)) };
+        let began = Instant::now();
         let (failed, previous) = (&resends.connects.failed, self.admission.take());
         let is_pinned = is_pinned || resends.connects.hash.is_some();
         let choice = Choice { endpoint: chosen, is_pinned, failed, may_wait: true, previous };
@@ -213,7 +216,7 @@ impl UpstreamCall<'_> {
         };
         self.deadlines.record_activity();
         self.admission = Some(admission);
-        Ok(endpoint)
+        Ok((endpoint, self.deadlines.has_less_left_than_since(began)))
     }
 
     /// Waits before a retry, or fails at once if there is none. `unwanted` is the response that is retried. Its rest is read,

@@ -100,6 +100,26 @@ fn timeouts_end_the_wait_and_no_endpoint_is_blamed() {
 }
 
 #[test]
+fn endpoint_is_not_blamed_if_the_queue_has_used_most_of_the_timeout() {
+    let origins = [Origin::http1(), Origin::http1()];
+    let mut timed = rule("/hold/timed", WEB);
+    timed["action"]["timeouts"] = json!({ "request": 600 });
+    let mut settings = limits(1, 1);
+    settings["health"] = json!({ "passive": { "failures": 1 } });
+    let addresses = origins.each_ref().map(|it| it.address);
+    let gateway = start(with_settings(&[timed, rule("/", WEB)], &addresses, settings));
+    let mut first = send(&gateway, "/hold");
+    until("the request has arrived", || origins.iter().any(|it| it.requests() == 1));
+    let held = origins.iter().find(|it| it.requests() == 1).map(Origin::next);
+    let mut second = queue(&gateway, "/hold/timed");
+    std::thread::sleep(Duration::from_millis(400));
+    drop(held);
+    assert_eq!((first.answer().status, second.answer().status), (200, 504));
+    await_value(&gateway, ACTIVE, 0);
+    assert_eq!(gateway.counter(&format!("postern_endpoint_ejections_total{{backend=\"{WEB}\"}}")), 0);
+}
+
+#[test]
 fn counts_and_the_queue_survive_changes() {
     let (old, new) = (Origin::http1(), Origin::http1());
     let mut gateway = start(one_origin(&old, limits(1, 3)));
