@@ -170,6 +170,14 @@ impl Backend {
         self.choose_for(None, failed)
     }
 
+    /// Does the same for the copy of a request that a mirror sends.
+    pub(crate) fn choose_for_copy(&self) -> Option<InFlight> {
+        match &self.selection {
+            Some(selection) => selection.choose_for_copy(self).cloned().map(InFlight::new),
+            None => self.choose(&[]),
+        }
+    }
+
     /// Does the same for a request that may have a hash.
     pub(crate) fn choose_for(&self, hash: Option<KeyHash>, failed: &[SocketAddr]) -> Option<InFlight> {
         let chosen = match (&self.selection, &self.preference) {

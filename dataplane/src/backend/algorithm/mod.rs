@@ -30,6 +30,7 @@ pub(super) struct Selection {
     floor: Option<Floor>,
     /// Counts the turns of all workers.
     turn: AtomicUsize,
+    turn_of_copies: AtomicUsize,
 }
 
 #[derive(Debug)]
@@ -46,6 +47,7 @@ enum Method {
 /// The choice of an endpoint for one attempt.
 struct Choice<'a> {
     selection: &'a Selection,
+    turn: &'a AtomicUsize,
     backend: &'a Backend,
     /// The endpoints at which the same request has failed, in that order.
     failed: &'a [SocketAddr],
@@ -104,8 +106,8 @@ impl Selection {
         let floor = settings.health.as_ref().and_then(|it| Floor::new(it.min_healthy_percent));
         let is_default = matches!(method, Method::LeastRequest) && slow_start.is_none() && floor.is_none();
         // A random beginning keeps frequent changes, and replicas that start together, from favoring the first endpoint.
-        let turn = AtomicUsize::new(fastrand::u16(..).into());
-        (!is_default).then(|| Box::new(Self { method, slow_start, floor, turn }))
+        let [turn, turn_of_copies] = [(); 2].map(|()| AtomicUsize::new(fastrand::u16(..).into()));
+        (!is_default).then(|| Box::new(Self { method, slow_start, floor, turn, turn_of_copies }))
     }
 
     /// Chooses an endpoint for a request with this hash that has failed at `failed`. Returns `None` if there are no endpoints.
@@ -116,7 +118,24 @@ impl Selection {
         failed: &'a [SocketAddr],
         hash: Option<KeyHash>,
     ) -> Option<&'a Arc<Endpoint>> {
-        let choice = Choice { selection: self, backend, failed, is_below_floor: backend.is_below_floor() };
+        self.choose_in(&self.turn, backend, failed, hash)
+    }
+
+    /// Chooses an endpoint for the copy of a request. Copies take their own turns: if a rule mirrors to its own backend, they
+    /// would otherwise take every second turn, and leave all real requests to half of the endpoints.
+    pub(super) fn choose_for_copy<'a>(&'a self, backend: &'a Backend) -> Option<&'a Arc<Endpoint>> {
+        self.choose_in(&self.turn_of_copies, backend, &[], None)
+    }
+
+    fn choose_in<'a>(
+        &'a self,
+        turn: &'a AtomicUsize,
+        backend: &'a Backend,
+        failed: &'a [SocketAddr],
+        hash: Option<KeyHash>,
+    ) -> Option<&'a Arc<Endpoint>> {
+        let choice =
+            Choice { selection: self, turn, backend, failed, is_below_floor: backend.is_below_floor() };
         let preference = backend.preference.as_deref();
         if let (Method::Hash { rings, .. }, Some(hash)) = (&self.method, hash) {
             // Zones are ignored, so that the data planes of all zones agree.
@@ -154,7 +173,7 @@ impl<'a> Choice<'a> {
     fn in_turn(&self, group: &'a [Arc<Endpoint>]) -> &'a Arc<Endpoint> {
         // A retry takes no turn. If it did, a failing endpoint of two would be next for every first attempt.
         let next = || match self.failed {
-            [] => self.selection.turn.fetch_add(1, Relaxed) % group.len(),
+            [] => self.turn.fetch_add(1, Relaxed) % group.len(),
             _ => fastrand::usize(..group.len()),
         };
         let mut candidates = std::iter::repeat_with(|| &group[next()]).take(MAX_SKIPPED);

@@ -28,6 +28,15 @@ fn round_robin_takes_the_endpoints_in_turn_on_all_workers() {
 }
 
 #[test]
+fn mirror_to_the_same_backend_takes_no_turns_from_requests() {
+    let servers = servers::<2>();
+    let mut config = config_to(&in_turn(json!({})), &addresses(&servers));
+    super::action(&mut config)["filters"] =
+        json!([{ "type": "requestMirror", "backend": super::WEB, "numerator": 1, "denominator": 1 }]);
+    assert_eq!(shares(&start(config), &servers, 40), [20, 20]);
+}
+
+#[test]
 fn new_and_recovered_endpoints_start_slowly_until_the_time_is_over() {
     for algorithm in ["roundRobin", "leastRequest"] {
         let servers = servers::<3>();

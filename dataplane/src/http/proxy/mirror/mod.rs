@@ -129,7 +129,7 @@ impl Slot {
             return None;
         }
         let endpoint =
-            backend.choose(&[]).filter(|it| !it.has_just_failed() && !it.is_cut_off_too_often())?;
+            backend.choose_for_copy().filter(|it| !it.has_just_failed() && !it.is_cut_off_too_often())?;
         IN_FLIGHT.set(count + 1);
         Some(Self(endpoint))
     }
