@@ -195,7 +195,7 @@ spec:
                         minimum: 1
                         type: integer
                       maxEjected:
-                        description: "The largest share of the endpoints that is ejected. Default: `50%`."
+                        description: "The largest share of the endpoints that is ejected, rounded down: `30%` of three endpoints is none. Default: `50%`."
                         maxLength: 4
                         pattern: ^(100|[0-9]{1,2})%$
                         type: string
@@ -217,7 +217,7 @@ spec:
                     minimum: 0
                     type: integer
                   per:
-                    description: "What `connections` and `requests` are counted for: `Backend` counts all endpoints together, and `Endpoint` each by itself. Default: `Backend`."
+                    description: "What `connections` and `requests` are counted for: `Backend` counts all endpoints of one port together, and `Endpoint` each by itself. Default: `Backend`."
                     enum:
                     - Backend
                     - Endpoint

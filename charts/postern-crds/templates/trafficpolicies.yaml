@@ -465,7 +465,7 @@ spec:
                     pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                     type: string
                   idle:
-                    description: "The time for which neither the client nor the backend sends anything. `0s` is no limit. Default: the `dataPlane.timeouts` of the PosternParameters."
+                    description: "The time for which neither the client nor the backend sends anything. A client that sends less than 20 bytes per second may count as idle. `0s` is no limit. Default: the `dataPlane.timeouts` of the PosternParameters."
                     maxLength: 28
                     pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                     type: string

@@ -199,7 +199,7 @@ spec:
                         minimum: 1
                         type: integer
                       maxEjected:
-                        description: "The largest share of the endpoints that is ejected. Default: `50%`."
+                        description: "The largest share of the endpoints that is ejected, rounded down: `30%` of three endpoints is none. Default: `50%`."
                         maxLength: 4
                         pattern: ^(100|[0-9]{1,2})%$
                         type: string
@@ -221,7 +221,7 @@ spec:
                     minimum: 0
                     type: integer
                   per:
-                    description: "What `connections` and `requests` are counted for: `Backend` counts all endpoints together, and `Endpoint` each by itself. Default: `Backend`."
+                    description: "What `connections` and `requests` are counted for: `Backend` counts all endpoints of one port together, and `Endpoint` each by itself. Default: `Backend`."
                     enum:
                     - Backend
                     - Endpoint
@@ -2531,7 +2531,7 @@ spec:
                     pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                     type: string
                   idle:
-                    description: "The time for which neither the client nor the backend sends anything. `0s` is no limit. Default: the `dataPlane.timeouts` of the PosternParameters."
+                    description: "The time for which neither the client nor the backend sends anything. A client that sends less than 20 bytes per second may count as idle. `0s` is no limit. Default: the `dataPlane.timeouts` of the PosternParameters."
                     maxLength: 28
                     pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                     type: string

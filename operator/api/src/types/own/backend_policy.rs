@@ -215,7 +215,7 @@ pub struct PassiveHealthCheck {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::timeout")]
     pub eject: Option<String>,
-    /// The largest share of the endpoints that is ejected. Default: `50%`.
+    /// The largest share of the endpoints that is ejected, rounded down: `30%` of three endpoints is none. Default: `50%`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::share")]
     pub max_ejected: Option<String>,
@@ -257,8 +257,8 @@ pub struct BackendLimitSettings {
     pub per: Option<LimitScope>,
 }
 
-/// What `connections` and `requests` are counted for: `Backend` counts all endpoints together, and `Endpoint` each by itself.
-/// Default: `Backend`.
+/// What `connections` and `requests` are counted for: `Backend` counts all endpoints of one port together, and `Endpoint`
+/// each by itself. Default: `Backend`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum LimitScope {
     /// All endpoints together

@@ -122,8 +122,8 @@ pub struct PolicyTimeouts {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::duration")]
     pub backend_request: Option<String>,
-    /// The time for which neither the client nor the backend sends anything. `0s` is no limit. Default: the `dataPlane.timeouts`
-    /// of the PosternParameters.
+    /// The time for which neither the client nor the backend sends anything. A client that sends less than 20 bytes per second
+    /// may count as idle. `0s` is no limit. Default: the `dataPlane.timeouts` of the PosternParameters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::duration")]
     pub idle: Option<String>,
