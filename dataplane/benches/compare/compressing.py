@@ -3,21 +3,20 @@
 import http.client
 import json
 import random
-import resource
 import socket
+import threading
 from collections.abc import Callable
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
 import load
+import open_streams
 
 ROOT = Path(__file__).resolve().parents[3]
 LENGTH = 64 << 10
 NGINX_LEVELS = range(1, 7)
-FILES = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-# Postern gives one endpoint three eighths of its files at most.
-STREAMS = min(10_000, FILES * 3 // 8 - 500)
+STREAMS = 10_000
 # The media type and the encoding of each kind of stream.
 STREAM_KINDS = {
     "uncompressed": ("text/event-stream", "identity"),
@@ -83,21 +82,16 @@ def size(proxy: Any, document: str) -> int:
 
 def streams(started: Any, media_type: str, encoding: str) -> tuple[int, float]:
     """Opens streams through a new Postern. Returns how many are compressed, and the resident MiB while all are open."""
-    resource.setrlimit(resource.RLIMIT_NOFILE, (FILES, FILES))
     text = documents()["json"][:4096]
-    head = f"HTTP/1.1 200 OK\r\nContent-Type: {media_type}\r\nTransfer-Encoding: chunked\r\n\r\n{len(text):x}\r\n"
-    compressed = 0
+    # The rule of this path has a backend that speaks HTTP/2.
+    headers = {":method": "GET", ":scheme": "http", ":authority": "bench.example.com", ":path": "/bench.Calls"}
     with ExitStack() as sockets:
-        backend = sockets.enter_context(socket.create_server(("127.0.0.1", 0)))
-        backend.settimeout(10)
+        backend = sockets.enter_context(socket.create_server(("127.0.0.6", 0)))
+        sockets.callback(backend.shutdown, socket.SHUT_RDWR)
+        threading.Thread(target=open_streams.serve, args=(backend, media_type, text), daemon=True).start()
         files, started.backend = started.backend, backend.getsockname()[1]
         started.running["streams"] = proxy = postern(started)
         started.backend = files
-        for _ in range(STREAMS):
-            client = sockets.enter_context(socket.create_connection(("127.0.0.1", proxy.plain), timeout=10))
-            client.sendall(f"GET / HTTP/1.1\r\nHost: bench.example.com\r\nAccept-Encoding: {encoding}\r\n\r\n".encode())
-            server = sockets.enter_context(backend.accept()[0])
-            server.recv(4096)
-            server.sendall(head.encode() + text + b"\r\n")
-            compressed += b"content-encoding" in client.recv(8192)
-        return compressed, started.memory("streams")
+        # Neither gzip's header nor a short error response may pass for the compressed text.
+        lengths = open_streams.request(proxy.plain, headers | {"accept-encoding": encoding}, STREAMS, len(text) // 8, sockets)
+        return sum(it < len(text) for it in lengths), started.memory("streams")
