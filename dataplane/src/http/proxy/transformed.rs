@@ -23,8 +23,9 @@ pub(super) struct TransformedBody<'a> {
     pub(super) progress: &'a mut ResponseProgress,
 }
 
-/// How many bytes are transformed before the other connections of the worker get their turn.
-const BYTES_PER_TURN: usize = 16 * 1024;
+/// How many bytes are transformed before the other connections of the worker get their turn. Their encoders push this one's tables
+/// out of the processor's cache, so much shorter turns double the cost of gzip under load.
+const BYTES_PER_TURN: usize = 64 * 1024;
 
 impl TransformedBody<'_> {
     /// Copies all of the body. A fault of the endpoint is returned even if the transforms have ended the body with a report of it.
@@ -41,14 +42,14 @@ impl TransformedBody<'_> {
             };
             self.deadlines.record_activity();
             while !chunk.is_empty() {
-                let part = chunk.split_to(chunk.len().min(BYTES_PER_TURN - in_turn));
-                in_turn += part.len();
-                let changed = self.transforms.write(part)?;
-                self.write(changed).await?;
                 if in_turn == BYTES_PER_TURN {
                     in_turn = 0;
                     tokio::task::yield_now().await;
                 }
+                let part = chunk.split_to(chunk.len().min(BYTES_PER_TURN - in_turn));
+                in_turn += part.len();
+                let changed = self.transforms.write(part)?;
+                self.write(changed).await?;
             }
         };
         let fault = match ended {
