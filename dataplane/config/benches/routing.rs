@@ -225,7 +225,13 @@ fn config_of(routes: impl Iterator<Item = Route>) -> Config {
 fn route(hostname: &str, rules: Vec<Vec<RouteMatch>>) -> Route {
     let hostnames = vec![hostname.parse().expect("a hostname")];
     let action = RuleAction::Fail(Fault { reason: String::new(), message: String::new() });
-    let rule = |(index, matches)| RouteRule { index, name: None, matches, action: action.clone() };
+    let rule = |(index, matches)| RouteRule {
+        index,
+        name: None,
+        matches,
+        action: action.clone(),
+        guards: Default::default(),
+    };
     Route {
         created: 0,
         attachments: vec![Attachment { listener: "web".into(), hostnames }],

@@ -245,6 +245,7 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::TrafficPolicy(..)
         | Resource::ListenerPolicies(..)
         | Resource::RoutePolicies(..)
+        | Resource::AccessPolicy(..)
         | Resource::Authority(..)
         | Resource::SessionKey(..)
         | Resource::Tracing(..)

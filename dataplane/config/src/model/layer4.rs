@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Attachment, BackendKey, Target};
+use crate::{Attachment, BackendKey, Guards, Target};
 
 /// A TCPRoute, TLSRoute or UDPRoute that is attached to at least one listener of the Gateway. These kinds have one rule.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -14,6 +14,9 @@ pub struct Layer4Route {
     pub attachments: Vec<Attachment>,
     /// The backends, in the order of the object. A connection is closed, or a datagram dropped, if none of them has a weight.
     pub backends: Vec<WeightedTarget>,
+    /// The AccessPolicies of the route and of its rule. Those of the listener come before them.
+    #[serde(default, skip_serializing_if = "Guards::is_empty")]
+    pub guards: Guards,
 }
 
 /// A backend with its share of the connections.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Deserializer, Serialize};
 
-use crate::{CertificateKey, ClientValidation, Filter, Hostname, Port, TlsParameters};
+use crate::{CertificateKey, ClientValidation, Filter, Guards, Hostname, Port, TlsParameters};
 
 /// A listener's name, unique in its Gateway (the SectionName of the specification).
 pub type ListenerName = String;
@@ -32,6 +32,9 @@ pub struct Listener {
     /// The versions and algorithms that clients may use, where TLS is terminated here.
     #[serde(default, skip_serializing_if = "TlsParameters::is_default")]
     pub tls: TlsParameters,
+    /// The AccessPolicies that cover it, from those of the Gateway down to its own.
+    #[serde(default, skip_serializing_if = "Guards::is_empty")]
+    pub guards: Guards,
 }
 
 /// The ALPN protocols that HTTPS listeners can speak, in order of preference.
@@ -65,6 +68,7 @@ impl Listener {
             alpn: Vec::new(),
             starttls: None,
             tls: TlsParameters::default(),
+            guards: Guards::default(),
         }
     }
 

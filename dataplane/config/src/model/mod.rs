@@ -1,5 +1,6 @@
 //! The configuration of one Gateway as plain data, with one file for each kind of thing in it.
 
+mod access;
 mod backend;
 mod balancing;
 mod certificate;
@@ -27,6 +28,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 pub use self::tracing::{AttributeSource, TraceFormat, Tracing, TracingName};
+pub use access::*;
 pub use backend::{AppProtocol, Backend, BackendKey, BackendKind, Endpoint, ExternalHostname, ProxyProtocol};
 pub use balancing::{Balancing, IpFamily, PodZones};
 pub use certificate::{Certificate, CertificateKey, PrivateKey};
@@ -84,6 +86,9 @@ pub struct Config {
     /// The TrafficPolicies that target routes and their rules.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub route_policies: SharedMap<RouteName, Arc<RoutePolicies>>,
+    /// The AccessPolicies that listeners and routes name as their guards.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub access_policies: SharedMap<PolicyName, Arc<AccessPolicy>>,
     /// The zones that the data planes are in. There is one entry at most.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub zones: SharedMap<String, Arc<PodZones>>,

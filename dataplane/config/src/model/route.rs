@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::milliseconds;
 use crate::{
-    AppProtocol, BackendKey, Filter, Hostname, ListenerName, PathModifier, RequestRedirect, Retry,
+    AppProtocol, BackendKey, Filter, Guards, Hostname, ListenerName, PathModifier, RequestRedirect, Retry,
     SessionPersistence, UrlRewrite,
 };
 
@@ -49,6 +49,9 @@ pub struct RouteRule {
     pub matches: Vec<RouteMatch>,
     /// The action for requests that match.
     pub action: RuleAction,
+    /// The AccessPolicies of the route and of this rule. Those of the listener come before them.
+    #[serde(default, skip_serializing_if = "Guards::is_empty")]
+    pub guards: Guards,
 }
 
 impl RouteRule {

@@ -14,10 +14,10 @@ use serde::{Deserialize, Serialize};
 pub use self::refusal::Refusal;
 pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 use crate::{
-    AccessLogSettings, Authority, AuthorityKey, Backend, BackendKey, BackendSettings, Balancing, Certificate,
-    CertificateKey, Config, Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, PodZones,
-    PolicyLevel, PolicyName, Route, RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap, Tracing,
-    TracingName, TrafficPolicy, with_secrets_exposed,
+    AccessLogSettings, AccessPolicy, Authority, AuthorityKey, Backend, BackendKey, BackendSettings,
+    Balancing, Certificate, CertificateKey, Config, Layer4Route, Listener, ListenerName, LogLevel,
+    MetricsSettings, PodZones, PolicyLevel, PolicyName, Route, RouteName, RoutePolicies, SessionKey,
+    SessionKeyName, SharedMap, Tracing, TracingName, TrafficPolicy, with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -158,6 +158,7 @@ resources! {
     "traffic-policy" => TrafficPolicy(PolicyName, TrafficPolicy) in traffic_policies,
     "listener-policies" => ListenerPolicies(ListenerName, Vec<PolicyLevel>) in listener_policies,
     "route-policies" => RoutePolicies(RouteName, RoutePolicies) in route_policies,
+    "access-policy" => AccessPolicy(PolicyName, AccessPolicy) in access_policies,
 }
 
 impl Delta {

@@ -11,8 +11,8 @@ use serde::de::DeserializeOwned;
 use serde_json::{Error, Map, Value};
 
 use crate::{
-    Backend, Certificate, Fault, Layer4Route, Listener, Port, PrivateKey, Protocol, Resource, ResourceKey,
-    Route, RouteMatch, RouteRule, RuleAction,
+    AccessPolicy, Backend, Certificate, Fault, Guards, Layer4Route, Listener, Port, PrivateKey, Protocol,
+    Resource, ResourceKey, Route, RouteMatch, RouteRule, RuleAction,
 };
 
 /// Why a resource is refused, and what to serve in its place.
@@ -46,7 +46,8 @@ impl Refusal {
                 let object = object();
                 let created = field(&object, "created").unwrap_or(i64::MAX);
                 let attachments = field(&object, "attachments").unwrap_or_default();
-                let route = Layer4Route { created, attachments, backends: Vec::new() };
+                let route =
+                    Layer4Route { created, attachments, backends: Vec::new(), guards: Guards::default() };
                 (describe(error), Some(Resource::Layer4Route(name.clone(), route.into())))
             }
             ResourceKey::Backend(key) => {
@@ -63,6 +64,13 @@ impl Refusal {
                 (describe(error), Some(Resource::Balancing(key.clone(), Arc::default())))
             }
             ResourceKey::Zones(key) => (describe(error), Some(Resource::Zones(key.clone(), Arc::default()))),
+            // The previous policy may admit what this one refuses. Other messages may quote a password hash.
+            ResourceKey::AccessPolicy(name) => {
+                let message = Some(describe(error)).filter(|message| message.starts_with("unknown field"));
+                let message = message.unwrap_or_else(|| "the policy cannot be parsed".into());
+                let policy = AccessPolicy::failing(refused(&message));
+                (message, Some(Resource::AccessPolicy(name.clone(), policy.into())))
+            }
             // Settings protect no access. The previous ones are closer to what their author wants than the defaults are.
             ResourceKey::BackendSettings(_)
             | ResourceKey::TrafficPolicy(_)
@@ -120,6 +128,9 @@ impl Resource {
             Self::TrafficPolicy(key, _) => Self::TrafficPolicy(key.clone(), Arc::default()),
             Self::ListenerPolicies(key, _) => Self::ListenerPolicies(key.clone(), Arc::default()),
             Self::RoutePolicies(key, _) => Self::RoutePolicies(key.clone(), Arc::default()),
+            Self::AccessPolicy(name, _) => {
+                Self::AccessPolicy(name.clone(), AccessPolicy::failing(refused(message)).into())
+            }
             // They claim nothing, and are never large.
             Self::SessionKey(..)
             | Self::Tracing(..)
@@ -174,11 +185,21 @@ fn failing_rule(position: usize, rule: &Value, message: &str) -> RouteRule {
         matches.push(RouteMatch::default());
     }
     let index = field(&object, "index").unwrap_or(position);
-    RouteRule { index, name: field(&object, "name"), matches, action: fail(message) }
+    RouteRule {
+        index,
+        name: field(&object, "name"),
+        matches,
+        action: fail(message),
+        guards: Guards::default(),
+    }
 }
 
 fn fail(message: &str) -> RuleAction {
-    RuleAction::Fail(Fault { reason: "RefusedByDataPlane".into(), message: message.into() })
+    RuleAction::Fail(refused(message))
+}
+
+fn refused(message: &str) -> Fault {
+    Fault { reason: "RefusedByDataPlane".into(), message: message.into() }
 }
 
 /// Returns a field, if it is there and can be parsed.

@@ -15,7 +15,13 @@ const RULES: usize = 10_000;
 
 /// Returns a table with a rule for each of `count` matches, whose index is its number.
 fn rules(count: usize, matching: impl Fn(usize) -> RouteMatch) -> Table {
-    let rule = |index| RouteRule { index, name: None, matches: vec![matching(index)], action: nothing() };
+    let rule = |index| RouteRule {
+        index,
+        name: None,
+        matches: vec![matching(index)],
+        action: nothing(),
+        guards: Default::default(),
+    };
     let route = Route { rules: (0..count).map(rule).collect(), ..route(&[], []) };
     let mut config = Config::default();
     config.listeners.insert("web".into(), http_listener(80, None));

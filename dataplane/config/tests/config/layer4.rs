@@ -11,7 +11,10 @@ fn table<const N: usize>(routes: [(&str, i64, &[&str]); N]) -> Layer4Table<Strin
         let hostnames = hostnames.iter().map(|text| text.parse().expect(text)).collect();
         let attachments = vec![Attachment { listener: "web".into(), hostnames }];
         let name: RouteName = name.parse().expect(name);
-        (name, Arc::new(Layer4Route { created, attachments, backends: Vec::new() }))
+        (
+            name,
+            Arc::new(Layer4Route { created, attachments, backends: Vec::new(), guards: Default::default() }),
+        )
     };
     let config = Config { layer4_routes: routes.map(route).into(), ..Config::default() };
     Layer4Table::build(&config, |name, _| name.key.name.clone())

@@ -30,7 +30,13 @@ fn config(services: impl IntoIterator<Item = usize>) -> Config {
             timeouts: Timeouts::default(),
             retry: None,
         };
-        let rule = RouteRule { index: 0, name: None, matches: vec![RouteMatch::default()], action: forward };
+        let rule = RouteRule {
+            index: 0,
+            name: None,
+            matches: vec![RouteMatch::default()],
+            action: forward,
+            guards: Default::default(),
+        };
         let attachments = vec![Attachment { listener: "web".into(), hostnames: Vec::new() }];
         let route = Route { created: 0, attachments, rules: vec![rule] };
         let name = RouteName { key: ObjectKey::new("test", format!("r{service}")), kind: RouteKind::Http };
@@ -144,7 +150,8 @@ fn rules_of_deleted_routes_are_forgotten() {
     let target = |service| WeightedTarget { target: config::Target::Backend(key(service)), weight: 1 };
     let layer4 = |kind, name: &str| {
         let attachments = vec![Attachment { listener: "web".into(), hostnames: Vec::new() }];
-        let route = Layer4Route { created: 0, attachments, backends: vec![target(1)] };
+        let route =
+            Layer4Route { created: 0, attachments, backends: vec![target(1)], guards: Default::default() };
         (RouteName { key: ObjectKey::new("test", name), kind }, Arc::new(route))
     };
     let mut all = config([1, 2]);

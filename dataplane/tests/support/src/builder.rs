@@ -55,6 +55,7 @@ impl ConfigBuilder {
             created: 0,
             attachments: listeners.iter().map(attachment).collect(),
             backends: services.iter().map(backend).collect(),
+            guards: Default::default(),
         };
         let name = RouteName { key: ObjectKey::new("test", name), kind: RouteKind::Tls };
         self.0.layer4_routes.insert(name, Arc::new(route));
@@ -208,6 +209,7 @@ pub fn rule_to(prefix: &str, service: &str, protocol: AppProtocol) -> RouteRule 
             timeouts: Timeouts::default(),
             retry: None,
         },
+        guards: Default::default(),
     }
 }
 

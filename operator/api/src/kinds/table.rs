@@ -34,6 +34,7 @@ macro_rules! kinds {
                 traffic_policies: TrafficPolicy = OWN_GROUP "TrafficPolicy" ["v1alpha1"] Namespaced traffic_policy,
                 backend_policies: BackendPolicy = OWN_GROUP "BackendPolicy" ["v1alpha1"] Namespaced backend_policy,
                 own_filters: OwnFilter = OWN_GROUP "HTTPFilter" ["v1alpha1"] Namespaced http_filter,
+                access_policies: AccessPolicy = OWN_GROUP "AccessPolicy" ["v1alpha1"] Namespaced access_policy,
             }
             Ingress {
                 ingresses: Ingress = INGRESS_GROUP "Ingress" ["v1"] Namespaced,

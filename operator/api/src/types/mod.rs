@@ -138,6 +138,8 @@ pub type BackendTlsPolicy = Object<BackendTlsPolicySpec>;
 pub type BackendTrafficPolicy = Object<BackendTrafficPolicySpec>;
 /// An `XTelemetryPolicy`
 pub type TelemetryPolicy = Object<TelemetryPolicySpec>;
+/// An `AccessPolicy`
+pub type AccessPolicy = Object<AccessPolicySpec>;
 /// A `TrafficPolicy`
 pub type TrafficPolicy = Object<TrafficPolicySpec>;
 /// A `BackendPolicy`

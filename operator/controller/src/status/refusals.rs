@@ -62,6 +62,7 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         // Older data planes refuse them during every upgrade. The statuses of the policies say so, and nobody has anything to mend.
         ResourceKey::BackendSettings(_)
         | ResourceKey::TrafficPolicy(_)
+        | ResourceKey::AccessPolicy(_)
         | ResourceKey::ListenerPolicies(_)
         | ResourceKey::RoutePolicies(_) => return None,
         ResourceKey::Listener(_)

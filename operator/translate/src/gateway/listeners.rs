@@ -177,7 +177,16 @@ impl OurListener {
             _ => Default::default(),
         };
         let port = if protocol == Protocol::Udp { Port::udp(*port) } else { Port::from(*port) };
-        Some(config::Listener { port, protocol, hostname: hostname.clone(), filters, alpn, starttls, tls })
+        Some(config::Listener {
+            port,
+            protocol,
+            hostname: hostname.clone(),
+            filters,
+            alpn,
+            starttls,
+            tls,
+            guards: Default::default(),
+        })
     }
 
     /// Returns why data planes serve nothing on it, though it is accepted.

@@ -65,7 +65,13 @@ fn any_route() -> impl Strategy<Value = Route> {
     });
     let rules = prop::collection::vec(prop::collection::vec(route_match(), 1..10), 1..4);
     (0..2i64, attachments, rules).prop_map(|(created, attachments, rules)| {
-        let rule = |(index, matches)| RouteRule { index, name: None, matches, action: nothing() };
+        let rule = |(index, matches)| RouteRule {
+            index,
+            name: None,
+            matches,
+            action: nothing(),
+            guards: Default::default(),
+        };
         Route { created, attachments, rules: rules.into_iter().enumerate().map(rule).collect() }
     })
 }

@@ -64,7 +64,13 @@ pub fn http_listener(port: u16, hostname: Option<Hostname>) -> Arc<Listener> {
 /// Returns a route on listener `web` with a rule for each list of matches.
 pub fn route<const N: usize>(hostnames: &[&str], rules: [Vec<RouteMatch>; N]) -> Route {
     let hostnames = hostnames.iter().map(|text| text.parse().expect(text)).collect();
-    let rule = |(index, matches)| RouteRule { index, name: None, matches, action: nothing() };
+    let rule = |(index, matches)| RouteRule {
+        index,
+        name: None,
+        matches,
+        action: nothing(),
+        guards: Default::default(),
+    };
     Route {
         created: 0,
         attachments: vec![Attachment { listener: "web".into(), hostnames }],

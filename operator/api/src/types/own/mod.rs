@@ -9,17 +9,25 @@
     reason = "clippy takes the printer columns of one CRD for repetitions"
 )]
 
+mod access_policy;
+mod authentication;
 mod backend_policy;
 mod crds;
+mod external_authorization;
 mod http_filter;
+mod request_match;
 pub(crate) mod rules;
 mod shared;
 mod status;
 mod traffic_policy;
 mod values;
 
+pub use access_policy::*;
+pub use authentication::*;
 pub use backend_policy::*;
 pub use crds::{crds, policy_crd};
+pub use external_authorization::*;
 pub use http_filter::*;
+pub use request_match::*;
 pub use shared::*;
 pub use traffic_policy::*;

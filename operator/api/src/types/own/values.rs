@@ -45,6 +45,7 @@ schemas! {
     size(_) = json_schema!({ "x-kubernetes-int-or-string": true, "minimum": 0, "pattern": pattern::SIZE.text });
     share(_) = text(&pattern::SHARE, 4);
     timeout(generator) = with("x-kubernetes-validations", [rules::NOT_ZERO], duration(generator));
+    networks(_) = list(json_schema!({ "type": "string", "minLength": 2, "maxLength": 49 }), 20_000);
     fingerprints(_) = list(text(&pattern::FINGERPRINT, 95), 256);
 }
 

@@ -90,6 +90,7 @@ fn table(
             name: None,
             matches: vec![RouteMatch { path, ..RouteMatch::default() }],
             action: RuleAction::Fail(Fault { reason: String::new(), message: String::new() }),
+            guards: Default::default(),
         });
     }
     let routes = routes.into_iter().map(|(key, rules)| {

@@ -100,6 +100,12 @@ fn guard(attached: BTreeMap<ListenerName, Vec<Hostname>>) -> ServedRoute {
             "no solver route matches this ACME challenge, and a wildcard route from another namespace is not allowed to answer it"
             .into(),
     };
-    let rule = RouteRule { index: 0, name: None, matches: vec![wanted], action: RuleAction::Fail(fault) };
+    let rule = RouteRule {
+        index: 0,
+        name: None,
+        matches: vec![wanted],
+        action: RuleAction::Fail(fault),
+        guards: Default::default(),
+    };
     ServedRoute::Http(Arc::new(Route { created: 0, attachments: attachments.collect(), rules: vec![rule] }))
 }

@@ -72,9 +72,12 @@ impl ServedRules {
     pub(crate) fn route(self, created: i64, attachments: Vec<Attachment>) -> ServedRoute {
         match self {
             Self::Http(rules) => ServedRoute::Http(Arc::new(Route { created, attachments, rules })),
-            Self::Layer4(backends) => {
-                ServedRoute::Layer4(Arc::new(Layer4Route { created, attachments, backends }))
-            }
+            Self::Layer4(backends) => ServedRoute::Layer4(Arc::new(Layer4Route {
+                created,
+                attachments,
+                backends,
+                guards: Default::default(),
+            })),
         }
     }
 
@@ -239,7 +242,13 @@ impl RuleDraft<'_> {
             .unresolved
             .extend(references.into_iter().chain(unresolved).map(|refusal| (self.index, refusal)));
         rules.rejected.extend(own.into_iter().next().map(|refusal| (self.index, refusal)));
-        RouteRule { index: self.index, name: self.name.cloned(), matches: self.matches, action }
+        RouteRule {
+            index: self.index,
+            name: self.name.cloned(),
+            matches: self.matches,
+            action,
+            guards: Default::default(),
+        }
     }
 }
 

@@ -20,6 +20,7 @@ pub(crate) fn check(settings: &Settings, class: &PosternParametersSpec) -> Resul
     let spec = json!({ "gatewayClassName": "class", "listeners": [] });
     let gateway: Gateway = typed(json!({ "metadata": { "name": "gateway" }, "spec": spec }));
     let listener = Listener {
+        guards: Default::default(),
         port: 80.into(),
         protocol: Protocol::Http,
         hostname: None,

@@ -21,6 +21,7 @@ macro_rules! specs {
 }
 
 specs! {
+    access_policy = "AccessPolicy";
     backend_policy = "BackendPolicy";
     http_filter = "HTTPFilter";
     traffic_policy = "TrafficPolicy";

@@ -1,0 +1,69 @@
+//! The credentials that an AccessPolicy accepts.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::Secret;
+
+/// One way in which a client can prove who it is.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Authentication {
+    /// The kind of credential.
+    pub method: Method,
+    /// The header, in lower case, in which the backend gets the name of the client.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub header: Option<String>,
+    /// Whether the backend gets the credential, too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub forwards_credential: bool,
+}
+
+/// A kind of credential.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Method {
+    /// A user name and a password.
+    Basic(BasicUsers),
+    /// An API key.
+    ApiKey(ApiKeys),
+    /// A client certificate that the listener has verified.
+    ClientCertificate,
+}
+
+/// The users of Basic authentication.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct BasicUsers {
+    /// The realm, in printable ASCII.
+    pub realm: String,
+    /// The password hash of each user, as an htpasswd file has it.
+    pub users: Secret<BTreeMap<String, String>>,
+}
+
+/// API keys, of which data planes get only the digests.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ApiKeys {
+    /// Where requests carry a key. Never empty.
+    pub from: Vec<CredentialSource>,
+    /// The name of each key, by its SHA-256 digest in lower-case hexadecimal. A short key could be guessed from its digest.
+    pub names: Secret<BTreeMap<String, String>>,
+}
+
+/// A place for a credential in a request.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub enum CredentialSource {
+    /// A header.
+    Header {
+        /// Its name, in lower case.
+        name: String,
+        /// The text in front of the credential, whose case does not matter. It may be empty.
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        prefix: String,
+    },
+    /// The cookie of this name.
+    Cookie(String),
+}

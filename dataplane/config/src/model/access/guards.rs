@@ -1,0 +1,97 @@
+//! The policies that protect a listener or a rule, and the one function that says which of them are in force.
+
+use std::fmt;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::AccessPolicy;
+use crate::{Config, PolicyLevel, PolicyName};
+
+/// The AccessPolicies that a listener, a rule or a route of layer 4 names.
+#[derive(Clone, Debug, Default, Eq, Hash, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct Guards {
+    /// The policies that target it or an object around it, from the highest level to the lowest. No level is empty.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub levels: Vec<PolicyLevel>,
+    /// The policies that its `ExtensionRef` filters require. Each has to be enforced at some level, or requests get 500.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub required: Vec<PolicyName>,
+}
+
+impl Guards {
+    /// Returns whether it names no policy.
+    pub fn is_empty(&self) -> bool {
+        self.levels.is_empty() && self.required.is_empty()
+    }
+}
+
+/// A policy that covers a request.
+#[derive(Clone, Copy, Debug)]
+pub struct Guard<'c> {
+    /// Its name.
+    pub name: &'c PolicyName,
+    /// Its checks.
+    pub policy: &'c Arc<AccessPolicy>,
+    /// The lower policy that takes its place. A replaced policy checks nothing, but its `written_headers` are still removed.
+    pub replaced_by: Option<&'c PolicyName>,
+}
+
+/// Why all requests of a rule get 500.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Unmet<'c> {
+    /// The configuration lacks this policy, which a level names.
+    Missing(&'c PolicyName),
+    /// This policy is required, but does not cover the rule, only audits, or is replaced.
+    NotInForce(&'c PolicyName),
+}
+
+impl<'c> Unmet<'c> {
+    /// Returns the name of the policy.
+    pub fn policy(self) -> &'c PolicyName {
+        let (Self::Missing(name) | Self::NotInForce(name)) = self;
+        name
+    }
+}
+
+impl fmt::Display for Unmet<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Missing(name) => write!(f, "AccessPolicy {name} is missing from the configuration"),
+            Self::NotInForce(name) => write!(f, "AccessPolicy {name} is required, and is not enforced here"),
+        }
+    }
+}
+
+impl Config {
+    /// Returns the policies that cover the requests of a rule on a listener, each once, in the order in which they are checked.
+    ///
+    /// `rule` is empty for a request that matches no rule. A policy at several levels is replaced only if it is replaced at the
+    /// lowest of them. Fails if a policy is missing, or if a required one is not in force.
+    pub fn guards<'c>(&'c self, listener: &'c Guards, rule: &'c Guards) -> Result<Vec<Guard<'c>>, Unmet<'c>> {
+        let mut guards: Vec<Guard<'c>> = Vec::new();
+        for level in listener.levels.iter().chain(&rule.levels) {
+            let found =
+                |name| self.access_policies.get(name).map(|it| (name, it)).ok_or(Unmet::Missing(name));
+            let policies = level.iter().map(found).collect::<Result<Vec<_>, _>>()?;
+            if let Some((lower, _)) = policies.iter().find(|(_, policy)| !policy.audits) {
+                for higher in guards.iter_mut().filter(|it| it.policy.is_replaceable) {
+                    higher.replaced_by.get_or_insert(lower);
+                }
+            }
+            for (name, policy) in policies {
+                match guards.iter_mut().find(|it| it.name == name) {
+                    Some(known) => known.replaced_by = None,
+                    None => guards.push(Guard { name, policy, replaced_by: None }),
+                }
+            }
+        }
+        let is_enforced =
+            |name| guards.iter().any(|it| it.name == name && it.replaced_by.is_none() && !it.policy.audits);
+        match listener.required.iter().chain(&rule.required).find(|name| !is_enforced(*name)) {
+            Some(name) => Err(Unmet::NotInForce(name)),
+            None => Ok(guards),
+        }
+    }
+}

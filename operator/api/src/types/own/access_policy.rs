@@ -1,0 +1,184 @@
+//! `AccessPolicy`: who may use Gateways, listeners, routes and rules.
+//!
+//! All types here refuse unknown fields. A field of a newer API could restrict access, so a policy that has one is invalid, and its
+//! targets refuse all requests.
+
+use kube_derive::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{AuthenticationSettings, ExternalAuthorization, RequestMatch, TargetSelector, rules, values};
+use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference};
+
+/// Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request.
+#[derive(Clone, CustomResource, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[kube(
+    group = "postern.dev",
+    version = "v1alpha1",
+    kind = "AccessPolicy",
+    root = "AccessPolicyResource",
+    plural = "accesspolicies",
+    category = "gateway-api",
+    category = "postern",
+    namespaced,
+    status = "PolicyStatus",
+    label("gateway.networking.k8s.io/policy", "Inherited"),
+    doc = "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, passwords, API keys, client certificates and external authorization.",
+    crates(kube_core = "kube_core"),
+    printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name"),
+    printcolumn(
+        name = "Accepted",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Accepted")].status"#
+    ),
+    printcolumn(
+        name = "Programmed",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.type=="Programmed")].status"#
+    ),
+    printcolumn(
+        name = "Reason",
+        type_ = "string",
+        json_path = r#".status.ancestors[*].conditions[?(@.status=="False")].reason"#
+    ),
+    printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
+)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::HAS_TARGET]))]
+pub struct AccessPolicySpec {
+    /// The Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If the target has
+    /// no section of that name, the policy covers the whole target. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::target_refs")]
+    pub target_refs: Vec<PolicyTargetReference>,
+    /// Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects
+    /// of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub target_selectors: Vec<TargetSelector>,
+    /// Whether requests that fail a check are refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mode: Option<GuardMode>,
+    /// Whether an enforced AccessPolicy at a lower level takes the place of this one, instead of adding to it. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaceable: Option<bool>,
+    /// Requests that skip all checks of this policy. Other policies still apply to them. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub exempt: Vec<RequestMatch>,
+    /// The networks that clients may come from. This is the only check that applies to TCP, TLS and UDP routes. Default: any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub addresses: Option<AddressSettings>,
+    /// Refuses requests that change state if a browser sends them from another origin. `{}` turns it on. Default: off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub csrf: Option<CsrfSettings>,
+    /// The credentials that clients must present. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authentication: Option<AuthenticationSettings>,
+    /// Rules on who may send which requests. Default: all requests are allowed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authorization: Option<AuthorizationSettings>,
+    /// A service that is asked about each request that has passed the other checks. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub external: Option<ExternalAuthorization>,
+}
+
+/// `Enforce` refuses requests that fail a check. `Audit` counts and logs them, and lets them pass. Default: `Enforce`.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum GuardMode {
+    /// They are refused
+    Enforce,
+    /// They are counted and logged
+    Audit,
+}
+
+/// Allowed and denied networks. The longest prefix that contains the client's address decides, and `deny` wins a tie.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct AddressSettings {
+    /// Networks such as `10.0.0.0/8`, or single addresses. If this is set, all other addresses are denied, so `[]` denies everyone.
+    /// Default: all addresses that are not denied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::networks")]
+    pub allow: Option<Vec<String>>,
+    /// Networks or single addresses that are denied. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::networks")]
+    pub deny: Vec<String>,
+}
+
+/// Protection against cross-site request forgery, by the headers `Sec-Fetch-Site` and `Origin`.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct CsrfSettings {
+    /// Other origins whose pages may send such requests, such as `https://app.example.com`. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64), inner(length(max = 300)))]
+    pub trusted_origins: Vec<String>,
+}
+
+/// Rules on requests. A request is refused with 403 if a rule of `deny` matches it, or if `allow` is set and none of its rules does.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct AuthorizationSettings {
+    /// The requests that are allowed. `[]` allows none. Default: all requests that are not denied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64))]
+    pub allow: Option<Vec<AuthorizationRuleSettings>>,
+    /// The requests that are denied. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub deny: Vec<AuthorizationRuleSettings>,
+}
+
+/// A rule. It matches a request if all of its conditions hold.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct AuthorizationRuleSettings {
+    /// Conditions on the identity that this policy's `authentication` has verified. All must hold. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub claims: Vec<ClaimSettings>,
+    /// The methods, one of which the request must have. Default: any method.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(min = 1, max = 32)))]
+    pub methods: Vec<String>,
+    /// The paths, one of which the request must have. Default: any path.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub paths: Vec<super::PathCondition>,
+}
+
+/// A condition on one claim of an identity.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ClaimSettings {
+    /// The name of the claim. `sub` is the user's name, the API key's name or the certificate's principal.
+    #[schemars(length(min = 1, max = 256))]
+    pub name: String,
+    /// The values, one of which the claim must have.
+    #[schemars(length(min = 1, max = 256), inner(length(max = 1024)))]
+    pub any_of: Vec<String>,
+}
+
+impl Kind for AccessPolicySpec {
+    const GROUP: &'static str = OWN_GROUP;
+    const KIND: &'static str = "AccessPolicy";
+    const VERSION: &'static str = "v1alpha1";
+    type Status = PolicyStatus;
+}
+
+impl DescendantSpec for AccessPolicySpec {
+    fn target_refs(&self) -> &[PolicyTargetReference] {
+        &self.target_refs
+    }
+
+    fn target_selectors(&self) -> &[TargetSelector] {
+        &self.target_selectors
+    }
+}

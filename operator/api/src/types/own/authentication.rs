@@ -1,0 +1,130 @@
+//! The credentials that an AccessPolicy asks for.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::values;
+
+/// The credentials that clients must present.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct AuthenticationSettings {
+    /// The accepted methods. The first one whose credential the request carries decides: a wrong credential gets 401, even if a
+    /// later method would accept the request.
+    #[schemars(length(min = 1, max = 8))]
+    pub any_of: Vec<AuthenticationMethod>,
+}
+
+/// One method. Exactly one field must be set.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct AuthenticationMethod {
+    /// A user name and a password. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub basic: Option<BasicSettings>,
+    /// An API key. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub api_key: Option<ApiKeySettings>,
+    /// A client certificate that the listener has verified with the Gateway's `tls.frontend` settings. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_certificate: Option<ClientCertificateSettings>,
+}
+
+/// Basic authentication.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct BasicSettings {
+    /// The Secret that holds an htpasswd file.
+    pub secret_ref: PasswordFile,
+    /// The realm that browsers show. Default: `Restricted`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 256))]
+    pub realm: Option<String>,
+    /// A header in which the backend gets the user's name. A header of that name from the client is always removed. Default:
+    /// none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::header_name")]
+    pub header: Option<String>,
+    /// Whether the backend also gets the `Authorization` header. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_credential: Option<bool>,
+}
+
+/// An htpasswd file in a Secret of the same namespace.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct PasswordFile {
+    /// The name of the Secret.
+    #[schemars(schema_with = "values::object_name")]
+    pub name: String,
+    /// The key in its data. Default: the first of `auth`, `.htpasswd`, `htpasswd` and `users` that exists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::data_key")]
+    pub key: Option<String>,
+}
+
+/// Authentication by API keys.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ApiKeySettings {
+    /// The Secrets that hold the keys. Each entry of a Secret's data is one API key, under the name of its client.
+    #[schemars(length(min = 1, max = 64))]
+    pub secret_refs: Vec<KeySecret>,
+    /// Where requests carry the key. Default: the header `X-API-Key`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub from: Vec<CredentialLocation>,
+    /// A header in which the backend gets the key's name. A header of that name from the client is always removed. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::header_name")]
+    pub header: Option<String>,
+    /// Whether the backend also gets the key. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_credential: Option<bool>,
+}
+
+/// A Secret in the same namespace.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct KeySecret {
+    /// The name of the Secret.
+    #[schemars(schema_with = "values::object_name")]
+    pub name: String,
+}
+
+/// A place for a credential in a request. Exactly one of `header` and `cookie` must be set.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct CredentialLocation {
+    /// The name of a header. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::header_name")]
+    pub header: Option<String>,
+    /// Text in front of the credential in that header, such as `Bearer ` with its space. Its case does not matter. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 64))]
+    pub prefix: Option<String>,
+    /// The name of a cookie. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::header_name")]
+    pub cookie: Option<String>,
+}
+
+/// Authentication by client certificates.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ClientCertificateSettings {
+    /// A header in which the backend gets the certificate's principal, which is its first URI, or else its first DNS name, or
+    /// else its subject. A header of that name from the client is always removed. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::header_name")]
+    pub header: Option<String>,
+}

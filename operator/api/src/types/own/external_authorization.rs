@@ -1,0 +1,134 @@
+//! The service that an AccessPolicy asks about each request.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::values;
+
+/// An authorization service. Exactly one of `forwardAuth`, `http` and `grpc` must be set.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ExternalAuthorization {
+    /// The service.
+    pub backend_ref: ServiceReference,
+    /// Asks as oauth2-proxy, Authelia and authentik expect: with a GET for a fixed path. Any 2xx status allows the request.
+    /// Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_auth: Option<ForwardAuthSettings>,
+    /// Asks as the ExternalAuth filter does over HTTP: with the request's method and path. Only the status 200 allows the
+    /// request. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub http: Option<HttpAuthorizationSettings>,
+    /// Asks with Envoy's `ext_authz` protocol. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub grpc: Option<GrpcAuthorizationSettings>,
+    /// Sends the request body to an `http` or `grpc` service. Default: no body.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_body: Option<ForwardedBody>,
+}
+
+/// A Service, ServiceImport or XBackend.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ServiceReference {
+    /// The API group. Default: the empty group of Services.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::group")]
+    pub group: Option<String>,
+    /// The kind. Default: `Service`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::kind")]
+    pub kind: Option<String>,
+    /// The name.
+    #[schemars(schema_with = "values::object_name")]
+    pub name: String,
+    /// The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::namespace")]
+    pub namespace: Option<String>,
+    /// The port, which a Service needs. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65535))]
+    pub port: Option<u16>,
+}
+
+/// Forward authentication. The service gets the original request in `X-Forwarded-*` and `X-Original-*` headers.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ForwardAuthSettings {
+    /// The path that is requested, with an optional query, such as `/oauth2/auth`.
+    #[schemars(schema_with = "values::request_target")]
+    pub path: String,
+    /// The request headers that the service gets besides `Authorization`, `Cookie` and the forwarding headers. Default: all
+    /// headers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::header_names")]
+    pub allowed_headers: Vec<String>,
+    /// The headers of the service's response that the backend gets. Headers of these names from the client are always removed.
+    /// Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::header_names")]
+    pub allowed_response_headers: Vec<String>,
+    /// Redirects browsers to a sign-in page when the service responds with 401. Default: the client gets the service's response,
+    /// as a redirect if it is a 401 with `Location`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sign_in: Option<SignInSettings>,
+}
+
+/// A sign-in page.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct SignInSettings {
+    /// An absolute URL, or a path on the requested host, such as `/oauth2/start`.
+    #[schemars(schema_with = "values::location")]
+    pub url: String,
+    /// The query parameter in which the page gets the original URL. Default: `rd`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::data_key")]
+    pub redirect_parameter: Option<String>,
+}
+
+/// A service that gets a request like the client's.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct HttpAuthorizationSettings {
+    /// A prefix for the paths of requests. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::request_target")]
+    pub path: Option<String>,
+    /// The request headers that the service gets besides `Host`, `Content-Length` and `Authorization`. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::header_names")]
+    pub allowed_headers: Vec<String>,
+    /// The headers of the service's response that the backend gets. Headers of these names from the client are always removed.
+    /// Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::header_names")]
+    pub allowed_response_headers: Vec<String>,
+}
+
+/// A service that speaks `ext_authz`.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct GrpcAuthorizationSettings {
+    /// The request headers that the service gets. Default: all headers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::header_names")]
+    pub allowed_headers: Vec<String>,
+}
+
+/// How much of a request body the service gets.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ForwardedBody {
+    /// The size of the largest body in bytes. A request with a larger body gets 413.
+    #[schemars(range(min = 1, max = 65535))]
+    pub max_size: u16,
+}
