@@ -5,7 +5,7 @@
 mod callout;
 pub(crate) mod compression;
 mod cors;
-mod external_auth;
+pub(crate) mod external_auth;
 mod fail;
 pub(crate) mod grpc_web;
 mod header_modifier;

@@ -104,12 +104,7 @@ impl HttpService {
             300..=499 => return Ok(Some(LocalReply::denied(status, headers, body, &request.head.headers))),
             _ => return Err(format!("the status is {status}, and only 200 allows a request")),
         }
-        // HTTPAuthConfig.allowedResponseHeaders: "Headers named by the authorization response's `Connection` header MUST also be
-        // rejected."
-        if !is_named_by_connection(&headers, &header::SET_COOKIE) {
-            let hidden = (!self.request_headers.contains(&header::COOKIE)).then_some(&request.head.headers);
-            cookies::keep(id, &headers, hidden, request.extensions);
-        }
+        keep_cookies(id, &headers, self.request_headers.contains(&header::COOKIE), request);
         if self.response_headers.is_empty() {
             // "If this list is empty, then no headers are to be copied from the authorization response." Before v1.7.1 all were,
             // so a backend may trust that the service has replaced them: it must not get the client's in their place.
@@ -120,20 +115,42 @@ impl HttpService {
                 }
             }
         }
-        // All are removed first, since two names in the list may be spellings of each other.
-        for name in &self.response_headers {
-            remove_untrusted(request, name);
-        }
-        for name in self.response_headers.iter().filter(|name| !is_named_by_connection(&headers, name)) {
-            for value in headers.get_all(name) {
-                // Appending fails only for invalid names.
-                let _ = request.head.append_header(name.clone(), value.clone());
-            }
-        }
+        copy_response_headers(&self.response_headers, &headers, request);
         Ok(None)
     }
 }
 
+/// Keeps the cookies of a response that allows a request for the client. `got_cookies` says whether the service got the request's.
+pub(super) fn keep_cookies(
+    id: usize,
+    response: &HeaderMap,
+    got_cookies: bool,
+    request: &mut FilteredRequest<'_>,
+) {
+    if !is_named_by_connection(response, &header::SET_COOKIE) {
+        cookies::keep(id, response, (!got_cookies).then_some(&request.head.headers), request.extensions);
+    }
+}
+
+/// Replaces the `listed` headers of a request by those of the service's response.
+pub(super) fn copy_response_headers(
+    listed: &[HeaderName],
+    response: &HeaderMap,
+    request: &mut FilteredRequest<'_>,
+) {
+    // All are removed first, since two names in the list may be spellings of each other.
+    for name in listed {
+        remove_untrusted(request, name);
+    }
+    for name in listed.iter().filter(|name| !is_named_by_connection(response, name)) {
+        for value in response.get_all(name) {
+            // Appending fails only for invalid names.
+            let _ = request.head.append_header(name.clone(), value.clone());
+        }
+    }
+}
+
+/// HTTPAuthConfig.allowedResponseHeaders: "Headers named by the authorization response's `Connection` header MUST also be rejected."
 fn is_named_by_connection(headers: &HeaderMap, name: &HeaderName) -> bool {
     has_connection_option(headers, name.as_str().as_bytes())
 }

@@ -2,18 +2,21 @@
 //! with one that cannot be followed to the letter, the request fails.
 
 mod cookies;
+mod forward;
 mod grpc_headers;
 mod grpc_service;
 mod http_service;
 mod query;
+mod sign_in;
 mod spellings;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::HeaderName;
-use postern_config::{AppProtocol, AuthService};
+use postern_config::{AppProtocol, AuthService, ExternalCheck};
 
 pub(super) use self::cookies::{keep_from_caches as keep_cookies_from_caches, withdraw as withdraw_cookies};
+use self::forward::ForwardService;
 use self::grpc_headers::AddedResponseHeaders;
 use self::grpc_service::GrpcService;
 use self::http_service::HttpService;
@@ -37,6 +40,21 @@ pub(super) struct ExternalAuth {
 enum Service {
     Http(HttpService),
     Grpc(GrpcService),
+    Forward(ForwardService),
+}
+
+/// Compiles the `external` check of an AccessPolicy. `backend` is the service that it asks.
+pub(crate) fn of_policy(check: &ExternalCheck, backend: BackendIndex) -> Box<dyn HttpFilter> {
+    Box::new(match check {
+        ExternalCheck::Service(auth) => ExternalAuth::new(auth, backend),
+        ExternalCheck::ForwardAuth(auth) => ExternalAuth {
+            backend,
+            protocol: auth.protocol,
+            service: Service::Forward(ForwardService::new(auth)),
+            max_body: 0,
+            log_limit: LogLimit::default(),
+        },
+    })
 }
 
 impl ExternalAuth {
@@ -59,6 +77,7 @@ impl ExternalAuth {
         let checked = match &self.service {
             Service::Http(service) => service.request_headers(),
             Service::Grpc(service) => service.request_headers(),
+            Service::Forward(service) => service.request_headers(),
         };
         spellings::remove_unchecked(request.head, checked);
         for copy in &mut request.mirrors {
@@ -90,6 +109,7 @@ impl ExternalAuth {
         let callout = match &self.service {
             Service::Http(service) => service.request(request, body),
             Service::Grpc(service) => service.request(request, body, context.caller.inbound),
+            Service::Forward(service) => service.request(request)?,
         };
         let backend = context.backend(self.backend);
         let response = callout.send(backend, self.protocol, context.caller, context.trace).await;
@@ -100,6 +120,7 @@ impl ExternalAuth {
         match &self.service {
             Service::Http(service) => service.decide(self.id(), response, request),
             Service::Grpc(_) => grpc_service::decide(self.id(), response, request),
+            Service::Forward(service) => service.decide(self.id(), response, request),
         }
     }
 
@@ -126,8 +147,10 @@ impl HttpFilter for ExternalAuth {
             if self.max_body > 0 && context.body.len() > self.max_body {
                 return Err(Fault::BodyTooLarge);
             }
-            if let Service::Http(service) = &self.service {
-                service.check()?;
+            match &self.service {
+                Service::Http(service) => service.check()?,
+                Service::Forward(service) => service.check()?,
+                Service::Grpc(_) => {}
             }
             self.authorize(request, context).await.map_err(|error| {
                 self.log_failure(&context.backend(self.backend).name, &error);

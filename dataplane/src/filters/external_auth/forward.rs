@@ -1,0 +1,165 @@
+//! Forward authentication: the service gets a GET for a fixed path that describes the request, and allows it with any 2xx status.
+
+use bytes::Bytes;
+use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
+use postern_config::{ForwardAuth, HttpAuthService, SignIn};
+
+use super::http_service::{copy_response_headers, keep_cookies};
+use super::{FilteredRequest, names, sign_in};
+use crate::codec::RequestHeader;
+use crate::codec::fault::Fault;
+use crate::codec::forwarding::is_forwarding_header;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::sanitize::set_header;
+use crate::filters::callout::{Callout, CalloutResponse};
+
+#[derive(Debug)]
+pub(super) struct ForwardService {
+    /// The `Host` of its requests. With the client's, a server with several sites would let the client choose which one answers.
+    authority: String,
+    path: String,
+    /// Headers of the request that it gets; `None` stands for all.
+    request_headers: Option<Vec<HeaderName>>,
+    /// Headers of its response that the backend gets.
+    response_headers: Vec<HeaderName>,
+    sign_in: Option<SignIn>,
+}
+
+/// What a client has asked for.
+pub(super) struct Original {
+    scheme: &'static str,
+    host: String,
+    /// Path and query. It starts with a slash.
+    pub(super) target: String,
+}
+
+impl ForwardService {
+    pub(super) fn new(settings: &ForwardAuth) -> Self {
+        // `Via` is sent because the service may be behind this gateway itself.
+        let always = [header::AUTHORIZATION, header::COOKIE, header::VIA];
+        Self {
+            authority: settings.backend.authority(),
+            path: settings.path.clone(),
+            request_headers: names(&settings.request_headers).map(|listed| [&listed[..], &always].concat()),
+            response_headers: names(&settings.response_headers).unwrap_or_default(),
+            sign_in: settings.sign_in.clone(),
+        }
+    }
+
+    /// Returns the headers of the request that the service gets, or none if it gets all.
+    pub(super) fn request_headers(&self) -> &[HeaderName] {
+        self.request_headers.as_deref().unwrap_or_default()
+    }
+
+    /// Fails if a control header would be copied into requests. Translation rejects such settings.
+    pub(super) fn check(&self) -> Result<(), Fault> {
+        let is_control = |name: &HeaderName| HttpAuthService::is_control_header(name.as_str());
+        if self.response_headers.iter().any(is_control) { Err(Fault::InvalidRule) } else { Ok(()) }
+    }
+
+    pub(super) fn request(&self, request: &FilteredRequest<'_>) -> Result<Callout, String> {
+        let from = &*request.head;
+        let mut head = RequestHeader::build(Method::GET, b"/", None).expect("a valid target");
+        // Over HTTP/2, the client may have split its cookies.
+        head.set_version(from.version);
+        let is_own = |name| request.identity().is_some_and(|identity| identity.sets(name));
+        for (name, value) in from.headers.iter().filter(|(name, _)| self.gets(name) || is_own(name)) {
+            // Appending fails only for invalid names.
+            let _ = head.append_header(name.clone(), value.clone());
+        }
+        let original = Original::of(request);
+        let (url, client) = (original.url(), request.client.ip.to_string());
+        // Services differ in which of these they read, so one that was left to the client would let it describe another request.
+        for (name, value) in [
+            ("x-forwarded-method", from.method.as_str()),
+            ("x-forwarded-proto", original.scheme),
+            ("x-forwarded-host", &original.host),
+            ("x-forwarded-uri", &original.target),
+            // Not the list: Authelia believes its first entry, which a client behind a proxy can write.
+            ("x-forwarded-for", &client),
+            ("x-real-ip", &client),
+            ("x-original-method", from.method.as_str()),
+            ("x-original-url", &url),
+            ("x-original-uri", &original.target),
+            ("x-auth-request-redirect", &url),
+        ] {
+            let value =
+                HeaderValue::from_str(value).map_err(|_| format!("the request does not fit into {name}"))?;
+            set_header(&mut head, &HeaderName::from_static(name), value);
+        }
+        let (host, path_and_query) = (self.authority.clone(), self.path.clone());
+        Ok(Callout { head, host, path_and_query, body: Bytes::new(), asks_for: None })
+    }
+
+    /// Returns whether the service gets a header as the request has it.
+    fn gets(&self, name: &HeaderName) -> bool {
+        // The service would apply these to its own request, which has no body, or to its own response.
+        let is_misread = || {
+            *name == header::RANGE || ["content-", "if-"].iter().any(|start| name.as_str().starts_with(start))
+        };
+        !is_forwarding_header(name)
+            && !HttpAuthService::is_control_header(name.as_str())
+            && self.request_headers.as_ref().map_or_else(|| !is_misread(), |listed| listed.contains(name))
+    }
+
+    /// Follows the decision that the filter `id` has asked for. Returns the response for the client if the service denies the request.
+    pub(super) fn decide(
+        &self,
+        id: usize,
+        response: CalloutResponse,
+        request: &mut FilteredRequest<'_>,
+    ) -> Result<Option<LocalReply>, String> {
+        let CalloutResponse { status, headers, body, .. } = response;
+        match status.as_u16() {
+            200..=299 => {
+                keep_cookies(id, &headers, true, request);
+                copy_response_headers(&self.response_headers, &headers, request);
+                Ok(None)
+            }
+            401 => Ok(Some(match self.sign_in_page(&headers, request) {
+                Some(page) => sign_in::redirect(page, &headers, &request.head.headers),
+                None => LocalReply::denied(status, headers, body, &request.head.headers),
+            })),
+            // Without 304, with which a browser would show what it has cached.
+            300..=303 | 305..=399 | 403 => {
+                Ok(Some(LocalReply::denied(status, headers, body, &request.head.headers)))
+            }
+            _ => Err(format!("the status is {status}, which neither allows nor denies a request")),
+        }
+    }
+
+    /// Returns where a client is sent after a 401 with these headers, if it is a browser that can show a page.
+    fn sign_in_page(&self, response: &HeaderMap, request: &FilteredRequest<'_>) -> Option<HeaderValue> {
+        if !sign_in::is_navigation(&request.head.headers) {
+            return None;
+        }
+        match &self.sign_in {
+            Some(page) => sign_in::location(page, &Original::of(request)),
+            // Authelia's endpoint for nginx leaves the redirect to the proxy.
+            None => response.get(header::LOCATION).cloned(),
+        }
+    }
+}
+
+impl Original {
+    fn of(request: &FilteredRequest<'_>) -> Self {
+        let head = &*request.head;
+        // Only a trusted proxy's is left in the request. One that ends TLS knows the scheme that the browser has to return to.
+        let scheme = match head.headers.get("x-forwarded-proto").map(HeaderValue::as_bytes) {
+            Some(b"https") => "https",
+            Some(b"http") => "http",
+            _ => request.scheme.as_str(),
+        };
+        // The host that has chosen the route, in the spelling that the service's rules have. `X-Forwarded-Host` is not used: many
+        // proxies pass on their client's, which could name a host that needs no login.
+        let host = request.rewrites.host(head).to_ascii_lowercase().replace(".:", ":");
+        let target = request.rewrites.path_and_query(head);
+        // The target `*` would become a part of the host.
+        let slash = if target.starts_with('/') { "" } else { "/" };
+        Self { scheme, host: host.trim_end_matches('.').to_owned(), target: format!("{slash}{target}") }
+    }
+
+    pub(super) fn url(&self) -> String {
+        format!("{}://{}{}", self.scheme, self.host, self.target)
+    }
+}
