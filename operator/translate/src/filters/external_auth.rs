@@ -60,7 +60,7 @@ pub(crate) fn response_headers_warning(place: &str) -> String {
 
 fn http(settings: &HttpAuthConfig) -> Result<HttpAuthService, Refusal> {
     known(&settings.unknown)?;
-    let prefix = path_text(settings.path.as_deref().unwrap_or_default())?;
+    let path_prefix = path_prefix(settings.path.as_deref())?;
     let listed = &settings.allowed_response_headers;
     // HTTPAuthConfig.allowedResponseHeaders: "In order to prevent request smuggling, configuration MUST be rejected if any of the
     // following control headers are listed". Objects that were stored before upstream's admission policy can have them.
@@ -72,7 +72,7 @@ fn http(settings: &HttpAuthConfig) -> Result<HttpAuthService, Refusal> {
         ));
     }
     Ok(HttpAuthService {
-        path_prefix: path::normalize(&prefix).trim_end_matches('/').to_owned(),
+        path_prefix,
         request_headers: names(&settings.allowed_headers)?,
         response_headers: names(listed)?,
     })
@@ -83,7 +83,13 @@ fn grpc(settings: &GrpcAuthConfig) -> Result<GrpcAuthService, Refusal> {
     Ok(GrpcAuthService { request_headers: names(&settings.allowed_headers)? })
 }
 
-fn names(wanted: &[String]) -> Result<Vec<String>, Refusal> {
+/// Returns what the paths of requests are prefixed with: nothing, or a path without a slash at its end.
+pub(crate) fn path_prefix(wanted: Option<&str>) -> Result<String, Refusal> {
+    Ok(path::normalize(&path_text(wanted.unwrap_or_default())?).trim_end_matches('/').to_owned())
+}
+
+/// Returns the names of headers in lower case, each once.
+pub(crate) fn names(wanted: &[String]) -> Result<Vec<String>, Refusal> {
     let names: BTreeSet<String> = wanted.iter().map(|name| name.to_ascii_lowercase()).collect();
     match names.iter().find(|name| http::HeaderName::from_bytes(name.as_bytes()).is_err()) {
         Some(name) => {

@@ -1,6 +1,6 @@
 //! Translates filters, and validates them: names and values have to be legal in HTTP.
 
-mod external_auth;
+pub(crate) mod external_auth;
 mod header_modifier;
 mod listener;
 pub(crate) mod own;

@@ -37,7 +37,8 @@ pub struct Referred {
 
 impl Referred {
     /// The kinds whose objects decide what is referred to.
-    pub const KINDS: [&str; 9] = [
+    pub const KINDS: [&str; 10] = [
+        "AccessPolicy",
         "BackendTLSPolicy",
         "Gateway",
         "HTTPFilter",
@@ -105,10 +106,16 @@ impl Referred {
         ObjectSet { secrets: Default::default(), config_maps: Default::default(), ..objects.clone() }
     }
 
-    /// Returns whether an object demands TLS with a backend, or a certificate of clients, where its state `before` does not. To
-    /// keep serving that state would fail open.
+    /// Returns whether an object demands TLS with a backend, or a certificate or a check of clients, where its state `before` does
+    /// not. To keep serving that state would fail open.
     pub fn adds_guard(before: &ObjectSet, after: &ObjectSet, (kind, key): &Name) -> bool {
         match *kind {
+            // Any edit may refuse what was admitted before.
+            "AccessPolicy" => {
+                let [before, after] =
+                    [before, after].map(|it| it.access_policies.get(key).map(|it| &it.spec));
+                before != after
+            }
             "BackendTLSPolicy" => {
                 let [before, after] = [before, after].map(|objects| {
                     objects.backend_tls_policies.get(key).map_or(&[][..], |it| &it.spec.target_refs[..])
@@ -167,6 +174,7 @@ fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {
     let mut add = |kind, keys: &mut dyn Iterator<Item = &ObjectKey>| {
         changed.extend(keys.map(|key| (kind, key.clone())));
     };
+    add("AccessPolicy", &mut old.access_policies.changed_keys(&new.access_policies));
     add("BackendTLSPolicy", &mut old.backend_tls_policies.changed_keys(&new.backend_tls_policies));
     add("Gateway", &mut old.gateways.changed_keys(&new.gateways));
     add("HTTPFilter", &mut old.own_filters.changed_keys(&new.own_filters));
@@ -182,6 +190,15 @@ fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {
 fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)> {
     let mut found = Found { namespace: &key.namespace, all: Vec::new() };
     match *kind {
+        "AccessPolicy" => {
+            let authentication =
+                objects.access_policies.get(key).and_then(|it| it.spec.authentication.as_ref());
+            for method in authentication.into_iter().flat_map(|it| &it.any_of) {
+                method.basic.iter().for_each(|it| found.add(SECRET, None, &it.secret_ref.name));
+                let keys = method.api_key.iter().flat_map(|it| &it.secret_refs);
+                keys.for_each(|it| found.add(SECRET, None, &it.name));
+            }
+        }
         "BackendTLSPolicy" => {
             if let Some(policy) = objects.backend_tls_policies.get(key) {
                 found.authorities(&policy.spec.validation.ca_certificate_refs);

@@ -4,6 +4,7 @@
 //! [`effective`] with the [`Scope`] of a listener, rule or backend. `status::policies` writes its status, or `status::own` for
 //! Postern's own kinds. What a policy asks for, and whether that can be honored, is in the module of its kind.
 
+pub(crate) mod access;
 mod attach;
 pub(crate) mod backend;
 pub(crate) mod backend_tls;

@@ -12,6 +12,7 @@ use crate::gateway::{GatewayListeners, Gateways};
 use crate::ingress::live::Ingresses;
 use crate::inputs::{Inputs, Previous};
 use crate::plan::{Plans, TrafficPlans};
+use crate::policy::access::AccessPolicies;
 use crate::policy::backend_tls::TlsSettings;
 use crate::policy::traffic::TrafficPolicies;
 use crate::route::RouteResults;
@@ -31,6 +32,8 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<TlsSettings>,
     // What HTTPFilters ask for, likewise.
     stage::<OwnFilters>,
+    // What AccessPolicies ask for, wherever they are attached.
+    stage::<AccessPolicies>,
     // The listeners of each Gateway and ListenerSet by themselves, and then together.
     stage::<GatewayListeners>,
     stage::<ListenerSets>,

@@ -1,0 +1,105 @@
+//! Translates the `authentication` of an AccessPolicy.
+
+use postern_api::types::{
+    ApiKeySettings, AuthenticationMethod, AuthenticationSettings, BasicSettings, CredentialLocation,
+};
+use postern_config::{ApiKeys, Authentication, BasicUsers, CredentialSource, Method, Secret};
+
+use super::{Draft, each, headers, secrets};
+
+/// Returns the methods. One is left out only if `draft` has the reason.
+pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettings) -> Vec<Authentication> {
+    if wanted.any_of.is_empty() {
+        draft.refuse("`authentication.anyOf` is empty: add a method, or remove `authentication`".into());
+    }
+    if wanted.any_of.iter().filter(|it| it.basic.is_some()).count() > 1 {
+        let message =
+            "only the first `basic` in `authentication.anyOf` is used: put all users into one htpasswd file";
+        draft.warnings.push(message.into());
+    }
+    let translate = |(index, wanted)| method(draft, &format!("authentication.anyOf[{index}]"), wanted);
+    wanted.any_of.iter().enumerate().filter_map(translate).collect()
+}
+
+fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod) -> Option<Authentication> {
+    let AuthenticationMethod { basic, api_key, client_certificate } = wanted;
+    // Headers come first: exempt requests reach the backend even if the method is invalid, and must not carry them.
+    let [user, client, principal] = [
+        ("basic", basic.as_ref().and_then(|it| it.header.as_deref())),
+        ("apiKey", api_key.as_ref().and_then(|it| it.header.as_deref())),
+        ("clientCertificate", client_certificate.as_ref().and_then(|it| it.header.as_deref())),
+    ]
+    .map(|(kind, name)| draft.valid(identity_header(&format!("{field}.{kind}.header"), name?)));
+    draft.written.extend([&user, &client, &principal].into_iter().flatten().cloned());
+    let (method, header, forwards) = match (basic, api_key, client_certificate) {
+        (Some(it), None, None) => (users(draft, &format!("{field}.basic"), it)?, user, it.forward_credential),
+        (None, Some(it), None) => {
+            (keys(draft, &format!("{field}.apiKey"), it)?, client, it.forward_credential)
+        }
+        (None, None, Some(_)) => (Method::ClientCertificate, principal, None),
+        _ => {
+            draft.refuse(format!("`{field}` needs exactly one of `basic`, `apiKey` and `clientCertificate`"));
+            return None;
+        }
+    };
+    Some(Authentication { method, header, forwards_credential: forwards == Some(true) })
+}
+
+fn identity_header(field: &str, wanted: &str) -> Result<String, String> {
+    let name = headers::removable(field, wanted)?;
+    if headers::is_for_credentials(&name) {
+        return Err(format!("`{field}` is `{wanted}`, which carries credentials: choose another header"));
+    }
+    Ok(name)
+}
+
+fn users(draft: &mut Draft<'_, '_>, field: &str, wanted: &BasicSettings) -> Option<Method> {
+    let realm = wanted.realm.as_deref().unwrap_or("Restricted");
+    if realm.is_empty() || !is_printable(realm) || realm.contains(['"', '\\']) {
+        draft.refuse(format!(
+            "`{field}.realm` is `{realm}`: use printable ASCII characters other than `\"` and `\\`"
+        ));
+    }
+    let users = secrets::users(draft, &format!("{field}.secretRef"), &wanted.secret_ref)?;
+    Some(Method::Basic(BasicUsers { realm: realm.into(), users: Secret::new(users) }))
+}
+
+fn keys(draft: &mut Draft<'_, '_>, field: &str, wanted: &ApiKeySettings) -> Option<Method> {
+    if wanted.secret_refs.is_empty() {
+        draft.refuse(format!("`{field}.secretRefs` is empty: add a Secret"));
+    }
+    let names = secrets::keys(draft, &format!("{field}.secretRefs"), &wanted.secret_refs);
+    let mut from = draft.valid(each(&format!("{field}.from"), &wanted.from, source))?;
+    if from.is_empty() {
+        from.push(CredentialSource::Header { name: "x-api-key".into(), prefix: String::new() });
+    }
+    Some(Method::ApiKey(ApiKeys { from, names: Secret::new(names) }))
+}
+
+fn source(field: &str, wanted: &CredentialLocation) -> Result<CredentialSource, String> {
+    match (&wanted.header, &wanted.prefix, &wanted.cookie) {
+        (Some(name), prefix, None) => {
+            let name = headers::removable(&format!("{field}.header"), name)?;
+            let prefix = prefix.clone().unwrap_or_default();
+            if name == "cookie" {
+                return Err(format!("`{field}.header` is `Cookie`: name the cookie in `cookie` instead"));
+            }
+            if !is_printable(&prefix) || prefix.starts_with(' ') {
+                return Err(format!(
+                    "`{field}.prefix` is `{prefix}`: use printable ASCII that does not begin with a space"
+                ));
+            }
+            Ok(CredentialSource::Header { name, prefix })
+        }
+        // The name of a cookie has the characters of a header's name, but its case matters.
+        (None, None, Some(name)) => {
+            headers::name(&format!("{field}.cookie"), name).map(|_| CredentialSource::Cookie(name.clone()))
+        }
+        (None, Some(_), Some(_)) => Err(format!("`{field}.prefix` is only for a `header`: remove it")),
+        _ => Err(format!("`{field}` needs exactly one of `header` and `cookie`")),
+    }
+}
+
+fn is_printable(text: &str) -> bool {
+    text.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic())
+}

@@ -1,0 +1,137 @@
+//! Translates the `external` of an AccessPolicy, and follows its reference.
+
+use http::uri::{PathAndQuery, Uri};
+use postern_api::types::{
+    AccessPolicySpec, ExternalAuthorization, ForwardAuthSettings, Kind, ObjectReference, ServiceReference,
+    SignInSettings,
+};
+use postern_config::{
+    AppProtocol, AuthService, BackendKey, ExternalAuth, ExternalCheck, ForwardAuth, GrpcAuthService,
+    HttpAuthService, SignIn,
+};
+
+use super::{Draft, headers};
+use crate::backend;
+use crate::filters::external_auth::{names, path_prefix};
+use crate::inputs::grants::{Referrer, SERVICE};
+use crate::refusal::Refusal;
+
+/// Returns the check; `None` only if `draft` has the reason.
+pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorization) -> Option<ExternalCheck> {
+    let ExternalAuthorization { backend_ref, forward_auth, http, grpc, forward_body } = wanted;
+    let forwarded =
+        forward_auth.as_ref().map(|it| (it, copied(draft, "forwardAuth", &it.allowed_response_headers)));
+    let http = http.as_ref().map(|it| (it, copied(draft, "http", &it.allowed_response_headers)));
+    let found = resolve(draft, backend_ref);
+    let max_body = forward_body.as_ref().map(|it| u32::from(it.max_size)).filter(|size| *size > 0);
+    let service = match (forwarded, http, grpc) {
+        (Some(_), None, None) if forward_body.is_some() => {
+            Err("`external.forwardBody` is not for `forwardAuth`, which asks with a GET: remove it".into())
+        }
+        (Some((wanted, copied)), None, None) => {
+            return draft.valid(forward(wanted, copied, found))?.map(ExternalCheck::ForwardAuth);
+        }
+        (None, Some((wanted, response_headers)), None) => {
+            within("http.path", path_prefix(wanted.path.as_deref())).and_then(|path_prefix| {
+                let request_headers = within("http.allowedHeaders", names(&wanted.allowed_headers))?;
+                Ok(AuthService::Http(HttpAuthService { path_prefix, request_headers, response_headers }))
+            })
+        }
+        (None, None, Some(wanted)) => within("grpc.allowedHeaders", names(&wanted.allowed_headers))
+            .map(|request_headers| AuthService::Grpc(GrpcAuthService { request_headers })),
+        _ => Err("`external` needs exactly one of `forwardAuth`, `http` and `grpc`".into()),
+    };
+    let (service, (backend, protocol)) = (draft.valid(service)?, found?);
+    // gRPC needs HTTP/2, whatever the Service says.
+    let protocol = if let AuthService::Grpc(_) = service { AppProtocol::H2c } else { protocol };
+    Some(ExternalCheck::Service(ExternalAuth { backend, protocol, service, max_body, of_backend_ref: false }))
+}
+
+/// Names the field of `external` that a refusal is about.
+fn within<T>(field: &str, result: Result<T, Refusal>) -> Result<T, String> {
+    result.map_err(|refusal| format!("`external.{field}` is invalid. {}", refusal.message))
+}
+
+/// Returns the valid names in `allowedResponseHeaders`, and records them as written.
+fn copied(draft: &mut Draft<'_, '_>, kind: &str, wanted: &[String]) -> Vec<String> {
+    let field = |index| format!("external.{kind}.allowedResponseHeaders[{index}]");
+    let valid = |(index, name): (usize, &String)| draft.valid(headers::removable(&field(index), name));
+    let mut names = Vec::from_iter(wanted.iter().enumerate().filter_map(valid));
+    names.sort();
+    names.dedup();
+    // The service has to see the client's credentials. Its response then replaces them.
+    draft.written.extend(names.iter().filter(|name| !headers::is_for_credentials(name)).cloned());
+    names
+}
+
+fn resolve(draft: &mut Draft<'_, '_>, wanted: &ServiceReference) -> Option<(BackendKey, AppProtocol)> {
+    let reference = ObjectReference {
+        group: wanted.group.clone().unwrap_or_default(),
+        kind: wanted.kind.as_deref().unwrap_or(SERVICE.kind).into(),
+        name: wanted.name.clone(),
+        namespace: wanted.namespace.clone(),
+        port: wanted.port,
+    };
+    let from = Referrer { kind: AccessPolicySpec::KIND, namespace: draft.namespace };
+    let found = backend::resolve(draft.inputs, from, &reference);
+    let record = |Refusal { reason, message }| {
+        let message = format!("`external.backendRef` cannot be used. {message}");
+        match reason.is_of_a_reference() {
+            true => draft.unresolved.push(reason.because(message)),
+            false => draft.refuse(message),
+        }
+    };
+    found.map_err(record).ok()
+}
+
+/// Checks the settings even if the service is not `found`, so that the status names both mistakes.
+fn forward(
+    wanted: &ForwardAuthSettings,
+    response_headers: Vec<String>,
+    found: Option<(BackendKey, AppProtocol)>,
+) -> Result<Option<ForwardAuth>, String> {
+    let path = wanted.path.clone();
+    if !is_path(&path) {
+        return Err(format!(
+            "`external.forwardAuth.path` is `{path}`: use a percent-encoded path that begins with one `/`, without a fragment"
+        ));
+    }
+    let request_headers = within("forwardAuth.allowedHeaders", names(&wanted.allowed_headers))?;
+    let sign_in = wanted.sign_in.as_ref().map(sign_in).transpose()?;
+    Ok(found.map(|(backend, protocol)| ForwardAuth {
+        backend,
+        protocol,
+        path,
+        request_headers,
+        response_headers,
+        sign_in,
+    }))
+}
+
+fn sign_in(SignInSettings { url, redirect_parameter }: &SignInSettings) -> Result<SignIn, String> {
+    let is_url = url.parse::<Uri>().is_ok_and(|it| matches!(it.scheme_str(), Some("http" | "https")));
+    if !(is_path(url) || is_url && is_plain(url)) {
+        return Err(format!(
+            "`external.forwardAuth.signIn.url` is `{url}`: use a percent-encoded http or https URL, or a path that begins with \
+             one `/`, without a fragment"
+        ));
+    }
+    let parameter = redirect_parameter.as_deref().unwrap_or("rd");
+    if parameter.is_empty()
+        || !parameter.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._".contains(&byte))
+    {
+        return Err(format!(
+            "`external.forwardAuth.signIn.redirectParameter` is `{parameter}`: use letters, digits, `-`, `.` and `_`"
+        ));
+    }
+    Ok(SignIn { url: url.clone(), parameter: parameter.into() })
+}
+
+/// Returns whether a text is a path with an optional query. Browsers read what follows two slashes as a host.
+fn is_path(text: &str) -> bool {
+    text.starts_with('/') && !text.starts_with("//") && is_plain(text) && text.parse::<PathAndQuery>().is_ok()
+}
+
+fn is_plain(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_graphic() && !matches!(byte, b'#' | b'\\'))
+}

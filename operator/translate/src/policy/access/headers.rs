@@ -1,0 +1,62 @@
+//! Checks the names of the headers that an AccessPolicy reads and writes.
+
+use postern_config::{Authentication, CredentialSource, HttpAuthService, Method};
+
+use super::Draft;
+
+/// The headers that data planes write or base decisions on. Written headers are removed from the client's request before any
+/// check, so a route's policy that wrote `Origin` would defeat the CSRF check of its Gateway.
+const RESERVED: [&str; 9] = [
+    "forwarded",
+    "origin",
+    "sec-fetch-site",
+    "via",
+    "x-forwarded-client-cert",
+    "x-forwarded-for",
+    "x-forwarded-host",
+    "x-forwarded-port",
+    "x-forwarded-proto",
+];
+
+/// Returns the name of a header in lower case.
+pub(super) fn name(field: &str, name: &str) -> Result<String, String> {
+    let refuse = |_| format!("`{field}` is `{name}`, which is not a valid name: use letters, digits and `-`");
+    http::HeaderName::try_from(name).map(|name| name.as_str().into()).map_err(refuse)
+}
+
+/// Returns the name of a header in lower case, if a policy may remove that header from requests.
+pub(super) fn removable(field: &str, wanted: &str) -> Result<String, String> {
+    let name = name(field, wanted)?;
+    if HttpAuthService::is_control_header(&name) || RESERVED.contains(&folded(&name).as_str()) {
+        return Err(format!(
+            "`{field}` is `{wanted}`, which an AccessPolicy cannot use: choose another header"
+        ));
+    }
+    Ok(name)
+}
+
+/// Returns whether a name in lower case is one of the standard headers for credentials.
+pub(super) fn is_for_credentials(name: &str) -> bool {
+    ["authorization", "cookie"].contains(&name)
+}
+
+/// Refuses a policy that writes a header from which it reads API keys. The header would be removed before it is read.
+pub(super) fn check_credentials(draft: &mut Draft<'_, '_>, methods: &[Authentication]) {
+    for method in methods {
+        let Method::ApiKey(keys) = &method.method else { continue };
+        for source in &keys.from {
+            if let CredentialSource::Header { name, .. } = source
+                && draft.written.iter().any(|written| folded(written) == folded(name))
+            {
+                draft.refuse(format!(
+                    "the policy writes the header `{name}`, from which it also reads API keys: use two different headers"
+                ));
+            }
+        }
+    }
+}
+
+/// Returns the spelling that stands for all names that a backend could take for this one.
+fn folded(name: &str) -> String {
+    name.replace(|it: char| !it.is_ascii_alphanumeric(), "-")
+}

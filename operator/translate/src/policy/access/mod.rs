@@ -1,0 +1,150 @@
+//! AccessPolicy: what each one asks for, wherever it is attached.
+//!
+//! A policy with any mistake has a `fault` instead of its checks. Leaving out only the wrong part could admit more than its author
+//! meant.
+
+mod authentication;
+mod clients;
+mod external;
+mod headers;
+mod requests;
+mod secrets;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use postern_api::types::{AccessPolicy, AccessPolicySpec, GuardMode};
+use postern_config::{self as config, ObjectKey, RouteKind};
+
+use super::{Merge, Policy};
+use crate::inputs::targets::ObjectKind;
+use crate::inputs::{Changes, Inputs, Memo, Refreshed};
+use crate::refusal::{Reason, Refusal, joined};
+use crate::stage::{Context, Stage};
+
+impl Policy for AccessPolicy {
+    type Object = Self;
+    const TARGETS: &[ObjectKind] = &[
+        ObjectKind::Gateway,
+        ObjectKind::ListenerSet,
+        ObjectKind::Route(RouteKind::Http),
+        ObjectKind::Route(RouteKind::Grpc),
+        ObjectKind::Route(RouteKind::Tcp),
+        ObjectKind::Route(RouteKind::Tls),
+        ObjectKind::Route(RouteKind::Udp),
+    ];
+    const MERGE: Merge = Merge::Guards;
+}
+
+/// What all AccessPolicies ask for.
+pub(crate) type AccessPolicies = Memo<ObjectKey, TranslatedAccess>;
+
+impl Stage for AccessPolicies {
+    type Changed = Refreshed<ObjectKey, TranslatedAccess>;
+
+    fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
+        let Context { inputs, changes, .. } = &*context;
+        self.refresh(inputs, changes, changes.objects::<AccessPolicy>(), |key| {
+            inputs.get::<AccessPolicy>(key).map(|spec| translate(inputs, &key.namespace, spec))
+        })
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
+
+/// What an AccessPolicy asks for.
+#[derive(Debug)]
+pub(crate) struct TranslatedAccess {
+    /// Its checks, or a `fault` if it is `invalid` or `unresolved`.
+    pub(crate) settings: Arc<config::AccessPolicy>,
+    /// What is wrong with its fields.
+    pub(crate) invalid: Option<Refusal>,
+    /// Why references cannot be followed.
+    pub(crate) unresolved: Option<Refusal>,
+    /// What is valid, but may not do what its author expects.
+    pub(crate) warnings: Vec<String>,
+}
+
+/// A policy while it is translated, with what has been found out about it.
+struct Draft<'i, 'a> {
+    inputs: &'i Inputs<'a>,
+    namespace: &'i str,
+    invalid: Vec<Refusal>,
+    unresolved: Vec<Refusal>,
+    warnings: Vec<String>,
+    /// The request headers that backends trust because the policy writes them.
+    written: BTreeSet<String>,
+}
+
+impl Draft<'_, '_> {
+    /// Returns a valid value. Otherwise it records the message, which makes the policy invalid.
+    fn valid<T>(&mut self, result: Result<T, String>) -> Option<T> {
+        result.map_err(|message| self.refuse(message)).ok()
+    }
+
+    /// Makes the policy invalid.
+    fn refuse(&mut self, message: String) {
+        self.invalid.push(Reason::Invalid.because(message));
+    }
+}
+
+/// Translates the entries of a list, each with its place, as in `exempt[2]`. Fails with the first mistake.
+fn each<W, T>(
+    field: &str,
+    wanted: &[W],
+    mut translate: impl FnMut(&str, &W) -> Result<T, String>,
+) -> Result<Vec<T>, String> {
+    wanted.iter().enumerate().map(|(index, entry)| translate(&format!("{field}[{index}]"), entry)).collect()
+}
+
+fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &AccessPolicySpec) -> TranslatedAccess {
+    let (invalid, unresolved, warnings, written) = Default::default();
+    let mut draft = Draft { inputs, namespace, invalid, unresolved, warnings, written };
+    check_targets(&mut draft, spec);
+    let exempt = requests::exemptions(&mut draft, &spec.exempt);
+    let checks = config::AccessPolicy {
+        addresses: spec.addresses.as_ref().and_then(|it| draft.valid(clients::addresses(it))),
+        csrf: spec.csrf.as_ref().and_then(|it| draft.valid(clients::origins(it))),
+        authentication: (spec.authentication.as_ref())
+            .map_or_else(Vec::new, |it| authentication::translate(&mut draft, it)),
+        authorization: (spec.authorization.as_ref())
+            .and_then(|it| requests::authorization(&mut draft, it, spec.authentication.is_some())),
+        external: spec.external.as_ref().and_then(|it| external::translate(&mut draft, it)),
+        ..config::AccessPolicy::default()
+    };
+    headers::check_credentials(&mut draft, &checks.authentication);
+    let (invalid, unresolved) = (joined(&draft.invalid), joined(&draft.unresolved));
+    let fault = invalid.as_ref().or(unresolved.as_ref());
+    let settings = config::AccessPolicy {
+        audits: spec.mode == Some(GuardMode::Audit),
+        is_replaceable: spec.replaceable == Some(true),
+        exempt,
+        written_headers: draft.written.into_iter().collect(),
+        ..fault.map_or(checks, |refusal| config::AccessPolicy::failing(refusal.into()))
+    };
+    TranslatedAccess { settings: Arc::new(settings), invalid, unresolved, warnings: draft.warnings }
+}
+
+/// Refuses unknown fields in references, and checks of requests for routes that carry none.
+fn check_targets(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) {
+    if let Some(name) = spec.target_refs.iter().find_map(|it| it.unknown.keys().next()) {
+        draft.refuse(format!("the field `{name}` in `targetRefs` is not known: remove it"));
+    }
+    let checks = [
+        ("csrf", spec.csrf.is_some()),
+        ("authentication", spec.authentication.is_some()),
+        ("authorization", spec.authorization.is_some()),
+        ("external", spec.external.is_some()),
+    ];
+    let named = spec.target_refs.iter().map(|it| it.kind.as_str());
+    let mut kinds = named.chain(spec.target_selectors.iter().map(|it| it.kind.as_str()));
+    if let Some((check, _)) = checks.into_iter().find(|(_, is_set)| *is_set)
+        && let Some(kind) = kinds.find(|kind| ["TCPRoute", "TLSRoute", "UDPRoute"].contains(kind))
+    {
+        draft.refuse(format!(
+            "`{check}` cannot protect a {kind}, which carries no HTTP requests: target it with a policy that has only `addresses`"
+        ));
+    }
+}

@@ -1,0 +1,104 @@
+//! Reads the password hashes and API keys of an AccessPolicy. No message quotes a value.
+//!
+//! Earlier contents are never used in place of a missing or broken Secret: a revoked credential must stop working.
+
+use std::collections::BTreeMap;
+
+use postern_api::types::{KeySecret, PasswordFile, Secret};
+use postern_config::{ObjectKey, htpasswd};
+use sha2::{Digest, Sha256};
+
+use super::Draft;
+use crate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
+use crate::inputs::Inputs;
+use crate::refusal::{Reason, one_of};
+
+/// The keys under which other proxies expect an htpasswd file.
+const USUAL_KEYS: [&str; 4] = ["auth", ".htpasswd", "htpasswd", "users"];
+
+/// The data of a Secret.
+type Entries<'a> = BTreeMap<&'a str, &'a [u8]>;
+
+/// Returns the password hash of each user.
+pub(super) fn users(
+    draft: &mut Draft<'_, '_>,
+    field: &str,
+    wanted: &PasswordFile,
+) -> Option<BTreeMap<String, String>> {
+    let keys = wanted.key.as_deref().map_or(USUAL_KEYS.to_vec(), |key| vec![key]);
+    let file = read(draft, field, &wanted.name, |entries| {
+        let (key, bytes) = keys.iter().find_map(|key| entries.get_key_value(key)).ok_or_else(|| {
+            let (keys, limit) = (one_of(keys.iter().map(|key| format!("`{key}`"))), MAX_CREDENTIAL / 1024);
+            format!("has no key {keys} with an htpasswd file of at most {limit} KiB: add it")
+        })?;
+        htpasswd::parse(bytes).map_err(|why| format!("cannot be used because of `{key}`: {why}"))
+    })?;
+    let secret = ObjectKey::new(draft.namespace, wanted.name.as_str());
+    draft
+        .warnings
+        .extend(file.warnings.iter().map(|warning| format!("`{field}`: Secret `{secret}`: {warning}")));
+    Some(file.users)
+}
+
+/// Returns the name of each API key by its digest. Two Secrets may have different keys of one name, so that a key can be rotated.
+pub(super) fn keys(draft: &mut Draft<'_, '_>, field: &str, wanted: &[KeySecret]) -> BTreeMap<String, String> {
+    let mut names = BTreeMap::new();
+    for (index, secret) in wanted.iter().enumerate() {
+        read(draft, &format!("{field}[{index}]"), &secret.name, |entries| {
+            if entries.is_empty() {
+                return Err("has no API key: add an entry with the name of a client and its key".into());
+            }
+            for (name, key) in entries {
+                let known: &mut String = names.entry(digest(name, key)?).or_insert_with(|| name.into());
+                if known != name {
+                    return Err(format!(
+                        "has the same API key in `{name}` as in `{known}`: give each client its own key"
+                    ));
+                }
+            }
+            Ok(())
+        });
+    }
+    names
+}
+
+/// Returns the digest of a key without the whitespace around it, such as the newline that ends a file.
+fn digest(name: &str, key: &[u8]) -> Result<String, String> {
+    match key.trim_ascii() {
+        [] => Err(format!("has an empty API key in `{name}`: put the key there, or remove the entry")),
+        key if http::HeaderValue::from_bytes(key).is_err() => {
+            Err(format!("has an API key in `{name}` that a header cannot carry: use one line of text"))
+        }
+        key => Ok(Sha256::digest(key).iter().map(|byte| format!("{byte:02x}")).collect()),
+    }
+}
+
+/// Returns what `parse` makes of a Secret, or records why it is unresolved. `parse` fails with the predicate of a sentence about
+/// the Secret.
+fn read<T>(
+    draft: &mut Draft<'_, '_>,
+    field: &str,
+    name: &str,
+    parse: impl FnOnce(Entries<'_>) -> Result<T, String>,
+) -> Option<T> {
+    let secret = ObjectKey::new(draft.namespace, name);
+    let refusal = |why| Reason::ReferenceUnresolved.because(format!("`{field}`: Secret `{secret}` {why}"));
+    entries(draft.inputs, &secret).and_then(parse).map_err(|why| draft.unresolved.push(refusal(why))).ok()
+}
+
+fn entries<'a>(inputs: &Inputs<'a>, name: &ObjectKey) -> Result<Entries<'a>, String> {
+    let missing = || inputs.why_missing::<Secret>(name, inputs.settings.why_no_secret(name));
+    let secret = inputs.get::<Secret>(name).ok_or_else(missing)?;
+    if secret.type_.as_deref() == Some(TLS_SECRET_TYPE) {
+        return Err(format!(
+            "has the type {TLS_SECRET_TYPE}: put the credentials into a Secret of type Opaque"
+        ));
+    }
+    let data = secret.data.iter().flatten().map(|(key, bytes)| (key.as_str(), bytes.0.as_slice()));
+    let mut entries = Entries::from_iter(data);
+    // Files may have entries in `stringData`, which the API server would have folded into `data`.
+    entries.extend(secret.string_data.iter().flatten().map(|(key, text)| (key.as_str(), text.as_bytes())));
+    // The operator drops longer entries, so it cannot tell them from missing ones.
+    entries.retain(|_, bytes| bytes.len() <= MAX_CREDENTIAL);
+    Ok(entries)
+}
