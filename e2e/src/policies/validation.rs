@@ -46,6 +46,7 @@ fn mistakes() -> Vec<(&'static str, Value, &'static str)> {
     };
     let traffic = |spec, message| policy("TrafficPolicy", target("Gateway", "web"), spec, message);
     let backend = |spec, message| policy("BackendPolicy", target("Service", "echo"), spec, message);
+    let access = |spec, message| policy("AccessPolicy", target("Gateway", "web"), spec, message);
     let errors = |bodies: Value| json!({ "errorResponses": [{ "statuses": [404], "bodies": bodies }] });
     // Few enough characters, but too many bytes.
     let long = "\u{20ac}".repeat(30_000);
@@ -74,6 +75,15 @@ fn mistakes() -> Vec<(&'static str, Value, &'static str)> {
         backend(json!({ "loadBalancing": hash }), "slowStart cannot be set"),
         backend(json!({ "health": { "active": { "interval": "500ms" } } }), "interval must be at least 1s"),
         backend(json!({ "tls": { "verify": "Pinned" } }), "fingerprints must be set"),
+        policy(
+            "AccessPolicy",
+            target("TCPRoute", "db"),
+            json!({ "csrf": {} }),
+            "addresses is the only check",
+        ),
+        access(json!({ "exempt": [{}] }), "at least one of path, method"),
+        access(json!({ "authentication": { "anyOf": [{}] } }), "exactly one of basic"),
+        access(json!({ "external": { "backendRef": { "name": "a" } } }), "exactly one of forwardAuth"),
         ("HTTPFilter", json!({ "type": "Credential", "directResponse": {} }), "credential must be set"),
     ]
 }

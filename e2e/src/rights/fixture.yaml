@@ -80,6 +80,13 @@ spec:
   tracing: { mode: Disabled }
 ---
 apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: { name: web }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: Gateway, name: web }]
+  csrf: {}
+---
+apiVersion: postern.dev/v1alpha1
 kind: TrafficPolicy
 metadata: { name: web }
 spec:

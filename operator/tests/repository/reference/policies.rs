@@ -1,4 +1,4 @@
-//! The page of TrafficPolicy, BackendPolicy and HTTPFilter, from the schemas of their CRDs.
+//! The page of AccessPolicy, TrafficPolicy, BackendPolicy and HTTPFilter, from the schemas of their CRDs.
 
 use postern_config::{Compression, Encoding};
 use serde_json::Value;
@@ -8,7 +8,8 @@ use super::sources::Sources;
 use super::{check_page, table, template, wrapped};
 
 /// The kinds with the names of their CRDs' files.
-const KINDS: [(&str, &str); 3] = [
+const KINDS: [(&str, &str); 4] = [
+    ("AccessPolicy", "accesspolicies"),
     ("TrafficPolicy", "trafficpolicies"),
     ("BackendPolicy", "backendpolicies"),
     ("HTTPFilter", "httpfilters"),

@@ -1,4 +1,4 @@
-//! TrafficPolicy, BackendPolicy and HTTPFilter: files accept what their CRDs accept, whose rules run here as CEL.
+//! Postern's own policies and filters: files accept what their CRDs accept, whose rules run here as CEL.
 
 use postern_translate::api::policy_crd;
 use postern_translate::manifest::{self, openapi};
@@ -11,7 +11,7 @@ use crate::schema::keywords;
 use crate::server::Server;
 use crate::tally::Tally;
 
-const KINDS: [&str; 3] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter"];
+const KINDS: [&str; 4] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy"];
 
 fn server() -> Server {
     Server::of_own_crds(&KINDS.map(|kind| policy_crd(kind).expect("a kind of ours")))
@@ -48,11 +48,11 @@ fn the_crds_accept_the_valid_examples_and_refuse_the_mistakes() {
 
 #[test]
 fn our_verdict_on_mutations_is_the_crds() {
-    const MUTATIONS: usize = 12_000;
+    const MUTATIONS: usize = 16_000;
     let (server, mut sampler, mut tally) = (server(), Sampler::new(1), Tally::default());
     let mut seeds = valid();
-    // The first two have most of the fields.
-    seeds.extend(valid().into_iter().take(2).cycle().take(8));
+    // The first three have most of the fields.
+    seeds.extend(valid().into_iter().take(3).cycle().take(12));
     for seed in seeds.iter().cycle().take(MUTATIONS) {
         let schema = &server.version(seed).expect("it is served").schema;
         if let Some(mutation) = mutate::mutate(seed, schema, &mut sampler) {

@@ -44,17 +44,17 @@ use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetRe
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
 )]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::HAS_TARGET]))]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_ADDRESSES]))]
 pub struct AccessPolicySpec {
     /// The Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If the target has
     /// no section of that name, the policy covers the whole target. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(schema_with = "values::target_refs")]
+    #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::ACCESS_TARGETS]))]
     pub target_refs: Vec<PolicyTargetReference>,
     /// Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects
     /// of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(max = 16))]
+    #[schemars(length(max = 16), extend("x-kubernetes-validations" = [rules::ACCESS_TARGETS]))]
     pub target_selectors: Vec<TargetSelector>,
     /// Whether requests that fail a check are refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::values;
+use super::{rules, values};
 
 /// The credentials that clients must present.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
@@ -19,7 +19,7 @@ pub struct AuthenticationSettings {
 /// One method. Exactly one field must be set.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::ONE_METHOD]))]
 pub struct AuthenticationMethod {
     /// A user name and a password. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -101,7 +101,7 @@ pub struct KeySecret {
 /// A place for a credential in a request. Exactly one of `header` and `cookie` must be set.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::ONE_LOCATION, rules::PREFIX_OF_HEADER]))]
 pub struct CredentialLocation {
     /// The name of a header. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -3,12 +3,12 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::values;
+use super::{rules, values};
 
 /// An authorization service. Exactly one of `forwardAuth`, `http` and `grpc` must be set.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::ONE_PROTOCOL, rules::BODY_OF_FORWARD_AUTH]))]
 pub struct ExternalAuthorization {
     /// The service.
     pub backend_ref: ServiceReference,
@@ -67,8 +67,8 @@ pub struct ForwardAuthSettings {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::header_names")]
     pub allowed_headers: Vec<String>,
-    /// The headers of the service's response that the backend gets. Headers of these names from the client are always removed.
-    /// Default: none.
+    /// The headers of the service's response that the backend gets. Headers of these names from the client are always removed,
+    /// but `Authorization` and `Cookie` only once the service has allowed the request. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::header_names")]
     pub allowed_response_headers: Vec<String>,
@@ -105,8 +105,8 @@ pub struct HttpAuthorizationSettings {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::header_names")]
     pub allowed_headers: Vec<String>,
-    /// The headers of the service's response that the backend gets. Headers of these names from the client are always removed.
-    /// Default: none.
+    /// The headers of the service's response that the backend gets. Headers of these names from the client are always removed,
+    /// but `Authorization` and `Cookie` only once the service has allowed the request. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::header_names")]
     pub allowed_response_headers: Vec<String>,

@@ -3,12 +3,12 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::values;
+use super::{rules, values};
 
 /// Conditions on a request, as in the `matches` of an HTTPRoute. All must hold.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::HAS_CONDITION]))]
 pub struct RequestMatch {
     /// The path. Default: any path.
     #[serde(default, skip_serializing_if = "Option::is_none")]

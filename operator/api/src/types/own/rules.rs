@@ -41,6 +41,26 @@ rules! {
         (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)))",
         "enforce can only name settings that this policy sets";
 
+    ACCESS_TARGETS = "self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'] && \
+        (!has(t.group) || t.group == 'gateway.networking.k8s.io'))",
+        "a target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute, TCPRoute, TLSRoute or UDPRoute of the group \
+         gateway.networking.k8s.io";
+    ONLY_ADDRESSES = "!(has(self.csrf) || has(self.authentication) || has(self.authorization) || has(self.external)) || \
+        !((has(self.targetRefs) && self.targetRefs.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])) || \
+        (has(self.targetSelectors) && self.targetSelectors.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])))",
+        "addresses is the only check that a policy for a TCPRoute, TLSRoute or UDPRoute can have";
+    HAS_CONDITION = "has(self.path) || has(self.method) || (has(self.headers) && size(self.headers) > 0) || \
+        (has(self.queryParams) && size(self.queryParams) > 0)",
+        "at least one of path, method, headers and queryParams must be set";
+    ONE_METHOD = "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) == 1",
+        "exactly one of basic, apiKey and clientCertificate must be set";
+    ONE_LOCATION = "has(self.header) != has(self.cookie)", "exactly one of header and cookie must be set";
+    PREFIX_OF_HEADER = "!(has(self.prefix) && has(self.cookie))", "prefix cannot be set together with cookie";
+    ONE_PROTOCOL = "(has(self.forwardAuth) ? 1 : 0) + (has(self.http) ? 1 : 0) + (has(self.grpc) ? 1 : 0) == 1",
+        "exactly one of forwardAuth, http and grpc must be set";
+    BODY_OF_FORWARD_AUTH = "!(has(self.forwardBody) && has(self.forwardAuth))",
+        "forwardBody cannot be set together with forwardAuth";
+
     /// The rule of an HTTPRoute's `timeouts`.
     BACKEND_REQUEST_FITS = "!(has(self.request) && has(self.backendRequest) && duration(self.request) != duration('0s') && \
         duration(self.backendRequest) > duration(self.request))",

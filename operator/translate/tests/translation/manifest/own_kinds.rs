@@ -1,4 +1,4 @@
-//! TrafficPolicy, BackendPolicy and HTTPFilter in files. The test `oracle` gives the same examples to their CRDs.
+//! Postern's own policies and filters in files. The test `oracle` gives the same examples to their CRDs.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use postern_translate_support::object;
 use postern_translate_support::own_kinds::{Mistake, refused, valid};
 use serde_json::{Value, json};
 
-const KINDS: [&str; 3] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter"];
+const KINDS: [&str; 4] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy"];
 
 #[test]
 fn valid_objects_are_accepted_and_lose_no_field() {

@@ -32,6 +32,28 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     }),
     (cel::TRAFFIC_ENFORCE, enforced_but_not_set),
     (cel::BACKEND_ENFORCE, enforced_but_not_set),
+    (cel::ACCESS_TARGETS, |targets| {
+        let kinds = ["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
+        other_targets(targets, &kinds.map(|kind| (GROUP, kind)))
+    }),
+    (cel::ONLY_ADDRESSES, |spec| {
+        let mut targets = spec.items("targetRefs").iter().chain(spec.items("targetSelectors"));
+        let is_layer4 =
+            targets.any(|it| matches!(it.text("kind"), Some("TCPRoute" | "TLSRoute" | "UDPRoute")));
+        violated(is_layer4 && count(spec, &["csrf", "authentication", "authorization", "external"]) > 0)
+    }),
+    (cel::HAS_CONDITION, |it| {
+        violated(
+            count(it, &["path", "method"]) == 0 && !has_items(it, "headers") && !has_items(it, "queryParams"),
+        )
+    }),
+    (cel::ONE_METHOD, |method| violated(count(method, &["basic", "apiKey", "clientCertificate"]) != 1)),
+    (cel::ONE_LOCATION, |place| violated(place.has("header") == place.has("cookie"))),
+    (cel::PREFIX_OF_HEADER, |place| violated(place.has("prefix") && place.has("cookie")).within("prefix")),
+    (cel::ONE_PROTOCOL, |external| violated(count(external, &["forwardAuth", "http", "grpc"]) != 1)),
+    (cel::BODY_OF_FORWARD_AUTH, |external| {
+        violated(external.has("forwardBody") && external.has("forwardAuth")).within("forwardBody")
+    }),
     (cel::BACKEND_REQUEST_FITS, |timeouts| {
         let [request, backend] =
             ["request", "backendRequest"].map(|it| timeouts.field(it).and_then(duration));
@@ -80,6 +102,11 @@ pub(super) fn counterpart(expression: &str, message: &'static str) -> Option<Rul
 
 fn has_items(object: &Node, list: &str) -> bool {
     !object.items(list).is_empty()
+}
+
+/// Returns how many of these fields are set.
+fn count(object: &Node, fields: &[&str]) -> usize {
+    fields.iter().filter(|field| object.has(field)).count()
 }
 
 fn duration(text: &Node) -> Option<Duration> {

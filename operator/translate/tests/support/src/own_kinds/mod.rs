@@ -1,4 +1,4 @@
-//! Valid and invalid examples of TrafficPolicy, BackendPolicy and HTTPFilter, for the tests of their schemas.
+//! Valid and invalid examples of Postern's own policies and filters, for the tests of their schemas.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,7 @@ pub fn refused() -> Vec<Mistake> {
         kinds.into_iter().flat_map(|(kind, cases)| cases.into_iter().map(move |it| (kind.clone(), it)));
     let mistakes = cases.map(|(kind, (path, message, mut spec))| {
         let target = match kind.as_str() {
-            "TrafficPolicy" => {
+            "AccessPolicy" | "TrafficPolicy" => {
                 Some(json!({ "group": "gateway.networking.k8s.io", "kind": "Gateway", "name": "a" }))
             }
             "BackendPolicy" => Some(json!({ "group": "", "kind": "Service", "name": "a" })),

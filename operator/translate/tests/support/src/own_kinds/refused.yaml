@@ -1,5 +1,27 @@
 # Mistakes in Postern's own policies and filters, by kind. Each case has the field that is blamed, a part of the message, and a spec.
 # A policy without `targetRefs` gets a valid target.
+AccessPolicy:
+- [spec, at least one entry, {targetRefs: []}]
+- ["spec.targetRefs[0]", a target must be a Gateway, {targetRefs: [{group: "", kind: Service, name: a}]}]
+- ["spec.targetSelectors[0]", a target must be a Gateway, {targetSelectors: [{group: example.com, kind: HTTPRoute}]}]
+- [spec, addresses is the only check, {targetRefs: [{group: gateway.networking.k8s.io, kind: TCPRoute, name: a}], csrf: {}}]
+- [spec, addresses is the only check, {targetSelectors: [{kind: UDPRoute}], authorization: {allow: []}}]
+- [spec.mode, unsupported value, {mode: Warn}]
+- ["spec.exempt[0]", at least one of path, {exempt: [{headers: []}]}]
+- [spec.addresses.alow, unknown field, {addresses: {alow: [10.0.0.0/8]}}]
+- [spec.authentication.anyOf, at least 1 item, {authentication: {anyOf: []}}]
+- ["spec.authentication.anyOf[0]", exactly one of basic, {authentication: {anyOf: [{}]}}]
+- ["spec.authentication.anyOf[0]", exactly one of basic,
+   {authentication: {anyOf: [{basic: {secretRef: {name: a}}, clientCertificate: {}}]}}]
+- ["spec.authentication.anyOf[0].apiKey.from[0]", exactly one of header,
+   {authentication: {anyOf: [{apiKey: {secretRefs: [{name: a}], from: [{header: a, cookie: b}]}}]}}]
+- ["spec.authentication.anyOf[0].apiKey.from[0].prefix", prefix cannot be set,
+   {authentication: {anyOf: [{apiKey: {secretRefs: [{name: a}], from: [{cookie: a, prefix: b}]}}]}}]
+- ["spec.authorization.allow[0].claims[0].anyOf", at least 1 item, {authorization: {allow: [{claims: [{name: sub, anyOf: []}]}]}}]
+- [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}}}]
+- [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}, http: {}, grpc: {}}}]
+- [spec.external.forwardBody, forwardBody cannot be set,
+   {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /}, forwardBody: {maxSize: 1}}}]
 TrafficPolicy:
 - [spec, at least one entry, {targetRefs: [], targetSelectors: []}]
 - ["spec.targetRefs[0]", a target must be a Gateway, {targetRefs: [{group: "", kind: Service, name: a}]}]

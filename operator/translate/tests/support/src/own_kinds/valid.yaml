@@ -1,5 +1,39 @@
 # Postern's own policies and filters, with every field.
 apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: everything, namespace: shop}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: app, sectionName: edit}]
+  targetSelectors:
+  - {group: gateway.networking.k8s.io, kind: GRPCRoute, matchLabels: {tier: inner}, matchExpressions: [{key: a, operator: In, values: [b]}]}
+  mode: Audit
+  replaceable: true
+  exempt:
+  - {path: {type: Exact, value: /healthz}, method: GET}
+  - {headers: [{type: RegularExpression, name: X-Probe, value: a+}], queryParams: [{type: Exact, name: probe, value: "1"}]}
+  addresses: {allow: [10.0.0.0/8, "2001:db8::1"], deny: [10.9.0.0/16]}
+  csrf: {trustedOrigins: ["https://app.example.com"]}
+  authentication:
+    anyOf:
+    - basic: {secretRef: {name: staff, key: auth}, realm: Shop, header: X-User, forwardCredential: true}
+    - apiKey:
+        secretRefs: [{name: partners}]
+        from: [{header: Authorization, prefix: "Bearer "}, {cookie: key}]
+        header: X-Client
+        forwardCredential: false
+    - clientCertificate: {header: X-User}
+  authorization:
+    allow: [{claims: [{name: sub, anyOf: [ada]}], methods: [GET], paths: [{type: PathPrefix, value: /orders}]}]
+    deny: [{claims: [{name: sub, anyOf: [bob]}], methods: [DELETE], paths: [{type: RegularExpression, value: /a.*}]}]
+  external:
+    backendRef: {group: "", kind: Service, name: login, namespace: auth, port: 4180}
+    forwardAuth:
+      path: /oauth2/auth?group=staff
+      allowedHeaders: [Accept]
+      allowedResponseHeaders: [X-Email]
+      signIn: {url: /oauth2/start, redirectParameter: next}
+---
+apiVersion: postern.dev/v1alpha1
 kind: TrafficPolicy
 metadata: {name: everything, namespace: shop}
 spec:
@@ -120,3 +154,28 @@ metadata: {name: credential, namespace: shop}
 spec:
   type: Credential
   credential: {secretRef: {name: api, key: token}, header: X-Api-Key, prefix: "Bearer "}
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: http, namespace: shop}
+spec:
+  targetSelectors: [{kind: Gateway}]
+  external:
+    backendRef: {name: login, port: 80}
+    http: {path: /check, allowedHeaders: [Cookie], allowedResponseHeaders: [X-Email]}
+    forwardBody: {maxSize: 1024}
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: grpc, namespace: shop}
+spec:
+  targetSelectors: [{kind: ListenerSet}]
+  external: {backendRef: {name: login, port: 9000}, grpc: {allowedHeaders: [Cookie]}}
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: nobody, namespace: shop}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: TCPRoute, name: db}]
+  targetSelectors: [{kind: TLSRoute}, {kind: UDPRoute}]
+  addresses: {allow: []}

@@ -1,0 +1,799 @@
+# Made of operator/api/src/types/own: change it there, and run `UPDATE=1 cargo t --test translation crds`.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  labels:
+    gateway.networking.k8s.io/policy: Inherited
+  name: accesspolicies.postern.dev
+spec:
+  group: postern.dev
+  names:
+    categories:
+    - gateway-api
+    - postern
+    kind: AccessPolicy
+    plural: accesspolicies
+    singular: accesspolicy
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.targetRefs[*].name
+      name: Target
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Accepted")].status
+      name: Accepted
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Programmed")].status
+      name: Programmed
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.status=="False")].reason
+      name: Reason
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, passwords, API keys, client certificates and external authorization."
+        properties:
+          spec:
+            description: "Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request."
+            properties:
+              addresses:
+                description: "The networks that clients may come from. This is the only check that applies to TCP, TLS and UDP routes. Default: any."
+                properties:
+                  allow:
+                    description: "Networks such as `10.0.0.0/8`, or single addresses. If this is set, all other addresses are denied, so `[]` denies everyone. Default: all addresses that are not denied."
+                    items:
+                      maxLength: 49
+                      minLength: 2
+                      type: string
+                    maxItems: 20000
+                    type: array
+                  deny:
+                    description: "Networks or single addresses that are denied. Default: none."
+                    items:
+                      maxLength: 49
+                      minLength: 2
+                      type: string
+                    maxItems: 20000
+                    type: array
+                type: object
+              authentication:
+                description: "The credentials that clients must present. Default: none."
+                properties:
+                  anyOf:
+                    description: "The accepted methods. The first one whose credential the request carries decides: a wrong credential gets 401, even if a later method would accept the request."
+                    items:
+                      description: One method. Exactly one field must be set.
+                      properties:
+                        apiKey:
+                          description: "An API key. Default: none."
+                          properties:
+                            forwardCredential:
+                              description: "Whether the backend also gets the key. Default: `false`."
+                              type: boolean
+                            from:
+                              description: "Where requests carry the key. Default: the header `X-API-Key`."
+                              items:
+                                description: >-
+                                  A place for a credential in a request. Exactly one of `header` and `cookie`
+                                  must be set.
+                                properties:
+                                  cookie:
+                                    description: "The name of a cookie. Default: none."
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                  header:
+                                    description: "The name of a header. Default: none."
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                  prefix:
+                                    description: "Text in front of the credential in that header, such as `Bearer ` with its space. Its case does not matter. Default: none."
+                                    maxLength: 64
+                                    minLength: 1
+                                    type: string
+                                type: object
+                                x-kubernetes-validations:
+                                - message: exactly one of header and cookie must be set
+                                  rule: has(self.header) != has(self.cookie)
+                                - message: prefix cannot be set together with cookie
+                                  rule: "!(has(self.prefix) && has(self.cookie))"
+                              maxItems: 8
+                              type: array
+                            header:
+                              description: "A header in which the backend gets the key's name. A header of that name from the client is always removed. Default: none."
+                              maxLength: 256
+                              pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                              type: string
+                            secretRefs:
+                              description: >-
+                                The Secrets that hold the keys. Each entry of a Secret's data is one API key,
+                                under the name of its client.
+                              items:
+                                description: A Secret in the same namespace.
+                                properties:
+                                  name:
+                                    description: The name of the Secret.
+                                    maxLength: 253
+                                    minLength: 1
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                              maxItems: 64
+                              minItems: 1
+                              type: array
+                          required:
+                          - secretRefs
+                          type: object
+                        basic:
+                          description: "A user name and a password. Default: none."
+                          properties:
+                            forwardCredential:
+                              description: "Whether the backend also gets the `Authorization` header. Default: `false`."
+                              type: boolean
+                            header:
+                              description: "A header in which the backend gets the user's name. A header of that name from the client is always removed. Default: none."
+                              maxLength: 256
+                              pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                              type: string
+                            realm:
+                              description: "The realm that browsers show. Default: `Restricted`."
+                              maxLength: 256
+                              minLength: 1
+                              type: string
+                            secretRef:
+                              description: The Secret that holds an htpasswd file.
+                              properties:
+                                key:
+                                  description: "The key in its data. Default: the first of `auth`, `.htpasswd`, `htpasswd` and `users` that exists."
+                                  maxLength: 253
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  type: string
+                                name:
+                                  description: The name of the Secret.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                          required:
+                          - secretRef
+                          type: object
+                        clientCertificate:
+                          description: "A client certificate that the listener has verified with the Gateway's `tls.frontend` settings. Default: none."
+                          properties:
+                            header:
+                              description: "A header in which the backend gets the certificate's principal, which is its first URI, or else its first DNS name, or else its subject. A header of that name from the client is always removed. Default: none."
+                              maxLength: 256
+                              pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                              type: string
+                          type: object
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of basic, apiKey and clientCertificate must be set
+                        rule: "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) == 1"
+                    maxItems: 8
+                    minItems: 1
+                    type: array
+                required:
+                - anyOf
+                type: object
+              authorization:
+                description: "Rules on who may send which requests. Default: all requests are allowed."
+                properties:
+                  allow:
+                    description: "The requests that are allowed. `[]` allows none. Default: all requests that are not denied."
+                    items:
+                      description: A rule. It matches a request if all of its conditions hold.
+                      properties:
+                        claims:
+                          description: "Conditions on the identity that this policy's `authentication` has verified. All must hold. Default: none."
+                          items:
+                            description: A condition on one claim of an identity.
+                            properties:
+                              anyOf:
+                                description: The values, one of which the claim must have.
+                                items:
+                                  maxLength: 1024
+                                  type: string
+                                maxItems: 256
+                                minItems: 1
+                                type: array
+                              name:
+                                description: >-
+                                  The name of the claim. `sub` is the user's name, the API key's name or the
+                                  certificate's principal.
+                                maxLength: 256
+                                minLength: 1
+                                type: string
+                            required:
+                            - anyOf
+                            - name
+                            type: object
+                          maxItems: 16
+                          type: array
+                        methods:
+                          description: "The methods, one of which the request must have. Default: any method."
+                          items:
+                            maxLength: 32
+                            minLength: 1
+                            type: string
+                          maxItems: 32
+                          type: array
+                        paths:
+                          description: "The paths, one of which the request must have. Default: any path."
+                          items:
+                            description: A condition on the path.
+                            properties:
+                              type:
+                                description: "`Exact`, `PathPrefix` or `RegularExpression`, as in an HTTPRoute. Default: `PathPrefix`."
+                                enum:
+                                - Exact
+                                - PathPrefix
+                                - RegularExpression
+                                type: string
+                              value:
+                                description: The path, prefix or regular expression.
+                                maxLength: 1024
+                                minLength: 1
+                                type: string
+                            required:
+                            - value
+                            type: object
+                          maxItems: 64
+                          type: array
+                      type: object
+                    maxItems: 64
+                    type: array
+                  deny:
+                    description: "The requests that are denied. Default: none."
+                    items:
+                      description: A rule. It matches a request if all of its conditions hold.
+                      properties:
+                        claims:
+                          description: "Conditions on the identity that this policy's `authentication` has verified. All must hold. Default: none."
+                          items:
+                            description: A condition on one claim of an identity.
+                            properties:
+                              anyOf:
+                                description: The values, one of which the claim must have.
+                                items:
+                                  maxLength: 1024
+                                  type: string
+                                maxItems: 256
+                                minItems: 1
+                                type: array
+                              name:
+                                description: >-
+                                  The name of the claim. `sub` is the user's name, the API key's name or the
+                                  certificate's principal.
+                                maxLength: 256
+                                minLength: 1
+                                type: string
+                            required:
+                            - anyOf
+                            - name
+                            type: object
+                          maxItems: 16
+                          type: array
+                        methods:
+                          description: "The methods, one of which the request must have. Default: any method."
+                          items:
+                            maxLength: 32
+                            minLength: 1
+                            type: string
+                          maxItems: 32
+                          type: array
+                        paths:
+                          description: "The paths, one of which the request must have. Default: any path."
+                          items:
+                            description: A condition on the path.
+                            properties:
+                              type:
+                                description: "`Exact`, `PathPrefix` or `RegularExpression`, as in an HTTPRoute. Default: `PathPrefix`."
+                                enum:
+                                - Exact
+                                - PathPrefix
+                                - RegularExpression
+                                type: string
+                              value:
+                                description: The path, prefix or regular expression.
+                                maxLength: 1024
+                                minLength: 1
+                                type: string
+                            required:
+                            - value
+                            type: object
+                          maxItems: 64
+                          type: array
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
+              csrf:
+                description: "Refuses requests that change state if a browser sends them from another origin. `{}` turns it on. Default: off."
+                properties:
+                  trustedOrigins:
+                    description: "Other origins whose pages may send such requests, such as `https://app.example.com`. Default: none."
+                    items:
+                      maxLength: 300
+                      type: string
+                    maxItems: 64
+                    type: array
+                type: object
+              exempt:
+                description: "Requests that skip all checks of this policy. Other policies still apply to them. Default: none."
+                items:
+                  description: Conditions on a request, as in the `matches` of an HTTPRoute. All must hold.
+                  properties:
+                    headers:
+                      description: "Headers that the request must have. Any client can send any header. Default: none."
+                      items:
+                        description: A condition on a header or a query parameter.
+                        properties:
+                          name:
+                            description: The name.
+                            maxLength: 256
+                            pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                            type: string
+                          type:
+                            description: "`Exact` or `RegularExpression`, as in an HTTPRoute. Default: `Exact`."
+                            enum:
+                            - Exact
+                            - RegularExpression
+                            type: string
+                          value:
+                            description: The value or regular expression.
+                            maxLength: 4096
+                            minLength: 1
+                            type: string
+                        required:
+                        - name
+                        - value
+                        type: object
+                      maxItems: 16
+                      type: array
+                    method:
+                      description: "The method, such as `GET`. Default: any method."
+                      maxLength: 32
+                      minLength: 1
+                      type: string
+                    path:
+                      description: "The path. Default: any path."
+                      properties:
+                        type:
+                          description: "`Exact`, `PathPrefix` or `RegularExpression`, as in an HTTPRoute. Default: `PathPrefix`."
+                          enum:
+                          - Exact
+                          - PathPrefix
+                          - RegularExpression
+                          type: string
+                        value:
+                          description: The path, prefix or regular expression.
+                          maxLength: 1024
+                          minLength: 1
+                          type: string
+                      required:
+                      - value
+                      type: object
+                    queryParams:
+                      description: "Query parameters that the request must have. Default: none."
+                      items:
+                        description: A condition on a header or a query parameter.
+                        properties:
+                          name:
+                            description: The name.
+                            maxLength: 256
+                            pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                            type: string
+                          type:
+                            description: "`Exact` or `RegularExpression`, as in an HTTPRoute. Default: `Exact`."
+                            enum:
+                            - Exact
+                            - RegularExpression
+                            type: string
+                          value:
+                            description: The value or regular expression.
+                            maxLength: 4096
+                            minLength: 1
+                            type: string
+                        required:
+                        - name
+                        - value
+                        type: object
+                      maxItems: 16
+                      type: array
+                  type: object
+                  x-kubernetes-validations:
+                  - message: at least one of path, method, headers and queryParams must be set
+                    rule: >-
+                      has(self.path) || has(self.method) || (has(self.headers) && size(self.headers)
+                      > 0) || (has(self.queryParams) && size(self.queryParams) > 0)
+                maxItems: 64
+                type: array
+              external:
+                description: "A service that is asked about each request that has passed the other checks. Default: none."
+                properties:
+                  backendRef:
+                    description: The service.
+                    properties:
+                      group:
+                        description: "The API group. Default: the empty group of Services."
+                        maxLength: 253
+                        pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      kind:
+                        description: "The kind. Default: `Service`."
+                        maxLength: 63
+                        pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                        type: string
+                      name:
+                        description: The name.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      namespace:
+                        description: "The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      port:
+                        description: "The port, which a Service needs. Default: none."
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                    required:
+                    - name
+                    type: object
+                  forwardAuth:
+                    description: "Asks as oauth2-proxy, Authelia and authentik expect: with a GET for a fixed path. Any 2xx status allows the request. Default: none."
+                    properties:
+                      allowedHeaders:
+                        description: "The request headers that the service gets besides `Authorization`, `Cookie` and the forwarding headers. Default: all headers."
+                        items:
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                      allowedResponseHeaders:
+                        description: "The headers of the service's response that the backend gets. Headers of these names from the client are always removed, but `Authorization` and `Cookie` only once the service has allowed the request. Default: none."
+                        items:
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                      path:
+                        description: The path that is requested, with an optional query, such as `/oauth2/auth`.
+                        maxLength: 1024
+                        pattern: ^/[!-~]*$
+                        type: string
+                      signIn:
+                        description: "Redirects browsers to a sign-in page when the service responds with 401. Default: the client gets the service's response, as a redirect if it is a 401 with `Location`."
+                        properties:
+                          redirectParameter:
+                            description: "The query parameter in which the page gets the original URL. Default: `rd`."
+                            maxLength: 253
+                            pattern: ^[-._a-zA-Z0-9]+$
+                            type: string
+                          url:
+                            description: An absolute URL, or a path on the requested host, such as `/oauth2/start`.
+                            maxLength: 4096
+                            pattern: ^(/|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$
+                            type: string
+                        required:
+                        - url
+                        type: object
+                    required:
+                    - path
+                    type: object
+                  forwardBody:
+                    description: "Sends the request body to an `http` or `grpc` service. Default: no body."
+                    properties:
+                      maxSize:
+                        description: The size of the largest body in bytes. A request with a larger body gets 413.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                    required:
+                    - maxSize
+                    type: object
+                  grpc:
+                    description: "Asks with Envoy's `ext_authz` protocol. Default: none."
+                    properties:
+                      allowedHeaders:
+                        description: "The request headers that the service gets. Default: all headers."
+                        items:
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                    type: object
+                  http:
+                    description: "Asks as the ExternalAuth filter does over HTTP: with the request's method and path. Only the status 200 allows the request. Default: none."
+                    properties:
+                      allowedHeaders:
+                        description: "The request headers that the service gets besides `Host`, `Content-Length` and `Authorization`. Default: none."
+                        items:
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                      allowedResponseHeaders:
+                        description: "The headers of the service's response that the backend gets. Headers of these names from the client are always removed, but `Authorization` and `Cookie` only once the service has allowed the request. Default: none."
+                        items:
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        maxItems: 64
+                        type: array
+                      path:
+                        description: "A prefix for the paths of requests. Default: none."
+                        maxLength: 1024
+                        pattern: ^/[!-~]*$
+                        type: string
+                    type: object
+                required:
+                - backendRef
+                type: object
+                x-kubernetes-validations:
+                - message: exactly one of forwardAuth, http and grpc must be set
+                  rule: "(has(self.forwardAuth) ? 1 : 0) + (has(self.http) ? 1 : 0) + (has(self.grpc) ? 1 : 0) == 1"
+                - message: forwardBody cannot be set together with forwardAuth
+                  rule: "!(has(self.forwardBody) && has(self.forwardAuth))"
+              mode:
+                description: "`Enforce` refuses requests that fail a check. `Audit` counts and logs them, and lets them pass. Default: `Enforce`."
+                enum:
+                - Enforce
+                - Audit
+                type: string
+              replaceable:
+                description: "Whether an enforced AccessPolicy at a lower level takes the place of this one, instead of adding to it. Default: `false`."
+                type: boolean
+              targetRefs:
+                description: "The Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target. Default: none."
+                items:
+                  properties:
+                    group:
+                      description: The API group of the target. It is empty for a Service.
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the target.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    name:
+                      description: The name of the target, in the policy's own namespace.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    sectionName:
+                      description: "The name of a listener, rule or port of the target. Default: the whole target."
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                  required:
+                  - group
+                  - kind
+                  - name
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute, TCPRoute,
+                    TLSRoute or UDPRoute of the group gateway.networking.k8s.io
+                  rule: >-
+                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute',
+                    'TCPRoute', 'TLSRoute', 'UDPRoute'] && (!has(t.group) || t.group ==
+                    'gateway.networking.k8s.io'))
+              targetSelectors:
+                description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
+                items:
+                  description: >-
+                    Selects targets of one kind by their labels, in the policy's own namespace.
+                    Without `matchLabels` and `matchExpressions`, it selects all objects of that kind.
+                  properties:
+                    group:
+                      description: "The API group of the targets. Default: the group that has `kind`."
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the targets.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    matchExpressions:
+                      description: "Conditions on the labels of a target, all of which must hold. Default: none."
+                      items:
+                        description: A condition on a label.
+                        properties:
+                          key:
+                            description: The name of the label.
+                            maxLength: 317
+                            pattern: >-
+                              ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
+                            type: string
+                          operator:
+                            description: How the label is compared with `values`.
+                            enum:
+                            - In
+                            - NotIn
+                            - Exists
+                            - DoesNotExist
+                            type: string
+                          values:
+                            description: "The values for `In` and `NotIn`. Default: none."
+                            items:
+                              maxLength: 63
+                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                              type: string
+                            maxItems: 64
+                            type: array
+                        required:
+                        - key
+                        - operator
+                        type: object
+                        x-kubernetes-validations:
+                        - message: values must be set if operator is In or NotIn, and only then
+                          rule: >-
+                            (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) >
+                            0)
+                      maxItems: 16
+                      type: array
+                    matchLabels:
+                      additionalProperties:
+                        maxLength: 63
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        type: string
+                      description: "Labels that a target must have. Default: any labels."
+                      maxProperties: 64
+                      type: object
+                      x-kubernetes-validations:
+                      - message: >-
+                          a key must be at most 63 letters, digits, '-', '_' and '.', with an optional
+                          domain and '/' in front
+                        rule: >-
+                          self.all(key,
+                          key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
+                  required:
+                  - kind
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute, TCPRoute,
+                    TLSRoute or UDPRoute of the group gateway.networking.k8s.io
+                  rule: >-
+                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute',
+                    'TCPRoute', 'TLSRoute', 'UDPRoute'] && (!has(t.group) || t.group ==
+                    'gateway.networking.k8s.io'))
+            type: object
+            x-kubernetes-validations:
+            - message: a policy must have at least one entry in targetRefs or targetSelectors
+              rule: >-
+                (has(self.targetRefs) && size(self.targetRefs) > 0) ||
+                (has(self.targetSelectors) && size(self.targetSelectors) > 0)
+            - message: >-
+                addresses is the only check that a policy for a TCPRoute, TLSRoute or UDPRoute
+                can have
+              rule: "!(has(self.csrf) || has(self.authentication) || has(self.authorization) || has(self.external)) || !((has(self.targetRefs) && self.targetRefs.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])) || (has(self.targetSelectors) && self.targetSelectors.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])))"
+          status:
+            description: The state of the object, as controllers report it.
+            properties:
+              ancestors:
+                description: One entry for each Gateway that the object affects, and for each controller.
+                items:
+                  properties:
+                    ancestorRef:
+                      description: The object that this entry is about, usually a Gateway.
+                      properties:
+                        group:
+                          description: Its API group.
+                          maxLength: 253
+                          type: string
+                        kind:
+                          description: Its kind.
+                          maxLength: 63
+                          type: string
+                        name:
+                          description: Its name.
+                          maxLength: 253
+                          type: string
+                        namespace:
+                          description: Its namespace.
+                          maxLength: 63
+                          type: string
+                        port:
+                          description: One of its ports.
+                          format: int32
+                          type: integer
+                        sectionName:
+                          description: The name of one of its listeners.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    conditions:
+                      description: The conditions Accepted, ResolvedRefs and Programmed.
+                      items:
+                        properties:
+                          lastTransitionTime:
+                            description: When its status last changed.
+                            format: date-time
+                            type: string
+                          message:
+                            description: The reason as a sentence, for people.
+                            maxLength: 32768
+                            type: string
+                          observedGeneration:
+                            description: The generation of the object that the condition is about.
+                            format: int64
+                            minimum: 0
+                            type: integer
+                          reason:
+                            description: The reason as one word, for programs.
+                            maxLength: 1024
+                            type: string
+                          status:
+                            description: Whether it holds.
+                            enum:
+                            - "True"
+                            - "False"
+                            - Unknown
+                            type: string
+                          type:
+                            description: The name of the condition.
+                            maxLength: 316
+                            type: string
+                        required:
+                        - lastTransitionTime
+                        - message
+                        - reason
+                        - status
+                        - type
+                        type: object
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - type
+                      x-kubernetes-list-type: map
+                    controllerName:
+                      description: The controller that wrote this entry.
+                      maxLength: 253
+                      type: string
+                  required:
+                  - ancestorRef
+                  - conditions
+                  - controllerName
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+            required:
+            - ancestors
+            type: object
+        required:
+        - spec
+        title: AccessPolicyResource
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
