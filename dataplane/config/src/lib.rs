@@ -3,6 +3,7 @@
 //! A [`Config`] is plain data. Its resources mirror the objects that users write, each under its own key, and children
 //! refer to parents (a route names its listeners), so that editing an object changes one resource.
 
+pub mod access;
 pub mod durations;
 pub mod htpasswd;
 mod model;

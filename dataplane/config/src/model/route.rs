@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::milliseconds;
 use crate::{
     AppProtocol, BackendKey, Filter, Guards, Hostname, ListenerName, PathModifier, RequestRedirect, Retry,
-    SessionPersistence, UrlRewrite,
+    Scheme, SessionPersistence, UrlRewrite,
 };
 
 /// A route attached to at least one listener of the Gateway.
@@ -66,6 +66,28 @@ impl RouteRule {
             }
             _ => false,
         })
+    }
+
+    /// Returns whether it answers every request with a redirect to https, and tells no other server about it.
+    pub fn only_redirects_to_https(&self) -> bool {
+        let RuleAction::Forward { filters, backends, .. } = &self.action else { return false };
+        let redirects =
+            |it: &Filter| matches!(it, Filter::RequestRedirect(to) if to.scheme == Some(Scheme::Https));
+        let changes_headers = |it: &Filter| {
+            matches!(
+                it,
+                Filter::RequestHeaderModifier(_) | Filter::ResponseHeaderModifier(_) | Filter::Cors(_)
+            )
+        };
+        backends.is_empty()
+            && filters.iter().any(redirects)
+            && filters.iter().all(|it| redirects(it) || changes_headers(it))
+    }
+
+    /// Returns whether the rule itself has a CORS filter, which answers preflight requests.
+    pub fn answers_preflights(&self) -> bool {
+        let RuleAction::Forward { filters, .. } = &self.action else { return false };
+        filters.iter().any(|filter| matches!(filter, Filter::Cors(_)))
     }
 
     /// Returns the backends that it sends requests to, those of its filters included. Some may be there twice.

@@ -227,7 +227,7 @@ impl Conditions {
 }
 
 impl PathCondition {
-    fn new(path: &PathMatch, compiler: &mut RegexCompiler) -> Self {
+    pub(super) fn new(path: &PathMatch, compiler: &mut RegexCompiler) -> Self {
         match path {
             PathMatch::Exact(value) => Self::Exact(path::exact_of(value).into()),
             PathMatch::PathPrefix(value) => Self::Prefix(path::prefix_of(value).into()),

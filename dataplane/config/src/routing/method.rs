@@ -3,7 +3,7 @@
 use http::{Method, header};
 
 use super::Request;
-use crate::{Filter, RouteRule, RuleAction};
+use crate::RouteRule;
 
 /// A condition on the method.
 #[derive(Debug)]
@@ -15,13 +15,7 @@ pub(super) struct MethodCondition {
 
 impl MethodCondition {
     pub(super) fn new(method: &str, rule: &RouteRule) -> Self {
-        let has_cors = match &rule.action {
-            RuleAction::Forward { filters, .. } => {
-                filters.iter().any(|filter| matches!(filter, Filter::Cors(_)))
-            }
-            RuleAction::Fail(_) => false,
-        };
-        Self { method: method.into(), has_cors }
+        Self { method: method.into(), has_cors: rule.answers_preflights() }
     }
 
     /// Returns the method as configured.

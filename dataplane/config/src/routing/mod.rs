@@ -25,6 +25,7 @@ mod budget;
 mod candidate;
 pub mod compare;
 mod explain;
+pub(crate) mod guarded;
 mod header;
 mod host;
 mod layer4;

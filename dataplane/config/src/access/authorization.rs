@@ -1,0 +1,109 @@
+//! Rules on who may send which requests.
+
+use std::fmt;
+
+use crate::routing::Request;
+use crate::routing::guarded::{Evaluation, Paths};
+use crate::{Authorization, AuthorizationRule, ClaimCondition, PathMatch};
+
+/// What authentication has verified about a client.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Claims {
+    subject: smol_str::SmolStr,
+}
+
+impl Claims {
+    /// Returns an identity whose only claim is `sub`.
+    pub fn of_subject(subject: &str) -> Self {
+        Self { subject: subject.into() }
+    }
+
+    /// Returns the claim `sub`.
+    pub fn subject(&self) -> &str {
+        &self.subject
+    }
+
+    fn meet(&self, condition: &ClaimCondition) -> bool {
+        condition.name == "sub" && condition.any_of.iter().any(|it| it == self.subject())
+    }
+}
+
+/// Why the authorization rules refuse a request.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Denied {
+    /// The rule of `deny` with this index matches.
+    ByRule(usize),
+    /// No rule of `allow` matches.
+    NotAllowed,
+}
+
+impl fmt::Display for Denied {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::ByRule(index) => write!(f, "authorization.deny[{index}] matches"),
+            Self::NotAllowed => f.write_str("no rule of authorization.allow matches"),
+        }
+    }
+}
+
+/// A compiled [`Authorization`].
+#[derive(Debug)]
+pub(super) struct Rules {
+    allow: Option<Vec<Rule>>,
+    deny: Vec<Rule>,
+}
+
+#[derive(Debug)]
+struct Rule {
+    claims: Vec<ClaimCondition>,
+    methods: Vec<String>,
+    paths: Paths,
+}
+
+impl Rules {
+    pub(super) fn new(rules: &Authorization) -> Result<Self, String> {
+        Ok(Self {
+            allow: rules.allow.as_ref().map(|rules| compile("allow", rules, Paths::new)).transpose()?,
+            deny: compile("deny", &rules.deny, Paths::denied)?,
+        })
+    }
+
+    pub(super) fn authorize(&self, request: &Request<'_>, claims: Option<&Claims>) -> Result<(), Denied> {
+        let mut evaluation = Evaluation::new(request);
+        let method = request.method.as_str();
+        // Some servers ignore the case of a method, and most answer HEAD with the handler of GET.
+        let is_denied =
+            |it: &str| it.eq_ignore_ascii_case(method) || it == "GET" && method.eq_ignore_ascii_case("HEAD");
+        let denies = |rule: &Rule| rule.is_for(claims, is_denied) && evaluation.may_be_in(&rule.paths);
+        if let Some(index) = self.deny.iter().position(denies) {
+            return Err(Denied::ByRule(index));
+        }
+        let allows =
+            |rule: &Rule| rule.is_for(claims, |it| it == method) && evaluation.is_surely_in(&rule.paths);
+        if self.allow.as_ref().is_none_or(|rules| rules.iter().any(allows)) {
+            Ok(())
+        } else {
+            Err(Denied::NotAllowed)
+        }
+    }
+}
+
+fn compile(
+    field: &str,
+    rules: &[AuthorizationRule],
+    paths: fn(&[PathMatch]) -> Result<Paths, String>,
+) -> Result<Vec<Rule>, String> {
+    let compile = |(index, rule): (usize, &AuthorizationRule)| {
+        let paths =
+            paths(&rule.paths).map_err(|error| format!("authorization.{field}[{index}].paths: {error}"))?;
+        Ok(Rule { claims: rule.claims.clone(), methods: rule.methods.clone(), paths })
+    };
+    rules.iter().enumerate().map(compile).collect()
+}
+
+impl Rule {
+    fn is_for(&self, claims: Option<&Claims>, is_method: impl Fn(&str) -> bool) -> bool {
+        (self.methods.is_empty() || self.methods.iter().any(|it| is_method(it)))
+            && self.claims.iter().all(|condition| claims.is_some_and(|it| it.meet(condition)))
+    }
+}

@@ -1,0 +1,163 @@
+//! The conditions of routes as AccessPolicies evaluate them: on every way in which a backend could read a path.
+//!
+//! What cannot be decided within the limits of routing counts against the request.
+
+use std::borrow::Cow;
+
+use super::budget::Budget;
+use super::candidate::PathCondition;
+use super::header::HeaderCondition;
+use super::query::QueryCondition;
+use super::regex::RegexCompiler;
+use super::scan::Scan;
+use super::{Request, check_regex, path};
+use crate::{PathMatch, RouteMatch, ValueMatch};
+
+/// Conditions on a path, one of which has to hold. Without any, every path matches.
+#[derive(Debug)]
+pub(crate) struct Paths(Box<[PathCondition]>);
+
+/// A compiled [`RouteMatch`].
+#[derive(Debug)]
+pub(crate) struct Match {
+    path: Paths,
+    method: Option<String>,
+    headers: Box<[HeaderCondition]>,
+    query: Box<[QueryCondition]>,
+}
+
+/// The evaluation of conditions (`'c`) for a request (`'r`), which share one budget. Does not allocate for ordinary requests.
+pub(crate) struct Evaluation<'c, 'r> {
+    request: Request<'r>,
+    /// The path as routing reads it.
+    path: Cow<'r, str>,
+    /// The other readings.
+    others: Vec<String>,
+    /// Whether a reading has dot segments. Servers resolve those in different ways, so the path could be any.
+    is_anywhere: bool,
+    scan: Scan<'c, 'r>,
+}
+
+fn check(pattern: &str) -> Result<(), String> {
+    check_regex(pattern).map_err(|error| format!("the expression `{pattern}` is not supported: {error}"))
+}
+
+impl Paths {
+    /// Compiles the conditions of a rule that admits requests. Fails on an unsupported expression.
+    pub(crate) fn new(paths: &[PathMatch]) -> Result<Self, String> {
+        for path in paths {
+            if let PathMatch::RegularExpression(pattern) = path {
+                check(pattern)?;
+            }
+        }
+        let mut compiler = RegexCompiler::default();
+        let conditions: Box<[_]> = paths.iter().map(|it| PathCondition::new(it, &mut compiler)).collect();
+        let has_all =
+            conditions.iter().any(|it| matches!(it, PathCondition::Prefix(prefix) if prefix.is_empty()));
+        Ok(Self(if has_all { Box::default() } else { conditions }))
+    }
+
+    /// Compiles the conditions of a rule that denies requests. A path with escapes also stands for its decoded form.
+    pub(crate) fn denied(paths: &[PathMatch]) -> Result<Self, String> {
+        let mut conditions = Self::new(paths)?.0.into_vec();
+        let plain = conditions.iter().filter_map(|condition| match condition {
+            PathCondition::Exact(path) => decoded(path).map(|it| PathCondition::Exact(it.into())),
+            PathCondition::Prefix(path) => decoded(path).map(|it| PathCondition::Prefix(it.into())),
+            PathCondition::RegularExpression(_) => None,
+        });
+        conditions.extend(plain.collect::<Vec<_>>());
+        Ok(Self(conditions.into()))
+    }
+
+    /// Returns whether a condition holds for one reading, or `undecided` if the limits of routing leave that open.
+    fn hold(&self, path: &str, scan: &mut Scan<'_, '_>, undecided: bool) -> bool {
+        scan.forget_path();
+        self.0
+            .iter()
+            .any(|condition| decided(scan, |scan| condition.holds_in(path, scan)).unwrap_or(undecided))
+    }
+}
+
+/// Returns the result of a condition, unless its text is too long or the budget is exhausted.
+fn decided<'c, 'r>(scan: &mut Scan<'c, 'r>, holds: impl FnOnce(&mut Scan<'c, 'r>) -> bool) -> Option<bool> {
+    scan.budget.has_long_text = false;
+    let holds = holds(scan);
+    (!scan.budget.has_long_text && !scan.budget.is_exhausted()).then_some(holds)
+}
+
+/// Returns a path with all escapes decoded, as most frameworks route it; `None` if it has none.
+fn decoded(path: &str) -> Option<String> {
+    let (first, rest) = path.split_once('%')?;
+    let mut bytes = first.as_bytes().to_vec();
+    for part in rest.split('%').map(str::as_bytes) {
+        let (byte, digits) = path::escaped_byte(part).map_or((b'%', 0), |byte| (byte, 2));
+        bytes.push(byte);
+        bytes.extend(&part[digits..]);
+    }
+    Some(path::merge_slashes(&String::from_utf8_lossy(&bytes)).into_owned())
+}
+
+impl Match {
+    /// Compiles a match. Fails on an unsupported expression.
+    pub(crate) fn new(wanted: &RouteMatch) -> Result<Self, String> {
+        let RouteMatch { path, method, headers, query } = wanted;
+        for condition in headers.iter().chain(query) {
+            if let ValueMatch::RegularExpression(pattern) = &condition.value {
+                check(pattern)?;
+            }
+        }
+        let mut compiler = RegexCompiler::default();
+        Ok(Self {
+            path: Paths::new(std::slice::from_ref(path))?,
+            method: method.clone(),
+            headers: headers.iter().map(|it| HeaderCondition::new(it, &mut compiler)).collect(),
+            query: query.iter().map(|it| QueryCondition::new(it, &mut compiler)).collect(),
+        })
+    }
+}
+
+impl<'c, 'r> Evaluation<'c, 'r> {
+    pub(crate) fn new(request: &Request<'r>) -> Self {
+        let mut others = match request.path.contains('\\') {
+            true => path::other_readings(&request.path.replace('\\', "%5C")),
+            false => path::other_readings(request.path),
+        };
+        for other in &mut others {
+            *other = path::merge_slashes(other).into_owned();
+        }
+        Self {
+            request: *request,
+            path: path::merge_slashes(request.path),
+            is_anywhere: others.iter().any(|it| path::has_dot_segments(it)),
+            others,
+            scan: Scan::new(Budget::new()),
+        }
+    }
+
+    /// Returns whether a match holds, however the path is read.
+    pub(crate) fn surely_matches(&mut self, wanted: &'c Match) -> bool {
+        let request = self.request;
+        let others_hold = |scan: &mut Scan<'c, 'r>| {
+            wanted.headers.iter().all(|it| it.holds(&request, scan))
+                && wanted.query.iter().all(|it| it.holds(&request, scan))
+        };
+        wanted.method.as_ref().is_none_or(|method| method == request.method.as_str())
+            && self.is_surely_in(&wanted.path)
+            && decided(&mut self.scan, others_hold) == Some(true)
+    }
+
+    /// Returns whether every reading of the path is one of `paths`.
+    pub(crate) fn is_surely_in(&mut self, paths: &Paths) -> bool {
+        let mut readings = std::iter::once(&*self.path).chain(self.others.iter().map(String::as_str));
+        paths.0.is_empty() || !self.is_anywhere && readings.all(|it| paths.hold(it, &mut self.scan, false))
+    }
+
+    /// Returns whether any reading of the path is one of `paths`, with its escapes or without them.
+    pub(crate) fn may_be_in(&mut self, paths: &Paths) -> bool {
+        let mut readings = std::iter::once(&*self.path).chain(self.others.iter().map(String::as_str));
+        let mut holds = |path: &str| paths.hold(path, &mut self.scan, true);
+        paths.0.is_empty()
+            || self.is_anywhere
+            || readings.any(|it| holds(it) || decoded(it).is_some_and(|it| holds(&it)))
+    }
+}
