@@ -16,8 +16,12 @@ pub const CONDITION_TYPES: &[&str] = &[
     ConditionType::Programmed.as_str(),
     ConditionType::ResolvedRefs.as_str(),
     ConditionType::SupportedVersion.as_str(),
+    ACCESS_AFFECTED,
     AFFECTED,
 ];
+
+/// The type of the condition on the targets of AccessPolicies.
+pub const ACCESS_AFFECTED: &str = "postern.dev/AccessPolicyAffected";
 
 /// The type of the condition on the targets of TrafficPolicies.
 pub const AFFECTED: &str = "postern.dev/TrafficPolicyAffected";

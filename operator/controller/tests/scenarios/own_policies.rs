@@ -87,6 +87,26 @@ async fn policy_is_programmed_once_data_planes_have_it_and_a_restart_writes_noth
 }
 
 #[tokio::test(start_paused = true)]
+async fn access_policy_marks_its_route_and_waits_for_data_planes() {
+    let (cluster, running) = shop().await;
+    cluster.put(
+        "{apiVersion: postern.dev/v1alpha1, kind: AccessPolicy, metadata: {name: office, namespace: shop}, \
+         spec: {targetSelectors: [{kind: HTTPRoute}], addresses: {allow: [192.0.2.0/24]}}}",
+    );
+    let programmed = |cluster: &Cluster| {
+        let status = &cluster.get("accesspolicies", "shop", "office")["status"];
+        condition(&status["ancestors"][0]["conditions"], "Programmed")
+    };
+    let mark = |it: &Cluster| condition(&parents(it)[0]["conditions"], "postern.dev/AccessPolicyAffected");
+    running.until("the route is marked", |it| mark(it) == "True/PolicyAffected").await;
+    running.until("it waits", |it| programmed(it) == "False/Reconciling").await;
+    acknowledge(&running, BTreeMap::new());
+    running.until("it is programmed", |it| programmed(it) == "True/Programmed").await;
+    cluster.remove("accesspolicies", "shop", "office");
+    running.until("the mark is gone", |it| mark(it).is_empty()).await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn page_outlives_its_config_map_until_the_operator_restarts() {
     let (cluster, running) = shop().await;
     cluster.put(PAGES);

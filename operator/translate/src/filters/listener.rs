@@ -4,7 +4,9 @@ use postern_api::types::{FilterType, Listener};
 use postern_config::{Filter, RouteKind};
 
 use super::own::{self, Extensions};
-use super::{Context, Position, Problem, Resolve, lacks_response_headers, one, response_headers_warning};
+use super::{
+    Context, Position, Problem, Resolve, lacks_response_headers, one, required, response_headers_warning,
+};
 use crate::refusal::{Reason, Refusal};
 
 /// The filters of a listener, in order, and what is wrong with them.
@@ -34,7 +36,8 @@ pub(crate) fn of_listener(
     for (index, filter) in wanted.iter().enumerate() {
         let because =
             |reason: Reason, why: &str| reason.because(format!("`filters.requests[{index}]`: {why}"));
-        if filter.kind != FilterType::ExternalAuth && own::named(filter).is_none() {
+        if filter.kind != FilterType::ExternalAuth && own::named(filter).or(required::named(filter)).is_none()
+        {
             let why = format!("the filter {} is not supported in a listener: remove it", filter.kind);
             translated.refusal.get_or_insert(because(Reason::UnsupportedValue, &why));
         }

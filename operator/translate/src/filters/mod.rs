@@ -4,6 +4,7 @@ pub(crate) mod external_auth;
 mod header_modifier;
 mod listener;
 pub(crate) mod own;
+pub(crate) mod required;
 
 use std::collections::BTreeSet;
 
@@ -71,7 +72,10 @@ impl From<Refusal> for Problem {
 pub(crate) fn translate(filters: &[HttpFilter], context: &Context<'_>) -> Translated {
     let mut translated = Translated::default();
     translated.refusals.extend(together(filters).err());
-    for filter in filters {
+    // Those that require an AccessPolicy become guards of the rule.
+    for filter in
+        filters.iter().filter(|it| context.position != Position::Rule || required::named(it).is_none())
+    {
         match one(filter, context) {
             Ok(filter) => translated.filters.push(filter),
             Err(Problem::Rule(refusal)) => translated.refusals.push(refusal),
@@ -143,6 +147,9 @@ fn one(filter: &HttpFilter, context: &Context<'_>) -> Result<Filter, Problem> {
             unsupported(format!("the filter {} is not allowed in {place}: remove it", filter.kind))?
         }
         FilterType::ExtensionRef => {
+            if let Some(name) = required::named(filter) {
+                return Err(required::misplaced(name, position).into());
+            }
             if let Some(own) = (context.extensions)(filter, context.route, position) {
                 return Ok(own?);
             }

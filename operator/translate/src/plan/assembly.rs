@@ -3,8 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{BackendKey, Config, Delta, Filter, ListenerName, Resource, ResourceKey, RouteName};
+use postern_config::{
+    AccessPolicy, BackendKey, Config, Delta, Filter, ListenerName, PolicyName, Resource, ResourceKey,
+    RouteName, SharedMap,
+};
 
+use super::recount;
 use crate::gateway::OurGateway;
 use crate::plan::backends::ServedBackends;
 use crate::plan::traffic::TrafficConfig;
@@ -25,6 +29,8 @@ pub(super) struct Assembly {
     credentials: BTreeMap<ResourceKey, Vec<Resource>>,
     /// Its TrafficPolicies.
     traffic: TrafficConfig,
+    /// Its AccessPolicies.
+    access: SharedMap<PolicyName, Arc<AccessPolicy>>,
     outdated: Outdated,
 }
 
@@ -62,6 +68,16 @@ impl Assembly {
         if before.listeners != traffic.listeners {
             self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
             self.outdated.listener_policies = true;
+        }
+    }
+
+    /// Replaces the AccessPolicies, and the references to the backends that they ask.
+    pub(super) fn set_access(&mut self, policies: &SharedMap<PolicyName, Arc<AccessPolicy>>) {
+        let before = std::mem::replace(&mut self.access, policies.clone());
+        for change in before.changes(policies) {
+            let [old, new] =
+                [change.old, change.new].map(|it| it.into_iter().flat_map(|it| it.backends()).collect());
+            self.refer(old, new);
         }
     }
 
@@ -130,6 +146,7 @@ impl Assembly {
             self.config.backends.set(&key, backend);
             self.set_credentials(ResourceKey::Backend(key), credentials);
         }
+        self.config.access_policies = self.access.clone();
         self.config.traffic_policies = self.traffic.policies.clone();
         self.config.route_policies = self.traffic.routes.clone();
         if std::mem::take(&mut self.outdated.listener_policies) {
@@ -165,17 +182,6 @@ impl Assembly {
         let credentials = credentials.filter(|all| !all.is_empty());
         self.outdated.credentials |= self.credentials.remove(&user) != credentials;
         self.credentials.extend(credentials.map(|all| (user, all)));
-    }
-}
-
-/// Counts the `new` references to backends in place of the `old` ones.
-fn recount(counts: &mut BTreeMap<BackendKey, usize>, old: Vec<&BackendKey>, new: Vec<&BackendKey>) {
-    new.into_iter().for_each(|key| *counts.entry(key.clone()).or_default() += 1);
-    for key in old {
-        match counts.get_mut(key) {
-            Some(count) if *count > 1 => *count -= 1,
-            _ => _ = counts.remove(key),
-        }
     }
 }
 

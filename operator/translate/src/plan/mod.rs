@@ -1,5 +1,6 @@
 //! Assembles the plan of each Gateway: its listeners, the routes that are attached to them, and the backends of those routes.
 
+pub(crate) mod access;
 mod assembly;
 mod backends;
 mod traffic;
@@ -7,8 +8,9 @@ mod traffic;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_config::{BackendKey, BackendKind, ObjectKey, SharedMap};
+use postern_config::{BackendKey, BackendKind, ObjectKey, RouteName, SharedMap};
 
+pub(crate) use self::access::AccessPlans;
 use self::assembly::Assembly;
 pub(crate) use self::traffic::{TrafficPlans, http_listeners};
 use crate::gateway::Gateways;
@@ -50,15 +52,23 @@ impl Plans {
         let (gateways, of_gateways) = (context.results::<Gateways>(), context.changed::<Gateways>());
         let (owners, touched) = (context.results::<Owners>(), context.changed::<Owners>());
         let routes = context.results::<RouteResults>();
-        let changed = BTreeSet::from_iter(of_gateways.keys());
+        let (access, reguarded) = (context.results::<AccessPlans>(), context.changed::<AccessPlans>());
+        let mut changed = BTreeSet::from_iter(of_gateways.keys());
+        changed.extend(reguarded.iter().filter(|(_, it)| it.listeners).map(|(key, _)| key));
+        let route = |key: &ObjectKey, name: &RouteName| {
+            access.route(key, name).or_else(|| owners.rest(key, name, routes))
+        };
         let gateway = |key: &ObjectKey| gateways.peek(key)?.as_ref();
         for key in &changed {
-            self.assembly(key).set_base(gateway(key).map(|it| it.plan.config.clone()).unwrap_or_default());
+            // A Gateway that is gone has to give up the backends of its policies, too.
+            self.assembly(key).set_access(&access.policies(key));
+            let base = gateway(key).map(|it| access.guarded(key, it.plan.config.clone()));
+            self.assembly(key).set_base(base.unwrap_or_default());
         }
         for (key, names) in touched.iter() {
             let assembly = self.assembly(key);
             for name in names {
-                assembly.set_route(name, owners.rest(key, name, routes));
+                assembly.set_route(name, route(key, name));
                 assembly.set_route(&guards::name(name), owners.guard(key, name));
             }
         }
@@ -66,6 +76,12 @@ impl Plans {
             changed.iter().copied().chain(touched.keys()).cloned().collect();
         for key in context.changed::<TrafficPlans>().iter() {
             self.assembly(key).set_traffic(context.results::<TrafficPlans>().config(key));
+            outdated.insert(key.clone());
+        }
+        for (key, changed) in reguarded.iter() {
+            let assembly = self.assembly(key);
+            changed.routes.iter().for_each(|name| assembly.set_route(name, route(key, name)));
+            assembly.set_access(&access.policies(key));
             outdated.insert(key.clone());
         }
         let referred = outdated.iter().flat_map(|key| self.assemblies[key].outdated_backends());
@@ -125,5 +141,16 @@ impl Plans {
             }
         }
         needed
+    }
+}
+
+/// Counts the `new` references in place of the `old` ones.
+fn recount<K: Clone + Ord>(counts: &mut BTreeMap<K, usize>, old: Vec<&K>, new: Vec<&K>) {
+    new.into_iter().for_each(|key| *counts.entry(key.clone()).or_default() += 1);
+    for key in old {
+        match counts.get_mut(key) {
+            Some(count) if *count > 1 => *count -= 1,
+            _ => _ = counts.remove(key),
+        }
     }
 }

@@ -15,7 +15,7 @@ use postern_config::{
 use crate::gateway::Gateways;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::targets::{ObjectKind, Target};
-use crate::inputs::{Changes, Inputs};
+use crate::inputs::{Changes, Input, Inputs};
 use crate::policy::traffic::TrafficPolicies;
 use crate::policy::{Attached, Scope, levels};
 use crate::route::RouteResults;
@@ -45,10 +45,42 @@ struct TrafficPlan {
 
 /// What has to be brought up to date at one Gateway.
 #[derive(Default)]
-struct Outdated {
-    listeners: bool,
-    routes: BTreeSet<RouteName>,
-    policies: BTreeSet<PolicyName>,
+pub(super) struct Outdated {
+    pub(super) listeners: bool,
+    pub(super) routes: BTreeSet<RouteName>,
+    pub(super) policies: BTreeSet<PolicyName>,
+}
+
+impl Outdated {
+    /// Returns the Gateways that have changed or serve other routes, and those at which targets of the kind `P` have other policies.
+    pub(super) fn of_targets<P: Input>(context: &Context<'_>) -> BTreeMap<ObjectKey, Self> {
+        let mut all: BTreeMap<ObjectKey, Self> = BTreeMap::new();
+        all.extend(context.changed::<Owners>().keys().map(|key| (key.clone(), Self::default())));
+        for gateway in context.changed::<Gateways>().keys() {
+            all.entry(gateway.clone()).or_default().listeners = true;
+        }
+        for Target { kind, key } in context.changes.policy_targets::<P>() {
+            match *kind {
+                ObjectKind::Gateway => all.entry(key.clone()).or_default().listeners = true,
+                ObjectKind::ListenerSet => {
+                    let listeners = context.inputs.parent(&ParentKey::listener_set(key.clone()));
+                    if let Some(listener) = listeners.and_then(<[_]>::first) {
+                        all.entry(listener.gateway.clone()).or_default().listeners = true;
+                    }
+                }
+                ObjectKind::Route(kind) => {
+                    let name = RouteName { key: key.clone(), kind };
+                    for (gateway, _) in
+                        context.results::<RouteResults>().peek(&name).iter().flat_map(|it| &it.served)
+                    {
+                        all.entry(gateway.clone()).or_default().routes.insert(name.clone());
+                    }
+                }
+                ObjectKind::Service | ObjectKind::ServiceImport | ObjectKind::XBackend => {}
+            }
+        }
+        all
+    }
 }
 
 impl Stage for TrafficPlans {
@@ -88,34 +120,10 @@ impl TrafficPlans {
     }
 
     fn outdated(&self, context: &Context<'_>) -> BTreeMap<ObjectKey, Outdated> {
-        let mut all: BTreeMap<ObjectKey, Outdated> = BTreeMap::new();
-        all.extend(context.changed::<Owners>().keys().map(|key| (key.clone(), Outdated::default())));
+        let mut all = Outdated::of_targets::<TrafficPolicy>(context);
         for name in context.changed::<TrafficPolicies>().keys().map(ToString::to_string) {
             for (gateway, _) in self.0.iter().filter(|(_, plan)| plan.uses.contains_key(&name)) {
                 all.entry(gateway.clone()).or_default().policies.insert(name.clone());
-            }
-        }
-        for gateway in context.changed::<Gateways>().keys() {
-            all.entry(gateway.clone()).or_default().listeners = true;
-        }
-        for Target { kind, key } in context.changes.policy_targets::<TrafficPolicy>() {
-            match *kind {
-                ObjectKind::Gateway => all.entry(key.clone()).or_default().listeners = true,
-                ObjectKind::ListenerSet => {
-                    let listeners = context.inputs.parent(&ParentKey::listener_set(key.clone()));
-                    if let Some(listener) = listeners.and_then(<[_]>::first) {
-                        all.entry(listener.gateway.clone()).or_default().listeners = true;
-                    }
-                }
-                ObjectKind::Route(kind) => {
-                    let name = RouteName { key: key.clone(), kind };
-                    for (gateway, _) in
-                        context.results::<RouteResults>().peek(&name).iter().flat_map(|it| &it.served)
-                    {
-                        all.entry(gateway.clone()).or_default().routes.insert(name.clone());
-                    }
-                }
-                ObjectKind::Service | ObjectKind::ServiceImport | ObjectKind::XBackend => {}
             }
         }
         all

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, PolicyLevel};
 
 use super::{Merge, Policy, Scope, target};
 use crate::inputs::targets::{Target, TargetEntry};
@@ -75,6 +75,11 @@ pub(crate) fn levels<'i, P: Policy>(
     levels
 }
 
+/// Returns [`levels`] as a configuration has them.
+pub(crate) fn level_names<P: Policy>(levels: &[Vec<AttachedPolicy<'_, P>>]) -> Vec<PolicyLevel> {
+    levels.iter().map(|level| level.iter().map(|it| it.key.to_string()).collect()).collect()
+}
+
 /// The policies of one kind that name one target or a section of it, in order of precedence.
 pub(crate) struct Attached<'i, P: Policy>(Vec<AttachedPolicy<'i, P>>);
 
@@ -97,6 +102,12 @@ impl<'i, P: Policy> Attached<'i, P> {
     /// Returns the policies in order of precedence.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &AttachedPolicy<'i, P>> {
         self.0.iter()
+    }
+
+    /// Returns the policies in order of precedence. Those that name a missing section cover the whole target.
+    pub(crate) fn widened(mut self, inputs: &Inputs<'_>) -> std::vec::IntoIter<AttachedPolicy<'i, P>> {
+        self.widen(inputs);
+        self.0.into_iter()
     }
 
     /// Returns the sections that policies name and the target does not have, each with the refusal of those policies.

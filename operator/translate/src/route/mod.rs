@@ -3,6 +3,7 @@
 mod attach;
 pub(crate) mod host_listeners;
 pub(crate) mod owners;
+mod required;
 pub(crate) mod rules;
 pub(crate) mod status;
 
@@ -93,7 +94,7 @@ impl RouteResult {
             return Self { status, notes, ..Self::default() };
         }
         let rules = rules::translate(inputs, own_filters, route);
-        let status = status::status(controller, route, &parents, &rules);
+        let status = status::status(inputs, route, &parents, &rules);
         let is_accepted = rules.refusal().is_none();
         let created = route.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
         let attachments = attach::attachments(&parents);

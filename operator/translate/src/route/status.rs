@@ -4,8 +4,10 @@ use postern_api::kinds::AnyRoute;
 use postern_api::types::{Condition, ConditionStatus, ParentStatus, RouteStatus};
 
 use super::attach::ParentResult;
+use super::required;
 use super::rules::{Rules, numbered};
 use crate::conditions::{ConditionType, Conditions, with_warning};
+use crate::inputs::Inputs;
 use crate::inputs::parents::ParentKey;
 use crate::refusal::{Reason, Refusal, sentence};
 
@@ -14,12 +16,12 @@ const FEW_HOSTS: usize = 8;
 
 /// Returns the entries for our parents, in the order of the parentRefs.
 pub(crate) fn status(
-    controller: &str,
+    inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
     parents: &[ParentResult],
     rules: &Rules,
 ) -> RouteStatus {
-    RouteStatus { parents: parents.iter().map(|parent| entry(controller, route, parent, rules)).collect() }
+    RouteStatus { parents: parents.iter().map(|parent| entry(inputs, route, parent, rules)).collect() }
 }
 
 /// Returns the same of a route that no parent takes, and at which nobody looked any further.
@@ -37,7 +39,7 @@ pub(crate) fn unserved(
     RouteStatus { parents: parents.iter().map(entry).collect() }
 }
 
-fn entry(controller: &str, route: &AnyRoute<'_>, parent: &ParentResult, rules: &Rules) -> ParentStatus {
+fn entry(inputs: &Inputs<'_>, route: &AnyRoute<'_>, parent: &ParentResult, rules: &Rules) -> ParentStatus {
     let conditions = Conditions::new(route.metadata);
     let refusal = parent.listeners.as_ref().err().cloned().or_else(|| rules.refusal());
     let accepted = refusal.is_none();
@@ -58,14 +60,14 @@ fn entry(controller: &str, route: &AnyRoute<'_>, parent: &ParentResult, rules: &
     } else {
         conditions
     };
-    let unresolved =
-        rules.unresolved.first().map(|(_, first)| first.reason.because(numbered(&rules.unresolved)));
+    let unresolved = [rules.unresolved.clone(), required::unmet(inputs, route, parent, rules)].concat();
+    let unresolved = unresolved.first().map(|(_, first)| first.reason.because(numbered(&unresolved)));
     let message = "all references are resolved";
     let conditions =
         conditions.unless(unresolved.as_ref(), ConditionType::ResolvedRefs, Reason::ResolvedRefs, message);
     ParentStatus {
         parent_ref: parent.reference.clone(),
-        controller_name: controller.into(),
+        controller_name: inputs.settings.controller_name.clone(),
         conditions: conditions.sorted(),
     }
 }

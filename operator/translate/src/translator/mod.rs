@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod policy_tests;
 
-use postern_api::types::{BackendPolicy, TrafficPolicy};
+use postern_api::types::{AccessPolicy, BackendPolicy, TrafficPolicy};
 
 use crate::backend::x_backends::Destinations;
 use crate::filters::own::OwnFilters;
@@ -11,7 +11,7 @@ use crate::gateway::listener_sets::ListenerSets;
 use crate::gateway::{GatewayListeners, Gateways};
 use crate::ingress::live::Ingresses;
 use crate::inputs::{Inputs, Previous};
-use crate::plan::{Plans, TrafficPlans};
+use crate::plan::{AccessPlans, Plans, TrafficPlans};
 use crate::policy::access::AccessPolicies;
 use crate::policy::backend_tls::TlsSettings;
 use crate::policy::traffic::TrafficPolicies;
@@ -45,6 +45,7 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     // The configuration and the workload of each Gateway.
     stage::<TrafficPolicies>,
     stage::<TrafficPlans>,
+    stage::<AccessPlans>,
     stage::<Plans>,
     // Statuses and other reports.
     stage::<ClassStatuses>,
@@ -54,8 +55,10 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<DescendantStatuses>,
     stage::<OwnStatuses<BackendPolicy>>,
     stage::<OwnStatuses<TrafficPolicy>>,
+    stage::<OwnStatuses<AccessPolicy>>,
     stage::<FilterStatuses>,
-    stage::<AffectedTargets>,
+    stage::<AffectedTargets<AccessPolicy>>,
+    stage::<AffectedTargets<TrafficPolicy>>,
     stage::<Expiries>,
     stage::<GrantNotes>,
 ];

@@ -11,7 +11,7 @@ use postern_api::types::{
 use postern_config::routing::{InvalidRewrite, Redirector, Rewriter};
 use postern_config::{Filter, ObjectKey, RegexRedirect, RegexRewrite, with_secrets_exposed};
 
-pub(crate) use self::reference::{Extensions, check_order, extensions, named};
+pub(crate) use self::reference::{Extensions, check_fields, check_order, extensions, named};
 use crate::inputs::{Changes, Inputs, Memo};
 use crate::refusal::{Reason, Refusal};
 use crate::stage::{Context, Stage};

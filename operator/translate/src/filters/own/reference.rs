@@ -35,11 +35,8 @@ pub(crate) fn extensions(
     let total = Cell::new(0);
     move |wanted, route, position| {
         let key = ObjectKey::new(namespace, named(wanted)?);
-        let mut fields = wanted.extension_ref.as_ref()?.as_object()?.keys();
-        if let Some(field) = fields.find(|field| !["group", "kind", "name"].contains(&field.as_str())) {
-            return Some(unsupported(format!(
-                "the field `{field}` of `extensionRef` is not known: remove it"
-            )));
+        if let Err(refusal) = check_fields(wanted) {
+            return Some(Err(refusal));
         }
         Some(follow(inputs, filters, &key).and_then(|(filter, size)| {
             if let Some((kind, place, fix)) = misplaced(filter, route, position) {
@@ -57,6 +54,15 @@ pub(crate) fn extensions(
             total.set(total.get() + size);
             Ok(filter.clone())
         }))
+    }
+}
+
+/// Refuses an `extensionRef` with an unknown field, which could change what it names.
+pub(crate) fn check_fields(filter: &HttpFilter) -> Result<(), Refusal> {
+    let mut fields = filter.extension_ref.iter().filter_map(|it| it.as_object()).flat_map(|it| it.keys());
+    match fields.find(|field| !["group", "kind", "name"].contains(&field.as_str())) {
+        Some(field) => unsupported(format!("the field `{field}` of `extensionRef` is not known: remove it")),
+        None => Ok(()),
     }
 }
 

@@ -9,8 +9,8 @@ use std::sync::Arc;
 use postern_api::kinds::{AnyRoute, RouteObject};
 use postern_api::types::{HttpBackendRef, HttpFilter, ObjectReference, SessionPersistence};
 use postern_config::{
-    self as config, AppProtocol, Attachment, BackendKey, BackendRef, Fault, Filter, Layer4Route, Retry,
-    Route, RouteKind, RouteMatch, RouteRule, RuleAction, Target, Timeouts, WeightedTarget,
+    self as config, AppProtocol, Attachment, BackendKey, BackendRef, Fault, Filter, Guards, Layer4Route,
+    Retry, Route, RouteKind, RouteMatch, RouteRule, RuleAction, Target, Timeouts, WeightedTarget,
 };
 
 use crate::backend::session_persistence;
@@ -43,7 +43,7 @@ pub(crate) enum ServedRules {
 }
 
 /// A route as data planes get it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) enum ServedRoute {
     Http(Arc<Route>),
     Layer4(Arc<Layer4Route>),
@@ -201,6 +201,8 @@ impl RuleDraft<'_> {
             let message = "a RequestRedirect cannot have backendRefs: remove one of the two";
             self.refusals.push(Reason::UnsupportedValue.because(message));
         }
+        let required =
+            filters::required::of_rule(inputs, &route.key.namespace, wanted_filters, &mut self.refusals);
         let session_persistence = self.session_persistence(route);
         let mut backends = Vec::with_capacity(wanted_backends.len());
         for wanted in wanted_backends {
@@ -247,7 +249,7 @@ impl RuleDraft<'_> {
             name: self.name.cloned(),
             matches: self.matches,
             action,
-            guards: Default::default(),
+            guards: Guards { levels: Vec::new(), required },
         }
     }
 }

@@ -1,51 +1,79 @@
-//! The stage that marks the direct targets of TrafficPolicies with the condition `postern.dev/TrafficPolicyAffected` (GEP-713).
+//! The stage that marks the direct targets of policies with a condition such as `postern.dev/TrafficPolicyAffected` (GEP-713).
 //!
 //! What only inherits a policy is not marked: one edit of a Gateway's policy would write the statuses of all of its routes.
 
 use std::collections::BTreeSet;
+use std::marker::PhantomData;
 use std::sync::Arc;
 
 use postern_api::types::{
-    Condition, ConditionStatus, GatewayStatus, ListenerSetStatus, ListenerStatus, RouteStatus, TrafficPolicy,
+    AccessPolicy, Condition, ConditionStatus, GatewayStatus, ListenerSetStatus, ListenerStatus, RouteStatus,
+    TrafficPolicy,
 };
 use postern_config::{ObjectKey, RouteName, SharedMap};
 
-use super::OwnStatuses;
 use super::findings::Findings;
-use crate::conditions::{AFFECTED, ConditionType};
+use super::{OwnPolicy, OwnStatuses};
+use crate::conditions::{ACCESS_AFFECTED, AFFECTED, ConditionType};
 use crate::inputs::parents::ParentKey;
 use crate::inputs::targets::{ObjectKind, Target};
-use crate::inputs::{Changes, Inputs};
+use crate::inputs::{Changes, Input, Inputs};
 use crate::refusal::{Reason, quoted};
 use crate::stage::{Context, Stage};
 
 /// The most policies that the condition names.
 const FEW: usize = 8;
 
-/// The statuses of all targets, with and without the condition.
-#[derive(Debug, Default)]
-pub(crate) struct AffectedTargets {
+/// A kind of policy that marks its targets.
+pub(crate) trait Marking: OwnPolicy {
+    /// The type of the condition.
+    const CONDITION: &str;
+    /// What several such policies are called.
+    const PLURAL: &str;
+}
+
+impl Marking for AccessPolicy {
+    const CONDITION: &str = ACCESS_AFFECTED;
+    const PLURAL: &str = "AccessPolicies";
+}
+
+impl Marking for TrafficPolicy {
+    const CONDITION: &str = AFFECTED;
+    const PLURAL: &str = "TrafficPolicies";
+}
+
+/// The statuses of all targets, with and without the condition of one kind of policy.
+#[derive(Debug)]
+pub(crate) struct AffectedTargets<P> {
     gateways: Marked<ObjectKey, GatewayStatus>,
     listener_sets: Marked<ObjectKey, ListenerSetStatus>,
     routes: Marked<RouteName, RouteStatus>,
+    kind: PhantomData<fn() -> P>,
 }
 
-impl Stage for AffectedTargets {
+impl<P> Default for AffectedTargets<P> {
+    fn default() -> Self {
+        let (gateways, listener_sets, routes, kind) = Default::default();
+        Self { gateways, listener_sets, routes, kind }
+    }
+}
+
+impl<P: Marking> Stage for AffectedTargets<P> {
     type Changed = ();
 
     fn run(&mut self, context: &mut Context<'_>) {
-        let targets = &context.results::<OwnStatuses<TrafficPolicy>>().targets;
+        let targets = &context.results::<OwnStatuses<P>>().targets;
         if targets.iter().next().is_none() {
             *self = Self::default();
             return;
         }
-        let examined = context.changed::<OwnStatuses<TrafficPolicy>>();
+        let examined = context.changed::<OwnStatuses<P>>();
         let of_kind = |kind| examined.iter().filter(move |it| it.kind == kind).map(|it| it.key.clone());
         let findings = |kind, key: &ObjectKey| targets.peek(&Target { kind, key: key.clone() });
         let (inputs, statuses) = (&context.inputs, &mut context.translation.statuses);
         self.gateways.refresh(&mut statuses.gateways, of_kind(ObjectKind::Gateway), |key, status| {
             let (findings, mut status) = (findings(ObjectKind::Gateway, key)?, status.clone());
-            mark_parent(findings, &mut status.conditions, &mut status.listeners);
+            mark_parent::<P>(findings, &mut status.conditions, &mut status.listeners);
             Some(status)
         });
         self.listener_sets.refresh(
@@ -53,7 +81,7 @@ impl Stage for AffectedTargets {
             of_kind(ObjectKind::ListenerSet),
             |key, status| {
                 let (findings, mut status) = (findings(ObjectKind::ListenerSet, key)?, status.clone());
-                mark_parent(findings, &mut status.conditions, &mut status.listeners);
+                mark_parent::<P>(findings, &mut status.conditions, &mut status.listeners);
                 Some(status)
             },
         );
@@ -62,7 +90,7 @@ impl Stage for AffectedTargets {
             _ => None,
         });
         self.routes.refresh(&mut statuses.routes, routes, |name, status| {
-            Some(marked_route(
+            Some(marked_route::<P>(
                 inputs,
                 name,
                 findings(ObjectKind::Route(name.kind), &name.key)?,
@@ -110,18 +138,22 @@ impl<K: Clone + Ord, S: PartialEq> Marked<K, S> {
     }
 }
 
-fn mark_parent(findings: &Findings, conditions: &mut Vec<Condition>, listeners: &mut [ListenerStatus]) {
+fn mark_parent<P: Marking>(
+    findings: &Findings,
+    conditions: &mut Vec<Condition>,
+    listeners: &mut [ListenerStatus],
+) {
     let naming = |wanted: Option<&str>| -> BTreeSet<&ObjectKey> {
         let naming = findings.affecting.iter().filter(|(_, section, _)| section.as_deref() == wanted);
         naming.map(|(.., policy)| policy).collect()
     };
-    mark(conditions, &naming(None));
+    mark::<P>(conditions, &naming(None));
     for listener in listeners {
-        mark(&mut listener.conditions, &naming(Some(&listener.name)));
+        mark::<P>(&mut listener.conditions, &naming(Some(&listener.name)));
     }
 }
 
-fn marked_route(
+fn marked_route<P: Marking>(
     inputs: &Inputs<'_>,
     name: &RouteName,
     findings: &Findings,
@@ -133,22 +165,22 @@ fn marked_route(
         let key = ParentKey::named(&parent.parent_ref, &name.key.namespace);
         let gateway = key.and_then(|key| Some(&inputs.parent(&key)?.first()?.gateway));
         let there = findings.affecting.iter().filter(|(other, ..)| Some(other) == gateway);
-        mark(&mut parent.conditions, &there.map(|(.., policy)| policy).collect());
+        mark::<P>(&mut parent.conditions, &there.map(|(.., policy)| policy).collect());
     }
     status
 }
 
-/// Adds the condition if there are policies. Its type sorts after all others.
-fn mark(conditions: &mut Vec<Condition>, policies: &BTreeSet<&ObjectKey>) {
+/// Adds the condition if there are policies. Its type sorts after all that earlier stages have set.
+fn mark<P: Marking>(conditions: &mut Vec<Condition>, policies: &BTreeSet<&ObjectKey>) {
     let names = quoted(policies.iter().take(FEW));
     let message = match policies.len() {
         0 => return,
-        1 => format!("TrafficPolicy {names} applies"),
-        2..=FEW => format!("TrafficPolicies {names} apply"),
-        _ => format!("TrafficPolicies {names} and others apply"),
+        1 => format!("{} {names} applies", P::Object::KIND),
+        2..=FEW => format!("{} {names} apply", P::PLURAL),
+        _ => format!("{} {names} and others apply", P::PLURAL),
     };
     conditions.push(Condition {
-        kind: AFFECTED.into(),
+        kind: P::CONDITION.into(),
         status: ConditionStatus::True,
         reason: Reason::PolicyAffected.as_str().into(),
         message,

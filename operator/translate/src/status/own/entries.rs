@@ -12,7 +12,7 @@ use crate::conditions::{ConditionType, Conditions, with_warning};
 use crate::inputs::Input;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::plan::Plans;
-use crate::policy::{Unattached, exists, unattached, unselected};
+use crate::policy::{Merge, Unattached, exists, unattached, unselected};
 use crate::refusal::{Reason, Refusal, joined, quoted};
 use crate::stage::Context;
 use crate::status::policies::{Problems, entry, gateway_reference};
@@ -48,7 +48,7 @@ pub(super) fn report<P: OwnPolicy>(
     let generation = object.metadata.generation.unwrap_or(1);
     let entries = by_gateway.iter().map(|(gateway, findings)| {
         let name = (P::Object::KIND, key.clone());
-        let carriers = || resources(context, &name, &targets);
+        let carriers = || P::carriers(context, key, gateway, &targets);
         let waiting = programmed::reconciling(context.observed, gateway, &name, generation, carriers);
         entry(inputs, gateway_reference(gateway), policy.at_gateway::<P>(gateway, findings, waiting))
     });
@@ -109,7 +109,9 @@ impl<C: Fn() -> Conditions> Subject<'_, '_, C> {
         let warning = |texts: Vec<&str>| (!texts.is_empty()).then(|| texts.join("; "));
         // GEP-713: a policy that is not accepted has no condition Programmed.
         if let Some(Refusal { reason, message }) = joined(&refusals) {
-            let rest = if decides { ". The rest of the policy applies" } else { "" };
+            // An invalid guard does not apply in part: it refuses what it covers.
+            let rest =
+                if decides && P::MERGE != Merge::Guards { ". The rest of the policy applies" } else { "" };
             let message = with_warning(&(message + rest), warning(risks.collect()).as_deref());
             return conditions.no(ConditionType::Accepted, &reason.because(message)).sorted();
         }
@@ -118,8 +120,11 @@ impl<C: Fn() -> Conditions> Subject<'_, '_, C> {
         let conditions = conditions.yes(ConditionType::Accepted, Reason::Accepted, accepted);
         let kind = ConditionType::Programmed;
         let conditions = match (overridden(findings), waiting) {
-            (Some(by), _) if !decides => conditions
-                .no(kind, &Reason::Overridden.because(format!("no setting of the policy applies: {by}"))),
+            (Some(by), _) if !decides => {
+                let part = if P::MERGE == Merge::Guards { "check" } else { "setting" };
+                conditions
+                    .no(kind, &Reason::Overridden.because(format!("no {part} of the policy applies: {by}")))
+            }
             (_, Some(waiting)) => conditions.no(kind, &waiting),
             (Some(by), None) => {
                 conditions.yes(kind, Reason::PartiallyProgrammed, format!("the policy applies in part: {by}"))
@@ -192,19 +197,21 @@ fn overridden(findings: &[&Finding]) -> Option<String> {
     let more = (rivals.len() > FEW).then(|| "further policies override settings too".to_owned());
     let superseding = findings.iter().filter_map(|it| match it {
         Finding::Superseded { by, setting } => Some(format!("{by} takes precedence over `{setting}`")),
+        Finding::Replaced(by) => Some(format!("policy `{by}` replaces it at a lower level")),
         _ => None,
     });
     let parts = Vec::from_iter(superseding.take(FEW).chain(parts).chain(more));
     (!parts.is_empty()).then(|| parts.join("; "))
 }
 
-/// Returns the resources that may carry a policy to data planes.
-fn resources(
+/// Returns the resources that may carry a policy with settings to data planes.
+pub(super) fn resources(
     context: &Context<'_>,
-    (kind, policy): &(&str, ObjectKey),
+    kind: &str,
+    policy: &ObjectKey,
     targets: &[&Target],
 ) -> Vec<ResourceKey> {
-    let is_traffic = *kind == <postern_api::types::TrafficPolicy as Input>::KIND;
+    let is_traffic = kind == <postern_api::types::TrafficPolicy as Input>::KIND;
     let mut all = Vec::from_iter(is_traffic.then(|| ResourceKey::TrafficPolicy(policy.to_string())));
     for target in targets {
         let key = &target.key;

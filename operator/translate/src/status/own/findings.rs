@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_config::{BackendKind, ObjectKey, RouteName, inherit};
+use postern_config::{BackendKind, ObjectKey, PolicyName, RouteName, inherit};
 
 use super::OwnPolicy;
 use crate::gateway::Gateways;
@@ -32,13 +32,15 @@ pub(super) enum Finding {
     Forbidden(String),
     /// A setting that the policy decides is a risk. The text is a message for the author.
     Warning(String),
-    /// The policy decides a setting.
+    /// This policy at a lower level takes the place of a guard.
+    Replaced(PolicyName),
+    /// The policy decides a setting, or is a guard in force.
     Decides,
 }
 
 /// What follows from the policies that cover the requests of one target. These include the policies of the levels above it.
 #[derive(Debug, Default)]
-pub(super) struct Findings {
+pub(crate) struct Findings {
     /// Each with the policy and the Gateway.
     pub(super) all: BTreeSet<(ObjectKey, ObjectKey, Finding)>,
     /// The policies that name the target and decide a setting there, each with the Gateway and the section that it names.
@@ -143,15 +145,7 @@ fn places<'c, P: OwnPolicy>(context: &'c Context<'_>, target: &'c Target) -> Pla
     let Target { kind, key } = target;
     context.inputs.depend_on_serving(target);
     match *kind {
-        ObjectKind::Gateway => of_listeners(context, key, None),
-        ObjectKind::ListenerSet => {
-            let listeners = context.inputs.parent(&ParentKey::listener_set(key.clone()));
-            let Some(listener) = listeners.and_then(<[_]>::first) else { return Places::new() };
-            context
-                .inputs
-                .depend_on_serving(&Target { kind: ObjectKind::Gateway, key: listener.gateway.clone() });
-            of_listeners(context, &listener.gateway, Some(key))
-        }
+        ObjectKind::Gateway | ObjectKind::ListenerSet => of_listeners(context, target),
         ObjectKind::Route(kind) => of_route(context, &RouteName { key: key.clone(), kind }),
         ObjectKind::Service => of_ports::<P>(context, BackendKind::Service, key),
         ObjectKind::ServiceImport => of_ports::<P>(context, BackendKind::ServiceImport, key),
@@ -159,15 +153,29 @@ fn places<'c, P: OwnPolicy>(context: &'c Context<'_>, target: &'c Target) -> Pla
     }
 }
 
+/// Returns the Gateway that has the listeners of a Gateway or a ListenerSet, and how their names begin there.
+pub(super) fn gateway_of<'c>(
+    context: &'c Context<'_>,
+    target: &'c Target,
+) -> Option<(&'c ObjectKey, String)> {
+    if target.kind == ObjectKind::Gateway {
+        return Some((&target.key, String::new()));
+    }
+    let gateway = &context.inputs.parent(&ParentKey::listener_set(target.key.clone()))?.first()?.gateway;
+    context.inputs.depend_on_serving(&Target { kind: ObjectKind::Gateway, key: gateway.clone() });
+    Some((gateway, format!("{}/", target.key)))
+}
+
 /// Returns the listeners of a Gateway: all of them, or those that come from one ListenerSet.
-fn of_listeners<'c>(context: &'c Context<'_>, gateway: &'c ObjectKey, set: Option<&ObjectKey>) -> Places<'c> {
+fn of_listeners<'c>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> {
+    let Some((gateway, prefix)) = gateway_of(context, target) else { return Places::new() };
     let Some(Some(ours)) = context.results::<Gateways>().peek(gateway) else { return Places::new() };
-    let prefix = set.map(|set| format!("{set}/")).unwrap_or_default();
     let names = http_listeners(&ours.plan.config, &prefix);
     Places::from([(gateway, names.map(|name| Scope::listener(gateway, name)).collect())])
 }
 
-fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> Places<'c> {
+/// Returns the rules of a route that carries HTTP, each on each of its listeners.
+pub(super) fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> Places<'c> {
     let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
     // The routes that are made of Ingresses are no objects, and so no targets.
     let result = context.inputs.route(name).and_then(|_| routes.peek(name));

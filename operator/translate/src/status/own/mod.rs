@@ -6,6 +6,7 @@
 mod affected;
 mod entries;
 mod findings;
+mod guards;
 pub(super) mod programmed;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,7 +14,7 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 use postern_api::types::{BackendPolicy, BackendSetting, PolicyStatus, TrafficPolicy};
-use postern_config::{ObjectKey, TrafficField};
+use postern_config::{ObjectKey, ResourceKey, TrafficField};
 
 pub(crate) use self::affected::AffectedTargets;
 use self::findings::{Finding, Findings};
@@ -28,10 +29,27 @@ use crate::route::owners::Owners;
 use crate::snapshot::Observed;
 use crate::stage::{Context, Stage};
 
-/// A kind of Postern's own policies, whose settings are inherited.
+/// A kind of Postern's own policies. The defaults are for those whose settings are inherited.
 pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
     /// Returns the names of the valid settings of a policy, each with whether the policy enforces it.
-    fn settings(context: &Context<'_>, policy: &ObjectKey) -> BTreeMap<&'static str, bool>;
+    fn settings(_context: &Context<'_>, _policy: &ObjectKey) -> BTreeMap<&'static str, bool> {
+        BTreeMap::new()
+    }
+
+    /// Examines a target; `None` if it has no policy.
+    fn findings(context: &Context<'_>, target: &Target) -> Option<Findings> {
+        Findings::new::<Self>(context, target)
+    }
+
+    /// Returns the resources that may carry a policy with these targets to the data planes of a Gateway.
+    fn carriers(
+        context: &Context<'_>,
+        policy: &ObjectKey,
+        _gateway: &ObjectKey,
+        targets: &[&Target],
+    ) -> Vec<ResourceKey> {
+        entries::resources(context, Self::Object::KIND, policy, targets)
+    }
 
     /// Returns what is wrong with the content of a policy at a Gateway.
     fn problems(context: &Context<'_>, policy: &ObjectKey, gateway: Option<&ObjectKey>) -> Problems;
@@ -144,7 +162,7 @@ impl<P: OwnPolicy> Stage for OwnStatuses<P> {
         }
         let Context { inputs, changes, .. } = &*context;
         let changed = changes.policy_targets::<P::Object>().cloned();
-        let examined = self.targets.refresh(inputs, changes, changed, |it| Findings::new::<P>(context, it));
+        let examined = self.targets.refresh(inputs, changes, changed, |it| P::findings(context, it));
         let mut outdated = self.count(&examined);
         let before = std::mem::replace(&mut self.observed, context.observed.clone());
         outdated.extend(programmed::concerned(context, P::Object::KIND, &before));

@@ -26,6 +26,7 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
         2 => traffic_policy().boxed(),
         4 => backend_policy().boxed(),
         4 => crate::traffic_policies::policy(crate::traffic_policies::OF_GRAPHS).boxed(),
+        4 => crate::access_policies::policy(crate::traffic_policies::OF_GRAPHS).boxed(),
         1 => x_backend().boxed(),
         1 => telemetry_policy().boxed(),
     ];
@@ -378,8 +379,10 @@ fn rule() -> impl Strategy<Value = (&'static str, Vec<Value>, Option<Value>)> {
         json!({ "group": "multicluster.x-k8s.io", "kind": "ServiceImport", "name": format!("s{number}"), "port": 80 })
     });
     let backend = prop_oneof![4 => service, 1 => external, 1 => imported];
-    let filter =
-        prop::option::weighted(0.5, prop_oneof![3 => filter_with_backend(), 2 => own_filters::reference()]);
+    let filter = prop::option::weighted(
+        0.5,
+        prop_oneof![3 => filter_with_backend(), 2 => own_filters::reference(), 1 => Just(crate::access_policies::required("t0"))],
+    );
     (select(&["/one", "/two", "/three"][..]), prop::collection::vec(backend, 0..3), filter)
 }
 

@@ -9,7 +9,7 @@ use serde_json::json;
 use super::{add, config, key, line, policy, route, shop};
 
 /// Returns the keys of the resources that data planes get, and with a minus those that they lose.
-fn sent(before: &Translation, after: &Translation) -> Vec<String> {
+pub(super) fn sent(before: &Translation, after: &Translation) -> Vec<String> {
     let delta = config(before, "web").diff(config(after, "web"));
     let set = delta.set.iter().map(Resource::key).map(|key| key.to_string());
     set.chain(delta.removed.iter().map(|key| format!("-{key}"))).collect()

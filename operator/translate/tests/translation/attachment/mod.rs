@@ -1,6 +1,7 @@
 //! Postern's own policies: what they are attached to, what their statuses say, and what a change of them costs.
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
+mod access;
 mod changes;
 mod gep_713;
 mod last_good;

@@ -299,6 +299,7 @@ fn of_listeners(config: &Config) -> impl Iterator<Item = &BackendKey> {
         .filter_map(Filter::backend)
         .chain(config.collectors())
         .chain(config.traffic_policies.values().flat_map(|policy| policy.backends()))
+        .chain(config.access_policies.values().flat_map(|policy| policy.backends()))
 }
 
 /// A config without a route and the backends that only it needs.
@@ -309,6 +310,8 @@ fn without(config: &Config, route: &RouteName) -> Config {
     config.route_policies.remove(route);
     let named = policies::named(&config);
     config.traffic_policies.retain(|name, _| named.contains(name));
+    let guards = policies::guards(&config);
+    config.access_policies.retain(|name, _| guards.contains(name));
     let http = config.routes.values().flat_map(|route| route.rules.iter().flat_map(RouteRule::backends));
     let layer4 = config.layer4_routes.values().flat_map(|route| route.backends());
     let needed: Vec<_> = http.chain(layer4).chain(of_listeners(&config)).cloned().collect();

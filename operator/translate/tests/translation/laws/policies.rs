@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use postern_config::{Config, PolicyName, RouteName, TrafficField, TrafficPolicy, inherit};
 use postern_translate::snapshot::{Hosts, Observed, ObservedGateway, Snapshot};
 use postern_translate::{LastGood, Translation, Translator, translate};
-use postern_translate_support::{object, traffic_policies};
+use postern_translate_support::{access_policies, object, traffic_policies};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use serde_json::{Value, json};
@@ -58,12 +58,13 @@ proptest! {
         for plan in translate(&served(&objects)).plans.values() {
             let config = &plan.config;
             prop_assert_eq!(named(config), config.traffic_policies.keys().cloned().collect::<BTreeSet<_>>());
+            prop_assert_eq!(guards(config), config.access_policies.keys().cloned().collect::<BTreeSet<_>>());
+            prop_assert!(super::of_listeners(config).all(|key| config.backends.contains_key(key)));
             prop_assert!(config.listener_policies.keys().all(|name| config.listeners.contains_key(name)));
             prop_assert!(config.route_policies.keys().all(|name| config.routes.contains_key(name)));
-            let mut backends = config.traffic_policies.values().flat_map(|policy| policy.backends());
-            prop_assert!(backends.all(|key| config.backends.contains_key(key)));
             for (name, origin) in config.listeners.keys().filter_map(|it| Some((it, it.split_once(':')?.0))) {
                 prop_assert_eq!(config.listener_policies.get(name), config.listener_policies.get(origin));
+                prop_assert_eq!(&config.listeners[name].guards, &config.listeners[origin].guards);
             }
         }
     }
@@ -166,6 +167,14 @@ fn reported(translation: &Translation, choice: u8) -> Option<Observed> {
     }
 }
 
+/// Returns the AccessPolicies that the levels of listeners and routes name.
+pub(super) fn guards(config: &Config) -> BTreeSet<PolicyName> {
+    let rules = config.routes.values().flat_map(|route| &route.rules).map(|rule| &rule.guards);
+    let layer4 = config.layer4_routes.values().map(|route| &route.guards);
+    let all = config.listeners.values().map(|listener| &listener.guards).chain(rules).chain(layer4);
+    all.flat_map(|guards| &guards.levels).flatten().cloned().collect()
+}
+
 fn mistakes() -> impl Strategy<Value = Value> {
     let missing = json!({ "contentType": "text/html", "configMapRef": { "name": "nowhere", "key": "a" } });
     select(vec![
@@ -185,7 +194,8 @@ fn world() -> impl Strategy<Value = Vec<Value>> {
 fn any_object() -> impl Strategy<Value = Value> {
     let traffic =
         (0..5, traffic_policies::policy(TARGETS)).prop_map(|(number, it)| (format!("p{number}"), it));
-    let own = prop_oneof![6 => traffic, 2 => backend_policy(), 5 => route(), 3 => parent(), 3 => support()];
+    let access = (0..4, access_policies::policy(TARGETS)).prop_map(|(number, it)| (format!("a{number}"), it));
+    let own = prop_oneof![6 => traffic, 5 => access, 2 => backend_policy(), 5 => route(), 3 => parent(), 3 => support()];
     let own = (own, prop::option::of(select(&["gold", "tin"][..])), 1..3).prop_map(
         |((name, mut object), tier, generation)| {
             let labels = tier.map(|tier| json!({ "tier": tier }));

@@ -21,7 +21,7 @@ const CORE: [(&str, &str); 6] = [
     ("Namespace", "namespaces"),
     ("ServiceAccount", "serviceaccounts"),
 ];
-const OTHERS: [(&str, &str, &str); 20] = [
+const OTHERS: [(&str, &str, &str); 21] = [
     ("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions"),
     ("apps/v1", "DaemonSet", "daemonsets"),
     ("apps/v1", "Deployment", "deployments"),
@@ -36,6 +36,7 @@ const OTHERS: [(&str, &str, &str); 20] = [
     ("networking.k8s.io/v1", "IngressClass", "ingressclasses"),
     ("networking.k8s.io/v1", "NetworkPolicy", "networkpolicies"),
     ("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets"),
+    ("postern.dev/v1alpha1", "AccessPolicy", "accesspolicies"),
     ("postern.dev/v1alpha1", "BackendPolicy", "backendpolicies"),
     ("postern.dev/v1alpha1", "HTTPFilter", "httpfilters"),
     ("postern.dev/v1alpha1", "PosternParameters", "posternparameters"),

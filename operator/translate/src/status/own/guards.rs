@@ -1,0 +1,190 @@
+//! Finds out what becomes of the AccessPolicies of one target: where they are in force, replaced, or cannot be checked.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_api::types::AccessPolicy;
+use postern_config::{Config, Guards, ObjectKey, ResourceKey, RouteKind, RouteName};
+
+use super::OwnPolicy;
+use super::findings::{Finding, Findings, gateway_of, of_route};
+use crate::gateway::Gateways;
+use crate::inputs::targets::{ObjectKind, Target};
+use crate::plan::AccessPlans;
+use crate::plan::access::{layer4_levels, served_listeners};
+use crate::policy::access::AccessPolicies;
+use crate::policy::{Attached, AttachedPolicy, Scope, level_names, levels};
+use crate::refusal::{Reason, quoted, sentence};
+use crate::route::RouteResults;
+use crate::route::rules::ServedRoute;
+use crate::stage::Context;
+use crate::status::policies::Problems;
+
+/// The policies that some traffic passes, from the highest level to the lowest.
+type Levels<'c> = Vec<Vec<AttachedPolicy<'c, AccessPolicy>>>;
+
+/// The Gateways that serve a target, each with the ways through the target, and whether each is of layer 4.
+type Places<'c> = BTreeMap<&'c ObjectKey, Vec<(Levels<'c>, bool)>>;
+
+impl OwnPolicy for AccessPolicy {
+    fn findings(context: &Context<'_>, target: &Target) -> Option<Findings> {
+        let inputs = &context.inputs;
+        let attached = Attached::<Self>::new(inputs, target);
+        attached.iter().next()?;
+        let (mut findings, missing) = (Findings::default(), attached.missing_sections(inputs));
+        for (gateway, ways) in places(context, target) {
+            let (mut seen, mut served) = (BTreeSet::new(), BTreeSet::new());
+            for (levels, is_layer4) in ways {
+                let own = levels.iter().flatten().filter(|it| it.target == target);
+                let own = Vec::from_iter(own.map(|it| (it.key, it.section)));
+                served.extend(own.iter().map(|(_, section)| *section));
+                if seen.insert((level_names(&levels), own, is_layer4)) {
+                    add(&mut findings, context, target, gateway, &levels, is_layer4);
+                }
+            }
+            for policy in attached.iter().filter(|it| !served.contains(&it.section)) {
+                let message = match policy.section.and_then(|name| missing.get(name)) {
+                    Some(it) => {
+                        format!("{}. The policy covers all of the {}", it.message, target.kind.as_str())
+                    }
+                    // A rule that this Gateway does not serve is no concern of it.
+                    None if matches!(target.kind, ObjectKind::Route(_)) => continue,
+                    None => {
+                        let named = policy.section.map(|name| format!(" named `{name}`")).unwrap_or_default();
+                        sentence(format!("{target} has no valid listener{named}"))
+                    }
+                };
+                findings.all.insert((policy.key.clone(), gateway.clone(), Finding::NoSection(message)));
+            }
+        }
+        Some(findings)
+    }
+
+    fn problems(context: &Context<'_>, policy: &ObjectKey, _: Option<&ObjectKey>) -> Problems {
+        let Some(policy) = context.results::<AccessPolicies>().get(&context.inputs, policy) else {
+            return Problems::default();
+        };
+        let effect = match policy.settings.audits {
+            true => "The policy checks nothing",
+            false => "The requests that the policy covers get 500, and TCP, TLS and UDP traffic is refused",
+        };
+        // Unlike a setting, a guard does not apply in part, so a reference that cannot be followed makes it invalid too.
+        let cause = policy.invalid.as_ref().or(policy.unresolved.as_ref());
+        Problems {
+            refusal: cause.map(|it| Reason::Invalid.because(format!("{}. {effect}", it.message))),
+            unresolved: policy.unresolved.clone(),
+        }
+    }
+
+    fn carriers(
+        context: &Context<'_>,
+        policy: &ObjectKey,
+        gateway: &ObjectKey,
+        targets: &[&Target],
+    ) -> Vec<ResourceKey> {
+        context.inputs.depend_on_serving(&Target { kind: ObjectKind::Gateway, key: gateway.clone() });
+        let name = policy.to_string();
+        let listeners = context.results::<AccessPlans>().listeners_of(gateway, &name);
+        let routes = targets.iter().filter_map(|Target { kind, key }| {
+            let ObjectKind::Route(kind) = *kind else { return None };
+            let route = RouteName { key: key.clone(), kind };
+            Some(if carries_http(kind) { ResourceKey::Route(route) } else { ResourceKey::Layer4Route(route) })
+        });
+        let listeners = listeners.into_iter().cloned().map(ResourceKey::Listener);
+        [ResourceKey::AccessPolicy(name)].into_iter().chain(listeners).chain(routes).collect()
+    }
+}
+
+/// Adds what follows from the levels of policies that some traffic passes.
+fn add(
+    findings: &mut Findings,
+    context: &Context<'_>,
+    target: &Target,
+    gateway: &ObjectKey,
+    levels: &Levels<'_>,
+    is_layer4: bool,
+) {
+    let translated = |key| context.results::<AccessPolicies>().get(&context.inputs, key);
+    let all = Vec::from_iter(levels.iter().flatten().filter_map(|it| Some((it, translated(it.key)?))));
+    let access_policies =
+        all.iter().map(|(it, policy)| (it.key.to_string(), policy.settings.clone())).collect();
+    let config = Config { access_policies, ..Config::default() };
+    let (named, none) = (Guards { levels: level_names(levels), required: Vec::new() }, Guards::default());
+    let guards = config.guards(&named, &none).unwrap_or_default();
+    for (attached, policy) in all {
+        let name = attached.key.to_string();
+        let replaced_by = guards.iter().find(|it| *it.name == name).and_then(|it| it.replaced_by);
+        let mut found = vec![replaced_by.map_or(Finding::Decides, |by| Finding::Replaced(by.clone()))];
+        if attached.target == target {
+            found.extend(policy.warnings.iter().cloned().map(Finding::Warning));
+            found.extend(is_layer4.then(|| skipped_checks(&policy.settings, target)).flatten());
+            if replaced_by.is_none() {
+                findings.affecting.insert((
+                    gateway.clone(),
+                    attached.section.map(Into::into),
+                    attached.key.clone(),
+                ));
+            }
+        }
+        findings.all.extend(found.into_iter().map(|it| (attached.key.clone(), gateway.clone(), it)));
+    }
+}
+
+/// Returns a warning if a policy that covers listeners of layer 4 has checks that need HTTP. For a route, they make it invalid.
+fn skipped_checks(policy: &postern_config::AccessPolicy, target: &Target) -> Option<Finding> {
+    let all = [
+        ("csrf", policy.csrf.is_some()),
+        ("authentication", !policy.authentication.is_empty()),
+        ("authorization", policy.authorization.is_some()),
+        ("external", policy.external.is_some()),
+    ];
+    let checks = quoted(all.iter().filter(|(_, is_set)| *is_set).map(|(name, _)| name));
+    (!checks.is_empty()).then(|| {
+        Finding::Warning(format!(
+            "the policy covers TCP, TLS or UDP listeners of {target}, whose traffic is not subject to {checks}: only `addresses` \
+             applies there"
+        ))
+    })
+}
+
+fn places<'c>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> {
+    let inputs = &context.inputs;
+    inputs.depend_on_serving(target);
+    let ObjectKind::Route(kind) = target.kind else {
+        return of_listeners(context, target).into_iter().collect();
+    };
+    let name = RouteName { key: target.key.clone(), kind };
+    if carries_http(kind) {
+        let ways = |scopes: Vec<Scope<'_>>| scopes.iter().map(|it| (levels(inputs, it), false)).collect();
+        return of_route(context, &name)
+            .into_iter()
+            .map(|(gateway, scopes)| (gateway, ways(scopes)))
+            .collect();
+    }
+    let served = context.results::<RouteResults>().peek(&name).into_iter().flat_map(|it| &it.served);
+    let places = served.filter_map(|(gateway, route)| {
+        let ServedRoute::Layer4(route) = route else { return None };
+        let ways = route.attachments.iter().map(|it| {
+            let mut all = levels(inputs, &Scope::listener(gateway, &it.listener));
+            all.extend(layer4_levels(inputs, target));
+            (all, true)
+        });
+        Some((gateway, ways.collect()))
+    });
+    places.collect()
+}
+
+fn of_listeners<'c>(
+    context: &'c Context<'_>,
+    target: &'c Target,
+) -> Option<(&'c ObjectKey, Vec<(Levels<'c>, bool)>)> {
+    let (gateway, prefix) = gateway_of(context, target)?;
+    let ours = context.results::<Gateways>().peek(gateway)?.as_ref()?;
+    let ways = served_listeners(&ours.plan.config, &prefix).map(|(name, listener)| {
+        (levels(&context.inputs, &Scope::listener(gateway, name)), listener.protocol.is_layer4())
+    });
+    Some((gateway, ways.collect()))
+}
+
+fn carries_http(kind: RouteKind) -> bool {
+    matches!(kind, RouteKind::Http | RouteKind::Grpc)
+}

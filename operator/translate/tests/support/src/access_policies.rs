@@ -1,0 +1,36 @@
+//! Generated AccessPolicies.
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use serde_json::{Value, json};
+
+use crate::traffic_policies::target;
+
+/// A policy without metadata that names some of these targets, and may select others.
+pub fn policy(targets: &'static [&'static str]) -> impl Strategy<Value = Value> {
+    let selector = select(vec![
+        json!({ "kind": "HTTPRoute", "matchLabels": { "tier": "gold" } }),
+        json!({ "kind": "Gateway" }),
+        json!({ "kind": "TCPRoute" }),
+        json!({ "kind": "ListenerSet", "matchExpressions": [{ "key": "tier", "operator": "Exists" }] }),
+    ]);
+    let checks = select(vec![
+        json!({ "addresses": { "allow": ["192.0.2.0/24"] } }),
+        json!({ "addresses": { "deny": ["192.0.2.1"] }, "replaceable": true }),
+        json!({ "addresses": { "deny": ["somewhere"] } }),
+        json!({ "csrf": {}, "mode": "Audit" }),
+        json!({ "authentication": { "anyOf": [{ "apiKey": { "secretRefs": [{ "name": "token" }] } }] } }),
+        json!({ "external": { "backendRef": { "name": "s0", "port": 80 }, "grpc": {} }, "replaceable": true }),
+    ]);
+    let named = prop::collection::vec(select(targets), 0..3);
+    (named, prop::option::weighted(0.4, selector), checks).prop_map(|(named, selector, mut spec)| {
+        spec["targetRefs"] = named.into_iter().map(target).collect();
+        spec["targetSelectors"] = selector.into_iter().collect();
+        json!({ "apiVersion": "postern.dev/v1alpha1", "kind": "AccessPolicy", "spec": spec })
+    })
+}
+
+/// Returns a filter that requires a policy.
+pub fn required(name: &str) -> Value {
+    json!({ "type": "ExtensionRef", "extensionRef": { "group": "postern.dev", "kind": "AccessPolicy", "name": name } })
+}
