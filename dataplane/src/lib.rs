@@ -5,7 +5,7 @@
 //! finish on the configuration they started with. [`Plane::drain`] shuts down gracefully.
 //!
 //! The modules are layers, and each imports only from earlier ones: `settings`, `net`, `telemetry`, `codec`, `tls`, `backend`,
-//! `filters`, `state`, `http` and `layer4`, `listen`, `control`, `admin`. `fuzz` is for tests only.
+//! `filters`, `guards`, `state`, `http` and `layer4`, `listen`, `control`, `admin`. `fuzz` is for tests only.
 
 pub mod admin;
 mod backend;
@@ -14,6 +14,7 @@ mod control;
 mod filters;
 #[cfg(any(test, feature = "fuzz"))]
 pub mod fuzz;
+mod guards;
 mod http;
 mod layer4;
 mod listen;

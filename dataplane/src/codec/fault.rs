@@ -35,6 +35,16 @@ pub(crate) enum Fault {
     BufferFull,
     /// 503: there is no decision of the authorization service of the rule.
     Authorization(String),
+    /// 403: an AccessPolicy does not admit the address of the client.
+    AddressDenied,
+    /// 403: a browser has sent the request from another origin.
+    CsrfDenied,
+    /// 401: the credential that an AccessPolicy asks for is absent or wrong.
+    Unauthenticated,
+    /// 403: the authorization rules of an AccessPolicy refuse the request.
+    Forbidden,
+    /// 500: an AccessPolicy is invalid or missing, or a required one is not in force.
+    InvalidPolicy,
     /// 500: a filter of the listener is invalid.
     InvalidListener,
     /// 500: the rule is invalid.
@@ -88,7 +98,9 @@ impl Fault {
             Self::Misdirected => StatusCode::MISDIRECTED_REQUEST,
             Self::Loop => StatusCode::LOOP_DETECTED,
             Self::NoRoute => StatusCode::NOT_FOUND,
-            Self::InvalidListener | Self::InvalidRule | Self::InvalidBackend => {
+            Self::Unauthenticated => StatusCode::UNAUTHORIZED,
+            Self::AddressDenied | Self::CsrfDenied | Self::Forbidden => StatusCode::FORBIDDEN,
+            Self::InvalidListener | Self::InvalidRule | Self::InvalidBackend | Self::InvalidPolicy => {
                 StatusCode::INTERNAL_SERVER_ERROR
             }
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
@@ -114,13 +126,17 @@ impl Fault {
         const UNIMPLEMENTED: u8 = 12;
         const INTERNAL: u8 = 13;
         const UNAVAILABLE: u8 = 14;
+        const UNAUTHENTICATED: u8 = 16;
         match self {
+            Self::Unauthenticated => UNAUTHENTICATED,
+            Self::AddressDenied | Self::CsrfDenied | Self::Forbidden => PERMISSION_DENIED,
             Self::ClientGone => CANCELLED,
             Self::ClientTooSlow | Self::Timeout | Self::Idle => DEADLINE_EXCEEDED,
             Self::HeadTooLarge | Self::BodyTooLarge => RESOURCE_EXHAUSTED,
             Self::NoRoute | Self::Method | Self::TransferCoding | Self::Version => UNIMPLEMENTED,
             // Not one of those that clients retry.
             Self::Malformed(_) | Self::Loop | Self::InvalidListener | Self::InvalidRule => INTERNAL,
+            Self::InvalidPolicy => INTERNAL,
             // GRPCRouteRule.backendRefs: "`UNAVAILABLE` statuses MUST be returned for requests that would have
             // otherwise been routed to an invalid backend."
             Self::InvalidBackend | Self::NoEndpoint | Self::Misdirected | Self::RetryBudget => UNAVAILABLE,
@@ -152,6 +168,11 @@ impl Fault {
             Self::BodyTooLarge => "body_too_large",
             Self::BufferFull => "buffer_full",
             Self::Authorization(_) => "auth_failed",
+            Self::AddressDenied => "address_denied",
+            Self::CsrfDenied => "csrf_denied",
+            Self::Unauthenticated => "unauthenticated",
+            Self::Forbidden => "forbidden",
+            Self::InvalidPolicy => "invalid_policy",
             Self::InvalidListener => "listener_not_served",
             Self::InvalidRule | Self::InvalidBackend => "rule_not_served",
             Self::NoEndpoint => "no_endpoint",
@@ -213,6 +234,10 @@ impl fmt::Display for Fault {
             Self::BodyTooLarge => "the request body is too large",
             Self::BufferFull => "the gateway has no buffer space for the request body",
             Self::Authorization(_) => "the request could not be authorized",
+            Self::AddressDenied | Self::Forbidden => "access is denied",
+            Self::CsrfDenied => "requests from other origins are not allowed",
+            Self::Unauthenticated => "authentication is required",
+            Self::InvalidPolicy => "the access policy for this request is not valid",
             Self::InvalidListener => "the listener for this request is not valid",
             Self::InvalidRule | Self::InvalidBackend => "the route for this request is not valid",
             Self::NoEndpoint => "no endpoint is ready",

@@ -124,6 +124,10 @@ impl HttpFilter for Cors {
         }
     }
 
+    fn is_cors(&self) -> bool {
+        true
+    }
+
     fn changes_responses(&self) -> bool {
         true
     }

@@ -23,7 +23,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::{Extensions, HeaderMap, StatusCode, header};
-use postern_config::{BackendKey, Filter, Scheme};
+use postern_config::{BackendKey, ExternalCheck, Filter, Scheme};
 
 use self::compression::Compression;
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
@@ -61,6 +61,11 @@ pub(crate) trait HttpFilter: Debug + Send + Sync {
 
     /// Returns whether [`HttpFilter::request_async`] ever waits.
     fn waits(&self) -> bool {
+        false
+    }
+
+    /// Returns whether it is a CORS filter, which sees a request before AccessPolicies do.
+    fn is_cors(&self) -> bool {
         false
     }
 
@@ -175,6 +180,8 @@ pub(crate) struct Filters {
 #[derive(Default)]
 pub(crate) struct PassedFilters<'a> {
     pub(crate) listener: Option<Arc<Filters>>,
+    /// The authorization services of AccessPolicies that were asked.
+    pub(crate) policies: Vec<Arc<Filters>>,
     pub(crate) rule: Option<&'a Filters>,
     pub(crate) backend_ref: Option<&'a Filters>,
     /// The settings of the request's TrafficPolicies: those of its listener, and then those of its rule.
@@ -235,6 +242,11 @@ impl Filters {
         Self::new(filters.iter().filter_map(|filter| compile(filter, backend)).chain(credentials).collect())
     }
 
+    /// Compiles the `external` check of an AccessPolicy. `backend` is its service.
+    pub(crate) fn of_policy(check: &ExternalCheck, backend: BackendIndex) -> Self {
+        Self::new(Box::new([external_auth::of_policy(check, backend)]))
+    }
+
     fn new(filters: Box<[Box<dyn HttpFilter>]>) -> Self {
         Self {
             wait: filters.iter().any(|filter| filter.waits()),
@@ -276,6 +288,11 @@ impl Filters {
         self.begin(request, forwarding).iter().find_map(|filter| filter.request(request))
     }
 
+    /// Shows a request to the CORS filter alone, if there is one. Returns its response to a preflight request.
+    pub(crate) fn cors(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
+        self.filters.iter().filter(|filter| filter.is_cors()).find_map(|filter| filter.request(request))
+    }
+
     /// Applies the filters to a request that nobody has sent, without those that would have to wait.
     pub(crate) fn preview(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
         self.filters.iter().find_map(|filter| filter.request(request))
@@ -285,7 +302,8 @@ impl Filters {
 impl PassedFilters<'_> {
     fn iter(&self) -> impl Iterator<Item = &Filters> {
         // In reverse, the listener has the last word.
-        self.backend_ref.into_iter().chain(self.rule).chain(self.listener.as_deref())
+        let policies = self.policies.iter().map(Arc::as_ref);
+        self.backend_ref.into_iter().chain(self.rule).chain(policies).chain(self.listener.as_deref())
     }
 
     /// See [`FilteredRequest::identity`].

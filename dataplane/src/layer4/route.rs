@@ -5,7 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::backend::{Backend, KeyHash};
+use crate::codec::fault::Fault as RequestFault;
+use crate::guards::{Chain, Refusal};
 use crate::state::{State, Target};
+use crate::telemetry::metrics::Metrics;
 use crate::telemetry::report::RuleName;
 
 /// Why a connection ends before both sides have closed it.
@@ -13,6 +16,10 @@ use crate::telemetry::report::RuleName;
 pub(super) enum Fault {
     /// The listener has no route for the server name.
     NoRoute,
+    /// An AccessPolicy does not admit the address of the client.
+    AddressDenied,
+    /// An AccessPolicy is invalid or missing.
+    InvalidPolicy,
     /// The reference to the chosen backend is invalid, or no backend has a weight.
     InvalidBackend,
     NoEndpoint,
@@ -34,6 +41,7 @@ pub(super) enum Fault {
 #[derive(Default)]
 pub(super) struct Record {
     pub(super) rule: Option<Arc<RuleName>>,
+    pub(super) refusal: Refusal,
     pub(super) backend: Option<Arc<Backend>>,
     /// The hash that chooses the endpoint, if the backend has consistent hashing.
     pub(super) hash: Option<KeyHash>,
@@ -44,22 +52,36 @@ pub(super) struct Record {
     pub(super) sent: u64,
 }
 
-/// Chooses the route, and one of its backends by weight or by the hash of the client.
+/// Chooses the route, applies its AccessPolicies, and chooses one of its backends by weight or by the hash of the client.
 pub(super) fn choose(
     state: &State,
     listener: &str,
     server_name: &str,
     client: SocketAddr,
+    metrics: &Metrics,
     record: &mut Record,
 ) -> Result<Arc<Backend>, Fault> {
     let route = state.layer4.select(listener, server_name).ok_or(Fault::NoRoute)?;
     record.rule = Some(Arc::clone(&route.action.rule));
+    if let Some(chain) = state.guards.chain(listener, route.action.guards.as_deref()) {
+        // Exemptions are conditions on requests.
+        chain.screen(client.ip(), |_| false, metrics, &mut record.refusal).map_err(|fault| match fault {
+            RequestFault::AddressDenied => Fault::AddressDenied,
+            _ => Fault::InvalidPolicy,
+        })?;
+    }
     let (target, hash) = state.choose(&route.action.backends, |it| it, |it| KeyHash::of_client(it, client));
     let Some(Target::Backend(index)) = target else { return Err(Fault::InvalidBackend) };
     record.hash = hash;
     let backend = Arc::clone(state.backend(*index));
     record.backend = Some(Arc::clone(&backend));
     Ok(backend)
+}
+
+/// Returns the AccessPolicies that [`choose`] applies.
+pub(super) fn guards(state: &State, listener: &str, server_name: &str) -> Option<Arc<Chain>> {
+    let route = state.layer4.select(listener, server_name);
+    state.guards.chain(listener, route.and_then(|route| route.action.guards.as_deref()))
 }
 
 /// Returns the backends that [`choose`] can return.
@@ -78,6 +100,8 @@ impl Fault {
     pub(super) fn reason(self) -> &'static str {
         match self {
             Self::NoRoute => "no_route",
+            Self::AddressDenied => "address_denied",
+            Self::InvalidPolicy => "invalid_policy",
             Self::InvalidBackend => "rule_not_served",
             Self::NoEndpoint => "no_endpoint",
             Self::ConnectionLimit => "connection_limit",

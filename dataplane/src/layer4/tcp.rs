@@ -66,6 +66,7 @@ pub(crate) async fn serve(shared: Arc<Shared>, connection: Connection) {
         endpoint: record.endpoint,
         tries: record.tries,
         reason: fault.as_ref().map(|fault| fault.reason()),
+        policy: record.refusal.policy(),
         received: connection.conn.bytes_read(),
         sent: record.sent,
         connect: record.connect,
@@ -78,7 +79,8 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
         Tls::Cancel { server_name, .. } => server_name,
         _ => connection.server_name().unwrap_or_default(),
     };
-    let backend = choose(&shared.state.load(), &connection.listener, server_name, connection.client, record)?;
+    let (listener, client) = (&connection.listener, connection.client);
+    let backend = choose(&shared.state.load(), listener, server_name, client, &shared.metrics, record)?;
     let (in_flight, endpoint) = connect(shared, connection, &backend, record).await?;
     if let Tls::Cancel { request, .. } = &connection.tls {
         return cancel(&endpoint, request, shared.settings.limits.handshake).await;

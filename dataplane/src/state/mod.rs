@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use http::HeaderMap;
 use postern_config::routing::{Layer4Table, ListenerTable, RouteTable};
-use postern_config::{AppProtocol, Config, Fault, Port, Retry, Scheme, SharedMap, Timeouts};
+use postern_config::{AppProtocol, Config, Fault, Guards, Port, Retry, Scheme, SharedMap, Timeouts};
 
 pub(crate) use self::destination::Destination;
 pub(crate) use self::shared::Shared;
@@ -18,6 +18,7 @@ use crate::backend::persistence::{Persistence, Session, SessionKeys};
 use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
+use crate::guards::GuardTable;
 use crate::net::{Inbound, VerifiedCertificate};
 use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
@@ -31,6 +32,8 @@ pub(crate) struct State {
     pub(crate) listener_filters: Arc<ListenerFilters>,
     /// The TrafficPolicies, if there are any.
     pub(crate) traffic: Option<Arc<TrafficTable>>,
+    /// The AccessPolicies.
+    pub(crate) guards: Arc<GuardTable>,
     /// The routes of connections that are forwarded as they are.
     pub(crate) layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     pub(crate) tls: Arc<HashMap<u16, TlsPort>>,
@@ -60,6 +63,10 @@ pub(crate) struct Action {
     /// The rule's identity.
     pub(crate) rule: Arc<RuleName>,
     pub(crate) behavior: Behavior,
+    /// The AccessPolicies that the route and the rule name, if any.
+    pub(crate) guards: Option<Box<Guards>>,
+    /// Whether it does nothing but redirect to https.
+    pub(crate) only_redirects_to_https: bool,
 }
 
 /// What a rule does with a request.
@@ -96,6 +103,8 @@ pub(crate) struct Forwarding {
     pub(crate) rule: Arc<RuleName>,
     /// The backends by weight. Connections are closed if none has a weight.
     pub(crate) backends: Weighted<Target>,
+    /// The AccessPolicies that the route names, if any.
+    pub(crate) guards: Option<Box<Guards>>,
 }
 
 /// The target of a backendRef.
@@ -124,6 +133,7 @@ impl State {
             table: Arc::default(),
             listener_filters: Arc::default(),
             traffic: None,
+            guards: Arc::default(),
             layer4: Arc::new(Layer4Table::build(&Config::default(), |_, _| {
                 unreachable!("there is no route")
             })),

@@ -39,6 +39,8 @@ pub(crate) fn datagram(metrics: &Metrics, reason: &'static str, port: u16, clien
         "no_route" => "the listener has no UDPRoute",
         "no_endpoint" => "the backend has no ready endpoint",
         "rule_not_served" => "the backendRef is invalid",
+        "address_denied" => "an AccessPolicy does not admit the address of the client",
+        "invalid_policy" => "an AccessPolicy cannot be applied",
         _ => "no socket to an endpoint can be opened",
     };
     if LOG_LIMITS.permits(cause) {

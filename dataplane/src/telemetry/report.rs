@@ -33,6 +33,8 @@ pub(crate) struct Report<'a> {
     /// Why the response is our own, or why the exchange was aborted: `no_route`, `connect`, `timeout`, and so
     /// on.
     pub(crate) reason: Option<&'static str>,
+    /// The AccessPolicy that has refused the request, or would have.
+    pub(crate) policy: Option<&'a str>,
     /// The listener that took the request.
     pub(crate) listener: Option<&'a str>,
     /// The rule that took the request.
@@ -83,6 +85,8 @@ pub(crate) struct ConnectionReport<'a> {
     pub(crate) tries: u32,
     /// Why the connection ended before both sides had closed it.
     pub(crate) reason: Option<&'static str>,
+    /// The AccessPolicy that has refused the connection, or would have.
+    pub(crate) policy: Option<&'a str>,
     /// Bytes received from the client.
     pub(crate) received: u64,
     /// Bytes received from the endpoint.

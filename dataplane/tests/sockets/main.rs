@@ -8,6 +8,7 @@ mod compression;
 mod endpoints;
 mod forwarding;
 mod generated;
+mod guards;
 mod http;
 mod identity;
 mod last_good;

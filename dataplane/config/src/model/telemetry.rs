@@ -21,6 +21,7 @@ pub const ACCESS_LOG_FIELDS: &[&str] = &[
     "http.response.status_code",
     "rpc.response.status_code",
     "reason",
+    "policy",
     "client.address",
     "client.port",
     "network.peer.address",

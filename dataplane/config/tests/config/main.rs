@@ -1,5 +1,6 @@
 //! Tests of the configuration, its routing table and its encoding for the channel.
 
+mod access;
 mod compare;
 mod cost;
 mod delta;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use postern_config::routing::{Layer4Table, RouteTable};
 use postern_config::{
-    self as config, BackendKey, CertificateKey, Config, Layer4Route, Protocol, RouteName, RouteRule,
+    self as config, BackendKey, CertificateKey, Config, Guards, Layer4Route, Protocol, RouteName, RouteRule,
     RuleAction, SessionPersistence,
 };
 
@@ -23,6 +23,7 @@ use crate::backend::resolver::HostAddresses;
 use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
+use crate::guards::GuardTable;
 use crate::settings::Location;
 use crate::state::{
     Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
@@ -40,6 +41,7 @@ pub(crate) struct Compiler {
     table: Arc<RouteTable<Arc<Action>>>,
     listener_filters: Arc<ListenerFilters>,
     traffic: Option<Arc<TrafficTable>>,
+    guards: Arc<GuardTable>,
     layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     tls: Arc<HashMap<u16, TlsPort>>,
     tcp: Arc<HashMap<u16, Arc<str>>>,
@@ -62,6 +64,7 @@ impl Compiler {
             table: Arc::default(),
             listener_filters: Arc::default(),
             traffic: None,
+            guards: Arc::default(),
             layer4: State::empty().layer4,
             tls: Arc::default(),
             tcp: Arc::default(),
@@ -126,6 +129,7 @@ impl Compiler {
             table: Arc::clone(&self.table),
             listener_filters: Arc::clone(&self.listener_filters),
             traffic: self.traffic.clone(),
+            guards: Arc::clone(&self.guards),
             layer4: Arc::clone(&self.layer4),
             tls: Arc::clone(&self.tls),
             tcp: Arc::clone(&self.tcp),
@@ -139,9 +143,13 @@ impl Compiler {
         (state, self.credentials.refused())
     }
 
-    /// Returns the rules and backends of the latest configuration.
+    /// Returns the rules, backends and policies of the latest configuration.
     pub(crate) fn served(&self) -> Served {
-        Served { rules: self.rules.ids.clone(), backends: self.backends.names.clone() }
+        Served {
+            rules: self.rules.ids.clone(),
+            backends: self.backends.names.clone(),
+            policies: self.config.access_policies.clone(),
+        }
     }
 
     /// Returns the backends that have changed since the last call, and that have an active health check or had one.
@@ -167,6 +175,7 @@ impl Compiler {
         let previous = self.traffic.take().filter(|_| !renumber);
         self.traffic =
             TrafficTable::new(config, previous.as_deref(), &mut |key| self.backends.index(key)).map(Arc::new);
+        self.guards = Arc::new(self.guards.updated(config, renumber, &mut |key| self.backends.index(key)));
         if renumber || before.layer4_routes != config.layer4_routes {
             self.layer4 =
                 Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));
@@ -201,7 +210,12 @@ impl Compiler {
                 })
             }
         };
-        Action { rule: self.rules.name(route, rule.index), behavior }
+        Action {
+            rule: self.rules.name(route, rule.index),
+            behavior,
+            guards: guards(&rule.guards),
+            only_redirects_to_https: rule.only_redirects_to_https(),
+        }
     }
 
     fn listener_filters(&mut self, config: &Config) -> ListenerFilters {
@@ -217,7 +231,7 @@ impl Compiler {
         let backends = route.backends.iter().map(|backend| (backend.weight, target(&backend.target, index)));
         let backends = Weighted::new(backends.collect::<Vec<_>>());
         // These routes have one rule.
-        Forwarding { rule: self.rules.name(name, 0), backends }
+        Forwarding { rule: self.rules.name(name, 0), backends, guards: guards(&route.guards) }
     }
 
     fn tls(&mut self, config: &Config) -> HashMap<u16, TlsPort> {
@@ -255,6 +269,11 @@ fn has_rule(config: &Config, route: &RouteName, index: usize) -> bool {
 fn tcp(config: &Config) -> HashMap<u16, Arc<str>> {
     let listeners = config.listeners.iter().filter(|(_, listener)| listener.protocol == Protocol::Tcp);
     listeners.map(|(name, listener)| (listener.port.number, name.as_str().into())).collect()
+}
+
+/// Returns the policies that a rule names, if there are any.
+fn guards(guards: &Guards) -> Option<Box<Guards>> {
+    (!guards.is_empty()).then(|| Box::new(guards.clone()))
 }
 
 /// Compiles the target of a reference.

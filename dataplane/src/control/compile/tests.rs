@@ -172,7 +172,7 @@ fn series_of_changes_compiles_to_what_its_result_does() {
     let described = |compiler: &mut Compiler, config: &Config| {
         let state = compile(compiler, config.clone());
         let rules = actions(&state).into_iter().map(|it| (it.rule.route_text.clone(), target(&state, &it)));
-        let Served { rules: ids, backends } = compiler.served();
+        let Served { rules: ids, backends, .. } = compiler.served();
         (rules.collect::<Vec<_>>(), state.addresses, ids.len(), backends)
     };
     let new = || Compiler::new().expect("random numbers");

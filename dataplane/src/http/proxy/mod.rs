@@ -12,6 +12,7 @@ mod hash;
 mod health;
 mod kept_body;
 mod listener_filters;
+mod matched;
 mod mirror;
 mod not_found;
 mod record;
@@ -28,13 +29,14 @@ use std::ops::ControlFlow;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use http::Extensions;
+use postern_config::AppProtocol;
 use postern_config::routing;
-use postern_config::{AppProtocol, RouteKind, Timeouts};
 use tokio::time::{Instant, Sleep};
 
 use self::conclude::conclude;
 use self::exchange::ResponseOptions;
+use self::matched::guards::{self, Guarded};
+use self::matched::{MatchedRoute, select};
 use self::record::RequestRecord;
 use self::upload::Upload;
 use self::upstream_call::UpstreamCall;
@@ -45,11 +47,11 @@ use crate::codec::downstream::Downstream;
 use crate::codec::fault::{Fault, invalid};
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
-use crate::codec::{RequestHeader, max_forwards, sanitize};
+use crate::codec::{max_forwards, sanitize};
 use crate::filters::compression::Compression;
 use crate::filters::{FilteredRequest, PassedFilters};
 use crate::net::Step;
-use crate::state::{self, Action, Behavior, NoListener, State};
+use crate::state::{self, Behavior, State};
 use crate::telemetry::grpc::is_grpc;
 use crate::telemetry::traces::request::RequestTrace;
 
@@ -65,18 +67,6 @@ pub(super) struct Ended {
     pub(super) is_abandoned: bool,
     /// Whether its body was too large, so that the client may still be sending it.
     pub(super) is_body_refused: bool,
-}
-
-/// The rule that takes a request.
-struct MatchedRoute {
-    listener: Arc<str>,
-    action: Arc<Action>,
-    /// What replaces parts of the head, unless filters of the rule change it.
-    rewrites: Rewrites,
-    /// How many bytes of the path follow the matched prefix.
-    after_prefix: Option<usize>,
-    /// Whether it belongs to a GRPCRoute.
-    is_grpc_route: bool,
 }
 
 /// Serves a request whose head was read, from routing to the access log.
@@ -142,7 +132,7 @@ async fn route(
     downstream: &mut Downstream,
     context: &ConnectionContext,
     deadlines: &Deadlines,
-    timer: Pin<&mut Sleep>,
+    mut timer: Pin<&mut Sleep>,
     filters: &mut PassedFilters<'_>,
     record: &mut RequestRecord,
 ) -> Result<ControlFlow<LocalReply, (MatchedRoute, StateGuard)>, Fault> {
@@ -168,6 +158,10 @@ async fn route(
     }
     target::check(downstream.request())?;
     sanitize::sanitize(downstream.request_mut(), context.inbound.is_trusted_proxy)?;
+    let guarded = state
+        .guards
+        .guards_listeners
+        .then(|| guards::enter_listener(downstream.request_mut(), context, &state));
     if let Some(identity) = filters.identity() {
         identity.write_into(downstream.request_mut());
     }
@@ -187,59 +181,26 @@ async fn route(
         let filtered = tokio::select! {
             biased;
             filtered = filtering => filtered?,
-            expired = deadlines.expired(timer) => return Err(overdue(expired, downstream, record)),
+            expired = deadlines.expired(timer.as_mut()) => return Err(overdue(expired, downstream, record)),
         };
         match filtered {
             ControlFlow::Continue(filtered) => rewrites = filtered,
             ControlFlow::Break(reply) => return Ok(ControlFlow::Break(reply)),
         }
     }
-    let matched = select(downstream.request(), context, &state, rewrites, filters, record)?;
-    Ok(ControlFlow::Continue((matched, state)))
-}
-
-/// Selects the rule for a request.
-fn select(
-    head: &RequestHeader,
-    context: &ConnectionContext,
-    state: &State,
-    rewrites: Rewrites,
-    filters: &mut PassedFilters<'_>,
-    record: &mut RequestRecord,
-) -> Result<MatchedRoute, Fault> {
-    let host = routing::host(target::authority(head));
-    let listener = state.listener(&context.inbound, &host).map_err(|error| match error {
-        NoListener::NotFound => Fault::NoRoute,
-        NoListener::Misdirected => Fault::Misdirected,
-    })?;
-    let target = rewrites.path_and_query(head);
-    let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
-    let request = routing::Request { host: &host, path, query, method: &head.method, headers: &head.headers };
-    let selected = listener.select(&request).map_err(|routing::TooLong| Fault::HeadTooLarge)?;
-    let selected = selected.ok_or(Fault::NoRoute)?;
-    if listener.is_ambiguous(&request, selected.candidate) {
-        return Err(Fault::Malformed(
-            "the path is ambiguous: a backend could interpret it as a path of another rule",
-        ));
+    match (select(downstream.request(), context, &state, &mut rewrites, filters, record), guarded.flatten()) {
+        (Err(Fault::NoRoute), Some((listener, chain))) => {
+            record.listener = Some(listener);
+            let state = &without_slot(state);
+            let request = Guarded { downstream, context, state, deadlines, filters, record };
+            tokio::select! {
+                biased;
+                reply = request.without_rule(&chain, &rewrites) => reply.map(ControlFlow::Break),
+                expired = deadlines.expired(timer) => Err(overdue(expired, downstream, record)),
+            }
+        }
+        (matched, _) => Ok(ControlFlow::Continue((matched?, state))),
     }
-    // The filters of a listener may have told a service about the trace already.
-    if record.listener.is_none() {
-        record.trace.resample(selected.candidate.route(), head, &context.shared.spans);
-    }
-    record.trace.matched(request.method, selected.candidate);
-    if let Some(table) = &state.traffic
-        && let Some(traffic) =
-            table.of_rule(listener.name(), selected.candidate.route(), selected.action.rule.index)
-    {
-        filters.traffic = Some(traffic);
-    }
-    Ok(MatchedRoute {
-        listener: Arc::clone(listener.name()),
-        action: Arc::clone(selected.action),
-        after_prefix: selected.candidate.after_prefix(path).map(str::len),
-        is_grpc_route: selected.candidate.route().kind == RouteKind::Grpc,
-        rewrites,
-    })
 }
 
 /// Returns a state that may be held for long. Each thread has few slots for guards, and without a free one, loading the state costs
@@ -248,17 +209,28 @@ fn without_slot(state: StateGuard) -> StateGuard {
     StateGuard::from_inner(StateGuard::into_inner(state))
 }
 
-/// Runs the filters of a rule and forwards the request to one of its backends. Returns the response of a filter,
-/// if one responds.
+/// Runs the policies and the filters of a rule, and forwards the request to one of its backends. Returns the response of a policy or a
+/// filter, if one responds.
 async fn forward<'a>(
     downstream: &mut Downstream,
     context: &Arc<ConnectionContext>,
     matched: &'a MatchedRoute,
-    state: StateGuard,
+    mut state: StateGuard,
     deadlines: &Deadlines,
     filters: &mut PassedFilters<'a>,
     record: &mut RequestRecord,
 ) -> Result<Option<LocalReply>, Fault> {
+    let rewrites = match &matched.guards {
+        None => matched.rewrites.clone(),
+        Some(chain) => {
+            state = if chain.may_wait { without_slot(state) } else { state };
+            let request = Guarded { downstream, context, state: &state, deadlines, filters, record };
+            match request.of_rule(chain, matched).await? {
+                ControlFlow::Continue(rewrites) => rewrites,
+                ControlFlow::Break(reply) => return Ok(Some(reply)),
+            }
+        }
+    };
     let rule = match &matched.action.behavior {
         Behavior::Forward(rule) => rule,
         Behavior::Fail(fault) => return Err(invalid(Fault::InvalidRule, fault)),
@@ -293,7 +265,8 @@ async fn forward<'a>(
     let PassedFilters { backend_ref: passed, extensions, .. } = &mut *filters;
     let filtered = if waits {
         let mut head = Box::new(downstream.request().clone());
-        let request = matched.filtered_request(&mut head, context, extensions);
+        let request =
+            FilteredRequest::new(&mut head, rewrites, matched.after_prefix, &context.inbound, extensions);
         let waiting = WaitingFilters::new(downstream, context, &state, deadlines, record);
         // Boxed: few rules need it, and its future would enlarge that of every connection.
         let filtered =
@@ -301,7 +274,9 @@ async fn forward<'a>(
         *downstream.request_mut() = *head;
         filtered
     } else {
-        let request = matched.filtered_request(downstream.request_mut(), context, extensions);
+        let head = downstream.request_mut();
+        let request =
+            FilteredRequest::new(head, rewrites, matched.after_prefix, &context.inbound, extensions);
         rule_filters::run(rule, backend_ref, request, &context.forwarding, passed)?
     };
     let (backend_ref, rewrites, mirrors) = match filtered {
@@ -377,28 +352,4 @@ async fn forward<'a>(
         },
     };
     call.run(downstream, record).await
-}
-
-impl MatchedRoute {
-    fn timeouts(&self) -> Timeouts {
-        match &self.action.behavior {
-            Behavior::Forward(rule) => rule.timeouts,
-            Behavior::Fail(_) => Timeouts::default(),
-        }
-    }
-
-    /// Returns the value of `x-postern-route`, if responses carry that header.
-    fn label(&self, context: &ConnectionContext) -> Option<&str> {
-        if context.shared.settings.route_header { self.action.rule.label.to_str().ok() } else { None }
-    }
-
-    /// Prepares the request for filters.
-    fn filtered_request<'a>(
-        &self,
-        head: &'a mut RequestHeader,
-        context: &ConnectionContext,
-        extensions: &'a mut Extensions,
-    ) -> FilteredRequest<'a> {
-        FilteredRequest::new(head, self.rewrites.clone(), self.after_prefix, &context.inbound, extensions)
-    }
 }

@@ -14,6 +14,7 @@ use super::{Ended, MatchedRoute};
 use crate::backend::User;
 use crate::codec::downstream::Downstream;
 use crate::codec::target;
+use crate::guards::Refusal;
 use crate::http::context::ConnectionContext;
 use crate::telemetry::grpc::status_name;
 use crate::telemetry::report::{Report, Sender, Times};
@@ -24,11 +25,12 @@ use crate::telemetry::traces::request::RequestTrace;
 pub(super) struct RequestRecord {
     pub(super) status: u16,
     pub(super) reason: Option<&'static str>,
+    pub(super) refusal: Refusal,
     /// See [`Ended::is_abandoned`].
     pub(super) is_abandoned: bool,
     /// See [`Ended::is_body_refused`].
     pub(super) is_body_refused: bool,
-    /// The listener whose filters the request has reached.
+    /// The listener whose filters or policies the request has reached.
     pub(super) listener: Option<Arc<str>>,
     pub(super) backend: Option<Arc<str>>,
     pub(super) endpoint: Option<SocketAddr>,
@@ -71,6 +73,7 @@ impl RequestRecord {
             headers: &request.headers,
             status: self.status,
             reason: self.reason,
+            policy: self.refusal.policy(),
             listener: matched.map(|matched| &*matched.listener).or(self.listener.as_deref()),
             rule: matched.map(|matched| &*matched.action.rule),
             backend: self.backend.as_deref(),

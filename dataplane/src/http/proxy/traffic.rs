@@ -9,8 +9,8 @@ use crate::codec::deadlines::{Deadlines, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::upgrade;
-use crate::filters::PassedFilters;
 use crate::filters::traffic::Traffic;
+use crate::filters::{FilteredRequest, PassedFilters};
 use crate::http::context::ConnectionContext;
 
 /// Starts the timeouts of the policies for a request that `began` earlier, unless its rule has any of its `own`.
@@ -42,7 +42,14 @@ pub(super) fn limit_body(
     if let (Err(_), Some(rule)) = (&checked, filters.rule) {
         // A browser shows the 413 to a script only with CORS headers, for which that filter has to have seen the request.
         let mut head = downstream.request().clone();
-        rule.preview(&mut matched.filtered_request(&mut head, context, &mut filters.extensions));
+        let (rewrites, extensions) = (matched.rewrites.clone(), &mut filters.extensions);
+        rule.preview(&mut FilteredRequest::new(
+            &mut head,
+            rewrites,
+            matched.after_prefix,
+            &context.inbound,
+            extensions,
+        ));
     }
     checked
 }

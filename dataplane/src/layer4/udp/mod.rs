@@ -192,7 +192,8 @@ impl Receiver {
         }
         let listener = self.state.udp_listener(self.port).ok_or(Fault::NoRoute)?;
         let mut record = route::Record::default();
-        let backend = route::choose(&self.state, listener, "", client.address, &mut record)?;
+        let backend =
+            route::choose(&self.state, listener, "", client.address, &self.shared.metrics, &mut record)?;
         let endpoint = backend.choose_for(record.hash, refusing.as_slice()).ok_or(Fault::NoEndpoint)?;
         let permit =
             self.shared.udp_sessions.admit(client.address.ip()).map_err(|refused| match refused {
@@ -226,7 +227,7 @@ impl Receiver {
         self.newcomers = newcomers;
     }
 
-    /// Displaces sessions that a new configuration would not lead to their endpoint anymore.
+    /// Ends the sessions whose clients a new configuration does not admit, and displaces those that it would not lead to their endpoint.
     fn follow_config(&mut self) {
         let state = self.shared.state.load_full();
         if Arc::ptr_eq(&state, &self.state) {
@@ -234,6 +235,11 @@ impl Receiver {
         }
         self.state = Arc::clone(&state);
         let listener = state.udp_listener(self.port);
+        if let Some(chain) = listener.and_then(|listener| route::guards(&state, listener, "")) {
+            self.end(|client, _| chain.refuses(client.address.ip()));
+            let refused = self.displaced.extract_if(.., |(client, _)| chain.refuses(client.address.ip()));
+            refused.for_each(|ended| report(&self.shared, self.port, &ended));
+        }
         let backends = listener.map(|listener| route::backends(&state, listener, "")).unwrap_or_default();
         let is_displaced = |session: &Session| !backends.iter().any(|backend| session.is_with(backend));
         self.displaced.extend(self.sessions.extract_if(|_, session| is_displaced(session)));
@@ -266,6 +272,7 @@ fn report(shared: &Shared, port: Port, (client, session): &(Client, Session)) {
         endpoint: record.endpoint,
         tries: 1,
         reason: session.is_refused().then_some(Fault::Connect.reason()),
+        policy: record.refusal.policy(),
         received: session.received(),
         sent: session.sent(),
         connect: None,

@@ -20,6 +20,7 @@ impl<'a> From<&Report<'a>> for Outcome<'a> {
     fn from(report: &Report<'a>) -> Self {
         let has_failed = report.status >= 400
             || report.reason.is_some()
+            || report.policy.is_some()
             || report.grpc_status.is_some_and(|it| it != "OK");
         Self { status: Some(report.status), has_failed, duration: report.times.total, rule: report.rule }
     }
@@ -27,7 +28,12 @@ impl<'a> From<&Report<'a>> for Outcome<'a> {
 
 impl<'a> From<&ConnectionReport<'a>> for Outcome<'a> {
     fn from(report: &ConnectionReport<'a>) -> Self {
-        Self { status: None, has_failed: report.reason.is_some(), duration: report.total, rule: report.rule }
+        Self {
+            status: None,
+            has_failed: report.reason.or(report.policy).is_some(),
+            duration: report.total,
+            rule: report.rule,
+        }
     }
 }
 

@@ -40,6 +40,9 @@ impl Lines {
         if let Some(reason) = report.reason {
             text(out, key!("reason"), reason);
         }
+        if let Some(policy) = report.policy {
+            text(out, key!("policy"), policy);
+        }
         let write_client = |out: &mut Vec<u8>| {
             client(out, inbound.client, report.forwarded_client());
             if let Some(tls) = &inbound.tls {
@@ -87,6 +90,9 @@ impl Lines {
         number(out, key!("server.port"), report.port.number.into());
         if let Some(reason) = report.reason {
             text(out, key!("reason"), reason);
+        }
+        if let Some(policy) = report.policy {
+            text(out, key!("policy"), policy);
         }
         client(out, report.client, None);
         encryption(out, report.tls_version, report.server_name, report.certificate);

@@ -94,6 +94,7 @@ impl Metrics {
         total.tally.encode_requests(&mut out);
         total.tally.encode_backends(&mut out);
         total.tally.encode_connections(&mut out);
+        total.tally.encode_refusals(&mut out);
         drop(total);
         self.encode_plain(&mut out);
         self.encode_bodies(&mut out);

@@ -4,6 +4,7 @@
 //! the total. The series of removed rules and backends are pruned. The number of series is limited, so that the routes of one
 //! Gateway cannot fill the memory; requests beyond the limit count as `overflow`.
 
+mod access;
 mod encode;
 mod exposition;
 mod histogram;
@@ -18,7 +19,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use http::{Method, Version};
-use postern_config::{MetricsSettings, SharedMap};
+use postern_config::{AccessPolicy, MetricsSettings, PolicyName, SharedMap};
 use tokio::runtime::{Handle, RuntimeMetrics};
 
 pub(crate) use self::exposition::Format;
@@ -63,6 +64,7 @@ pub(crate) struct Served {
     pub(crate) rules: SharedMap<u32, ()>,
     /// The names of backends.
     pub(crate) backends: SharedMap<Arc<str>, ()>,
+    pub(crate) policies: SharedMap<PolicyName, Arc<AccessPolicy>>,
 }
 
 /// The counts of one worker.

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use foldhash::fast::RandomState;
 use postern_config::MetricsSettings;
 
+use super::access::RefusalKey;
 use super::layer4::{ConnectionKey, ConnectionSeries};
 use super::{
     BackendSeries, Key, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME, Series, Served, method, version,
@@ -20,6 +21,7 @@ pub(super) struct Tally {
     pub(super) calls: HashMap<Key, Series, RandomState>,
     pub(super) backends: HashMap<Box<str>, BackendSeries, RandomState>,
     pub(super) connections: HashMap<ConnectionKey, ConnectionSeries, RandomState>,
+    pub(super) refusals: HashMap<RefusalKey, u64, RandomState>,
 }
 
 impl Tally {
@@ -77,10 +79,15 @@ impl Tally {
         for (key, series) in drain_overflow_last(&mut other.connections, |key| key.rule == OVERFLOW) {
             self.connection_series(key, &series.route).add(&series);
         }
+        for (key, count) in drain_overflow_last(&mut other.refusals, RefusalKey::is_overflow) {
+            self.add_refusals(key, count);
+        }
     }
 
-    /// Removes the series of rules and backends that are not served.
-    pub(super) fn prune(&mut self, Served { rules, backends }: &Served) {
+    /// Removes the series of rules, backends and policies that are not served.
+    pub(super) fn prune(&mut self, served: &Served) {
+        let Served { rules, backends, .. } = served;
+        self.refusals.retain(|key, _| key.is_kept(served));
         let keep = |rule: u32| rule == NO_RULE || rule == OVERFLOW || rules.contains_key(&rule);
         self.requests.retain(|key, _| keep(key.rule));
         self.calls.retain(|key, _| keep(key.rule));

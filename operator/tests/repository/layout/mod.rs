@@ -17,6 +17,7 @@ const DATA_PLANE_LAYERS: &[&str] = &[
     "tls",
     "backend",
     "filters",
+    "guards",
     "state",
     "layer4",
     "http",

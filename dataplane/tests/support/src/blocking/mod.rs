@@ -3,6 +3,7 @@
 mod backend;
 mod client;
 pub mod collector;
+pub mod guards;
 pub mod h2c;
 mod log;
 mod tls;

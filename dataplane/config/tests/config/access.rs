@@ -1,0 +1,221 @@
+//! The checks of AccessPolicies, and which policies are in force.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::sync::Arc;
+
+use http::{HeaderName, HeaderValue};
+use ipnet::IpNet;
+use postern_config::access::{Checks, Claims, Denied};
+use postern_config::{AccessPolicy, Config, Guards};
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::RngSeed;
+use serde_json::{Value, json};
+
+use crate::support::Ask;
+
+fn compile(policy: Value) -> Result<Checks, String> {
+    Checks::new(&serde_json::from_value(policy).expect("a policy"))
+}
+
+fn checks(policy: Value) -> Checks {
+    compile(policy).expect("a valid policy")
+}
+
+fn ask(method: &str, path: &str, headers: &[(&'static str, &'static str)]) -> Ask {
+    let headers =
+        headers.iter().map(|(name, value)| (HeaderName::from_static(name), HeaderValue::from_static(value)));
+    let method = method.parse().expect("a method");
+    Ask { host: "a".into(), path: path.into(), query: None, method, headers: headers.collect() }
+}
+
+fn path(kind: &str, value: &str) -> Value {
+    json!({ "type": kind, "value": value })
+}
+
+#[test]
+fn ipv4_mapped_addresses_and_networks_count_as_ipv4() {
+    let checks = checks(
+        json!({ "addresses": { "allow": ["10.0.0.0/8", "::/0"], "deny": ["::ffff:10.1.0.0/112", "::1"] } }),
+    );
+    let admits = |address: &str| checks.admits_address(address.parse().expect("an address"));
+    assert!(["10.0.0.1", "::ffff:10.0.0.1", "::2"].into_iter().all(admits));
+    assert!(!["10.1.0.1", "::ffff:10.1.0.1", "11.0.0.1", "::ffff:11.0.0.1", "::1"].into_iter().any(admits));
+}
+
+#[test]
+fn invalid_networks_and_expressions_are_named() {
+    for (policy, field) in [
+        (json!({ "addresses": { "deny": ["10.0.0.0/8", "10.0.0.0/33"] } }), "addresses.deny[1]"),
+        (json!({ "exempt": [{ "path": path("RegularExpression", "(") }] }), "exempt[0]"),
+        (
+            json!({ "authorization": { "deny": [{ "paths": [path("RegularExpression", "(")] }] } }),
+            "authorization.deny[0]",
+        ),
+    ] {
+        assert!(compile(policy).is_err_and(|error| error.starts_with(field)), "{field}");
+    }
+}
+
+#[test]
+fn csrf_check_refuses_unsafe_requests_of_other_origins() {
+    let checks = checks(json!({ "csrf": ["https://app"] }));
+    for (method, site, origin, expected) in [
+        ("GET", "cross-site", "https://b", true),
+        ("POST", "", "", true),
+        ("POST", "same-origin", "https://b", true),
+        ("POST", "none", "", true),
+        ("POST", "same-site", "https://a:8443", false),
+        ("POST", "cross-site", "", false),
+        ("POST", "cross-site", "https://app", true),
+        ("PUT", "", "https://a:8443", true),
+        ("PUT", "", "https://a", false),
+        ("PUT", "", "http://app", false),
+        ("PUT", "", "null", false),
+    ] {
+        let request = ask(method, "/", &[("sec-fetch-site", site), ("origin", origin)]);
+        assert_eq!(
+            request.with(|it| checks.admits_origin(it, "a:8443")),
+            expected,
+            "{method} {site} {origin}"
+        );
+    }
+}
+
+#[test]
+fn deny_comes_first_and_allow_needs_all_conditions_of_one_rule() {
+    let deny = json!([{ "methods": ["GET"], "paths": [path("Exact", "/a:b"), path("Exact", "/c%3Ad")] }]);
+    let allow = json!([{ "claims": [{ "name": "sub", "anyOf": ["alice"] }] }, { "methods": ["GET"] }]);
+    let checks = checks(json!({ "authorization": { "allow": allow, "deny": deny } }));
+    for (method, path, subject, expected) in [
+        ("GET", "/", None, Ok(())),
+        ("HEAD", "/", None, Err(Denied::NotAllowed)),
+        ("PUT", "/", Some("bob"), Err(Denied::NotAllowed)),
+        ("PUT", "/a:b", Some("alice"), Ok(())),
+        ("HEAD", "/a:b", Some("alice"), Err(Denied::ByRule(0))),
+        ("get", "/a%3ab", Some("alice"), Err(Denied::ByRule(0))),
+        ("GET", "/c:d", None, Err(Denied::ByRule(0))),
+    ] {
+        let claims = subject.map(Claims::of_subject);
+        assert_eq!(
+            ask(method, path, &[]).with(|it| checks.authorize(it, claims.as_ref())),
+            expected,
+            "{method} {path}"
+        );
+    }
+}
+
+#[test]
+fn path_that_is_too_long_for_an_expression_counts_against_the_request() {
+    let (long, any) = (ask("GET", &"/a".repeat(5000), &[]), path("RegularExpression", "/a.*"));
+    let admitting =
+        checks(json!({ "exempt": [{ "path": any }], "authorization": { "allow": [{ "paths": [any] }] } }));
+    assert!(
+        ask("GET", "/a/a", &[]).with(|it| admitting.is_exempt(it) && admitting.authorize(it, None).is_ok())
+    );
+    assert!(long.with(|it| !admitting.is_exempt(it) && admitting.authorize(it, None).is_err()));
+    let denying =
+        checks(json!({ "authorization": { "deny": [{ "paths": [path("RegularExpression", ".*x")] }] } }));
+    assert!(long.with(|it| denying.authorize(it, None).is_err()));
+}
+
+/// Returns addresses that are often near each other, and at the ends of their family.
+fn address() -> impl Strategy<Value = IpAddr> {
+    (any::<bool>(), any::<bool>(), 0..16u8).prop_map(|(is_v4, is_high, low)| {
+        let bits = if is_high { !u128::from(low) } else { low.into() };
+        if is_v4 { Ipv4Addr::from_bits(bits as u32).into() } else { Ipv6Addr::from_bits(bits).into() }
+    })
+}
+
+fn network() -> impl Strategy<Value = IpNet> {
+    (address(), select(&[0, 1, 2, 3, 4, 128][..])).prop_map(|(address, free)| {
+        IpNet::new(address, IpNet::from(address).max_prefix_len().saturating_sub(free)).expect("a prefix")
+    })
+}
+
+/// Returns the segments that a server finds in a path, if it decodes separators or drops parameters, in either order.
+fn as_read(path: &str, steps: &[u8]) -> Vec<String> {
+    let mut path = postern_config::routing::path::normalize(path).into_owned();
+    for step in steps {
+        path = match step {
+            0 => path.replace("%2F", "/").replace("%5C", "/").replace('\\', "/"),
+            _ => path.split('/').filter_map(|it| it.split(';').next()).collect::<Vec<_>>().join("/"),
+        };
+    }
+    let mut segments = Vec::new();
+    for segment in path.split('/').filter(|it| !["", "."].contains(it)) {
+        match segment {
+            ".." => drop(segments.pop()),
+            name => segments.push(name.to_owned()),
+        }
+    }
+    segments
+}
+
+fn spelled_path() -> impl Strategy<Value = String> {
+    let separator = select(&["/", "/", "/", "//", "%2f", "%5C", "\\", ";x/"][..]);
+    let segment = select(&["open", "open", "%6fpen", "admin", "%61dmin", "..", "%2e%2E", ".", "x"][..]);
+    vec((segment, separator), 1..5)
+        .prop_map(|parts| parts.iter().fold("/".into(), |path: String, (a, b)| path + a + b))
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: 1024, rng_seed: RngSeed::Fixed(36), failure_persistence: None, ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn longest_prefix_decides(allow in prop::option::of(vec(network(), 0..8)), deny in vec(network(), 0..8), client in address()) {
+        let texts = |networks: &Vec<IpNet>| networks.iter().map(IpNet::to_string).collect::<Vec<_>>();
+        let checks = checks(json!({ "addresses": { "allow": allow.as_ref().map(texts), "deny": texts(&deny) } }));
+        let longest = |networks: &Vec<IpNet>| networks.iter().filter(|it| it.contains(&client)).map(IpNet::prefix_len).max();
+        let expected = allow.as_ref().map_or(longest(&deny).is_none(), |allow| longest(allow) > longest(&deny));
+        prop_assert_eq!(checks.admits_address(client), expected);
+    }
+
+    #[test]
+    fn no_spelling_passes_an_exemption_or_evades_a_denial(spelled in spelled_path()) {
+        let (open, admin) = (path("PathPrefix", "/open"), path("RegularExpression", "/admin(/.*)?"));
+        let admitting = checks(json!({ "exempt": [{ "path": open }], "authorization": { "allow": [{ "paths": [open] }] } }));
+        let denying = checks(json!({ "authorization": { "deny": [{ "paths": [admin] }] } }));
+        let request = ask("GET", &spelled, &[]);
+        let (is_exempt, is_allowed, is_denied) =
+            request.with(|it| (admitting.is_exempt(it), admitting.authorize(it, None).is_ok(), denying.authorize(it, None).is_err()));
+        let firsts = [&[][..], &[0], &[1], &[0, 1], &[1, 0]].map(|steps| as_read(&spelled, steps).into_iter().next().unwrap_or_default());
+        prop_assert_eq!(is_exempt, is_allowed);
+        prop_assert!(!is_exempt || firsts.iter().all(|it| it == "open"));
+        prop_assert!(is_denied || firsts.iter().all(|it| it != "admin"));
+        if !spelled.contains(['.', '%', ';', '\\']) {
+            prop_assert_eq!((is_exempt, is_denied), (firsts[0] == "open", firsts[0] == "admin"));
+        }
+    }
+
+    #[test]
+    fn added_guard_lifts_only_higher_replaceable_ones(
+        flags in vec(any::<(bool, bool)>(), 5),
+        levels in vec(vec(0..5usize, 1..3), 1..5),
+        (added, place, split) in (0..5usize, any::<prop::sample::Index>(), any::<prop::sample::Index>()),
+    ) {
+        let mut config = Config::default();
+        for (name, &(audits, is_replaceable)) in flags.iter().enumerate() {
+            config.access_policies.insert(name.to_string(), Arc::new(AccessPolicy { audits, is_replaceable, ..AccessPolicy::default() }));
+        }
+        let enforced = |levels: &[Vec<usize>]| {
+            let (listener, rule) = levels.split_at(split.index(levels.len()));
+            let [listener, rule] = [listener, rule].map(|levels| {
+                let levels = levels.iter().map(|level| level.iter().map(usize::to_string).collect());
+                Guards { levels: levels.collect(), required: Vec::new() }
+            });
+            let guards = config.guards(&listener, &rule).expect("nothing is missing");
+            let in_force = guards.iter().filter(|it| it.replaced_by.is_none() && !it.policy.audits);
+            in_force.map(|it| it.name.parse().expect("a number")).collect::<Vec<usize>>()
+        };
+        let (mut more, place) = (levels.clone(), place.index(levels.len()));
+        more[place].push(added);
+        let after = enforced(&more);
+        for lifted in enforced(&levels).into_iter().filter(|it| !after.contains(it)) {
+            prop_assert!(flags[lifted].1 && !flags[added].0 && !levels[place..].concat().contains(&lifted));
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Finds a credential in a header or a cookie, and removes it from there.
+
+use http::{HeaderMap, HeaderName, HeaderValue, header};
+use postern_config::CredentialSource;
+
+use crate::codec::RequestHeader;
+use crate::codec::sanitize::remove_header;
+
+/// A place for a credential.
+pub(crate) enum Source {
+    /// The `Authorization` header with this scheme.
+    Scheme(&'static str),
+    /// A header, after a prefix that may be empty.
+    Header(HeaderName, Box<str>),
+    /// The cookie of this name.
+    Cookie(Box<str>),
+}
+
+/// What a request has in a [`Source`].
+#[derive(Debug, Eq, PartialEq)]
+pub(crate) enum Found<'a> {
+    One(&'a [u8]),
+    /// The header or the cookie is repeated, so a backend might read another one than the one that is checked.
+    Several,
+}
+
+impl Source {
+    pub(super) fn new(source: &CredentialSource) -> Result<Self, String> {
+        Ok(match source {
+            CredentialSource::Header { name, prefix } => {
+                Self::Header(super::header_name(name)?, prefix.as_str().into())
+            }
+            CredentialSource::Cookie(name) => Self::Cookie(name.as_str().into()),
+        })
+    }
+
+    /// Returns `None` if the request has no credential here.
+    pub(crate) fn find<'a>(&self, headers: &'a HeaderMap) -> Option<Found<'a>> {
+        let mut lines = headers.get_all(self.header()).iter().map(HeaderValue::as_bytes);
+        let (first, is_repeated) = if let Self::Cookie(_) = self {
+            let mut values = lines.flat_map(cookies).filter_map(|cookie| self.credential(cookie));
+            (values.next()?, values.next().is_some())
+        } else {
+            let (index, first) =
+                lines.by_ref().enumerate().find_map(|(at, it)| Some((at, self.credential(it)?)))?;
+            (first, index > 0 || lines.next().is_some())
+        };
+        Some(if is_repeated { Found::Several } else { Found::One(first) })
+    }
+
+    /// Removes the credential. Other cookies stay, and so does a header with another scheme or prefix.
+    pub(crate) fn remove(&self, request: &mut RequestHeader) {
+        let name = self.header();
+        if matches!(self, Self::Header(_, prefix) if prefix.is_empty()) {
+            return remove_header(request, name);
+        }
+        if self.find(&request.headers).is_none() {
+            return;
+        }
+        let kept = Vec::from_iter(request.headers.get_all(name).iter().filter_map(|line| self.rest(line)));
+        request.remove_header(name);
+        for line in kept {
+            // Appending fails only for invalid names.
+            let _ = request.append_header(name.clone(), line);
+        }
+    }
+
+    fn header(&self) -> &HeaderName {
+        static AUTHORIZATION: HeaderName = header::AUTHORIZATION;
+        static COOKIE: HeaderName = header::COOKIE;
+        match self {
+            Self::Scheme(_) => &AUTHORIZATION,
+            Self::Header(name, _) => name,
+            Self::Cookie(_) => &COOKIE,
+        }
+    }
+
+    /// Returns the credential in the value of a header, or in one cookie.
+    fn credential<'a>(&self, text: &'a [u8]) -> Option<&'a [u8]> {
+        let after = |prefix: &str| {
+            let (start, rest) = text.split_at_checked(prefix.len())?;
+            start.eq_ignore_ascii_case(prefix.as_bytes()).then_some(rest)
+        };
+        let credential = match self {
+            Self::Scheme(scheme) => after(scheme).filter(|it| it.first().is_none_or(u8::is_ascii_whitespace)),
+            Self::Header(_, prefix) => after(prefix),
+            Self::Cookie(name) => {
+                text.trim_ascii_start().strip_prefix(name.as_bytes())?.trim_ascii_start().strip_prefix(b"=")
+            }
+        };
+        credential.map(<[u8]>::trim_ascii)
+    }
+
+    /// Returns what is left of a line without the credential.
+    fn rest(&self, line: &HeaderValue) -> Option<HeaderValue> {
+        let is_other = |text: &&[u8]| self.credential(text).is_none();
+        if !matches!(self, Self::Cookie(_)) {
+            return is_other(&line.as_bytes()).then(|| line.clone());
+        }
+        let others = Vec::from_iter(cookies(line.as_bytes()).filter(is_other)).join(&b';');
+        let mut rest = HeaderValue::from_bytes(others.trim_ascii()).ok().filter(|it| !it.is_empty())?;
+        rest.set_sensitive(line.is_sensitive());
+        Some(rest)
+    }
+}
+
+fn cookies(line: &[u8]) -> impl Iterator<Item = &[u8]> {
+    line.split(|byte| *byte == b';')
+}

@@ -1,0 +1,98 @@
+//! The policies that are in force for one rule on one listener.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use http::HeaderName;
+use postern_config::{Config, Guards, PolicyName, SharedMap};
+
+use super::Policy;
+use crate::codec::fault::Fault;
+use crate::telemetry::metrics::Metrics;
+
+/// The policies that have to admit a request or a connection, in the order in which they are checked.
+pub(crate) struct Chain {
+    pub(crate) policies: Box<[Arc<Policy>]>,
+    /// The headers that the policies of the listener write, also those that are replaced.
+    pub(crate) written_by_listener: Box<[HeaderName]>,
+    /// The further ones that the policies of the route and the rule write.
+    pub(crate) written_by_rule: Box<[HeaderName]>,
+    /// Whether a request may have to wait for a service or for the hash of a password.
+    pub(crate) may_wait: bool,
+}
+
+/// The policy that the access log names: the one that has refused, or else the first one that would have.
+#[derive(Default)]
+pub(crate) struct Refusal(Option<Arc<str>>);
+
+impl Chain {
+    pub(super) fn new(
+        config: &Config,
+        compiled: &SharedMap<PolicyName, Arc<Policy>>,
+        listener: &Guards,
+        rule: &Guards,
+    ) -> Self {
+        let unmet = |it: postern_config::Unmet<'_>| Arc::new(Policy::unmet(it.policy(), it.to_string()));
+        let find =
+            |name| compiled.get(name).cloned().unwrap_or_else(|| unmet(postern_config::Unmet::Missing(name)));
+        let policies: Box<[_]> = match config.guards(listener, rule) {
+            Ok(guards) => {
+                guards.iter().filter(|it| it.replaced_by.is_none()).map(|it| find(it.name)).collect()
+            }
+            Err(cause) => Box::new([unmet(cause)]),
+        };
+        let written = |guards: &Guards, known: &[HeaderName]| {
+            let covering = guards.levels.iter().flatten().filter_map(|name| compiled.get(name));
+            covering.flat_map(|it| &it.written_headers).filter(|it| !known.contains(it)).cloned().collect()
+        };
+        let written_by_listener: Box<[_]> = written(listener, &[]);
+        Self {
+            may_wait: policies.iter().any(|it| it.may_wait()),
+            policies,
+            written_by_rule: written(rule, &written_by_listener),
+            written_by_listener,
+        }
+    }
+
+    /// Applies what needs no more than the address of the client, for all policies but those that are exempt.
+    pub(crate) fn screen(
+        &self,
+        client: IpAddr,
+        is_exempt: impl Fn(&Policy) -> bool,
+        metrics: &Metrics,
+        refusal: &mut Refusal,
+    ) -> Result<(), Fault> {
+        for policy in &self.policies {
+            if let Err(fault) = policy.screen(client)
+                && !is_exempt(policy)
+                && refusal.record(policy, fault.reason(), metrics)
+            {
+                return Err(fault);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether a policy refuses the connections of a client. Counts nothing.
+    pub(crate) fn refuses(&self, client: IpAddr) -> bool {
+        self.policies.iter().any(|it| !it.settings.audits && it.screen(client).is_err())
+    }
+}
+
+impl Refusal {
+    /// Counts that a check of a policy has failed. Returns whether the policy is enforced.
+    pub(crate) fn record(&mut self, policy: &Policy, reason: &'static str, metrics: &Metrics) -> bool {
+        let audits = policy.settings.audits;
+        metrics.access_refused(&policy.name, reason, audits);
+        tracing::debug!(policy = &*policy.name, reason, audits, "check of an AccessPolicy failed");
+        if !audits || self.0.is_none() {
+            self.0 = Some(Arc::clone(&policy.name));
+        }
+        !audits
+    }
+
+    /// Returns the name of the policy.
+    pub(crate) fn policy(&self) -> Option<&str> {
+        self.0.as_deref()
+    }
+}

@@ -1,0 +1,10 @@
+//! AccessPolicies, compiled for use on requests and connections.
+
+pub(crate) mod authentication;
+mod chain;
+mod policy;
+mod table;
+
+pub(crate) use self::chain::{Chain, Refusal};
+pub(crate) use self::policy::Policy;
+pub(crate) use self::table::GuardTable;

@@ -1,0 +1,97 @@
+//! One compiled AccessPolicy.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use http::HeaderName;
+use postern_config::access::Checks;
+use postern_config::{AccessPolicy, BackendKey, ExternalCheck, Method};
+
+use super::authentication::Authenticator;
+use crate::backend::BackendIndex;
+use crate::codec::fault::Fault;
+use crate::filters::Filters;
+use crate::net::LogLimit;
+
+/// The checks of a policy.
+pub(crate) struct Policy {
+    pub(crate) name: Arc<str>,
+    pub(crate) settings: Arc<AccessPolicy>,
+    pub(crate) checks: Checks,
+    pub(crate) authenticator: Option<Arc<Authenticator>>,
+    pub(crate) external: Option<Arc<Filters>>,
+    pub(super) written_headers: Vec<HeaderName>,
+    /// Why it cannot be honored.
+    fault: Option<String>,
+    log_limit: LogLimit,
+}
+
+impl Policy {
+    /// Compiles a policy, which refuses everything if that fails. Keeps the authenticator of its `previous` version, with the
+    /// passwords that it has verified, if the methods are the same.
+    pub(super) fn compile(
+        name: &str,
+        settings: &Arc<AccessPolicy>,
+        previous: Option<&Self>,
+        backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
+    ) -> Self {
+        let methods = &settings.authentication;
+        let kept = previous.filter(|it| it.settings.authentication == *methods);
+        let authenticator = match kept.and_then(|it| it.authenticator.clone()) {
+            None if !methods.is_empty() => Authenticator::new(methods).map(|it| Some(Arc::new(it))),
+            kept => Ok(kept),
+        };
+        let checks = Checks::new(settings);
+        let fault = settings.fault.as_ref().map(|it| &it.message);
+        let fault = fault.or(checks.as_ref().err()).or(authenticator.as_ref().err()).cloned();
+        let external = settings.external.clone().map(|mut check| {
+            // Reading a body fails for one that is too large, and an audit must not refuse a request.
+            if let (ExternalCheck::Service(service), true) = (&mut check, settings.audits) {
+                service.max_body = None;
+            }
+            Arc::new(Filters::of_policy(&check, backend(check.backend())))
+        });
+        Self {
+            name: name.into(),
+            settings: Arc::clone(settings),
+            checks: checks.unwrap_or_default(),
+            authenticator: authenticator.unwrap_or_default(),
+            external,
+            // No request has a header with an invalid name.
+            written_headers: settings.written_headers.iter().filter_map(|name| name.parse().ok()).collect(),
+            fault,
+            log_limit: LogLimit::default(),
+        }
+    }
+
+    /// Returns a policy that refuses everything, in place of one that is missing or not in force.
+    pub(super) fn unmet(name: &str, cause: String) -> Self {
+        Self {
+            name: name.into(),
+            settings: Arc::default(),
+            checks: Checks::default(),
+            authenticator: None,
+            external: None,
+            written_headers: Vec::new(),
+            fault: Some(cause),
+            log_limit: LogLimit::default(),
+        }
+    }
+
+    /// Returns whether a request may have to wait for it.
+    pub(super) fn may_wait(&self) -> bool {
+        self.external.is_some()
+            || self.settings.authentication.iter().any(|it| matches!(it.method, Method::Basic(_)))
+    }
+
+    /// Applies what needs no more than the address of the client.
+    pub(crate) fn screen(&self, client: IpAddr) -> Result<(), Fault> {
+        if let Some(cause) = &self.fault {
+            if self.log_limit.permits() {
+                tracing::warn!(policy = &*self.name, cause, "AccessPolicy cannot be applied");
+            }
+            return Err(Fault::InvalidPolicy);
+        }
+        if self.checks.admits_address(client) { Ok(()) } else { Err(Fault::AddressDenied) }
+    }
+}

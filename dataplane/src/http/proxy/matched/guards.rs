@@ -1,0 +1,247 @@
+//! Runs the AccessPolicies of a request, before the filters of its rule.
+//!
+//! All checks read the head as it was before the first one. Authorization services change a copy, which replaces it at the end.
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use http::StatusCode;
+use postern_config::access::Claims;
+use postern_config::{Scheme, routing};
+use tokio::time::Instant;
+
+use super::MatchedRoute;
+use crate::codec::RequestHeader;
+use crate::codec::deadlines::Deadlines;
+use crate::codec::downstream::Downstream;
+use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::sanitize::remove_header;
+use crate::codec::target::{self, Rewrites};
+use crate::filters::{FilteredRequest, Filters, PassedFilters};
+use crate::guards::authentication::{Attempt, Verified};
+use crate::guards::{Chain, Policy};
+use crate::http::context::ConnectionContext;
+use crate::http::proxy::grpc_web;
+use crate::http::proxy::record::RequestRecord;
+use crate::http::proxy::waiting_filters::WaitingFilters;
+use crate::state::{Behavior, State};
+
+/// A request while its policies are checked.
+pub(in crate::http::proxy) struct Guarded<'r, 'f> {
+    pub(in crate::http::proxy) downstream: &'r mut Downstream,
+    pub(in crate::http::proxy) context: &'r ConnectionContext,
+    pub(in crate::http::proxy) state: &'r State,
+    pub(in crate::http::proxy) deadlines: &'r Deadlines,
+    pub(in crate::http::proxy) filters: &'r mut PassedFilters<'f>,
+    pub(in crate::http::proxy) record: &'r mut RequestRecord,
+}
+
+/// The head as authorization services have left it, with what replaces parts of it.
+type Changed = Box<(RequestHeader, Rewrites)>;
+
+/// Why a policy does not admit a request.
+enum Stop {
+    Fault(Fault),
+    Reply(Box<LocalReply>),
+}
+
+/// Removes the headers that the policies of a request's listener write. Returns the listener with these policies, if it has any.
+pub(in crate::http::proxy) fn enter_listener(
+    head: &mut RequestHeader,
+    context: &ConnectionContext,
+    state: &State,
+) -> Option<(Arc<str>, Arc<Chain>)> {
+    let listener = state.listener(&context.inbound, &routing::host(target::authority(head))).ok()?.name();
+    let chain = state.guards.chain(listener, None)?;
+    chain.written_by_listener.iter().for_each(|name| remove_header(head, name));
+    Some((Arc::clone(listener), chain))
+}
+
+/// Calls `check` with a request as routing sees it.
+fn routed<T>(head: &RequestHeader, rewrites: &Rewrites, check: impl FnOnce(&routing::Request<'_>) -> T) -> T {
+    let (host, target) = (routing::host(target::authority(head)), rewrites.path_and_query(head));
+    let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
+    check(&routing::Request { host: &host, path, query, method: &head.method, headers: &head.headers })
+}
+
+fn is_exempt(policy: &Policy, head: &RequestHeader, rewrites: &Rewrites) -> bool {
+    !policy.settings.exempt.is_empty() && routed(head, rewrites, |it| policy.checks.is_exempt(it))
+}
+
+impl<'f> Guarded<'_, 'f> {
+    /// Checks a request that a rule takes. Returns what replaces parts of its head from here on, or the response that ends it.
+    pub(in crate::http::proxy) async fn of_rule(
+        mut self,
+        chain: &Chain,
+        matched: &'f MatchedRoute,
+    ) -> Result<ControlFlow<LocalReply, Rewrites>, Fault> {
+        chain.written_by_rule.iter().for_each(|name| remove_header(self.downstream.request_mut(), name));
+        let mut preflight = None;
+        // A refusal has to pass the filters of the rule, or a browser could not read it.
+        if let Behavior::Forward(rule) = &matched.action.behavior {
+            self.filters.rule = Some(&rule.filters);
+            if matched.is_grpc_route && self.context.shared.settings.grpc_web {
+                preflight = grpc_web::translate(self.downstream, self.filters, self.record)?;
+            }
+            let (head, extensions) = (self.downstream.request_mut(), &mut self.filters.extensions);
+            let mut request =
+                FilteredRequest::new(head, Rewrites::default(), None, &self.context.inbound, extensions);
+            preflight = preflight.or_else(|| rule.filters.cors(&mut request));
+        }
+        self.screen(chain, &matched.rewrites)?;
+        // Browsers send no credentials with a preflight request, and must not be asked for them in cleartext.
+        if let Some(reply) = preflight {
+            return Ok(ControlFlow::Break(reply));
+        }
+        if matched.action.only_redirects_to_https && self.context.inbound.scheme() == Scheme::Http {
+            return Ok(ControlFlow::Continue(matched.rewrites.clone()));
+        }
+        self.check_all(chain, &matched.rewrites).await
+    }
+
+    /// Checks a request that matches no rule. Returns the response that it gets in place of 404.
+    pub(in crate::http::proxy) async fn without_rule(
+        mut self,
+        chain: &Chain,
+        rewrites: &Rewrites,
+    ) -> Result<LocalReply, Fault> {
+        self.screen(chain, rewrites)?;
+        self.check_all(chain, rewrites).await?.break_value().ok_or(Fault::NoRoute)
+    }
+
+    fn client(&self) -> std::net::IpAddr {
+        self.filters.identity().map_or_else(|| self.context.inbound.client.ip(), |it| it.client.ip)
+    }
+
+    fn screen(&mut self, chain: &Chain, rewrites: &Rewrites) -> Result<(), Fault> {
+        let is_exempt = |policy: &Policy| is_exempt(policy, self.downstream.request(), rewrites);
+        chain.screen(self.client(), is_exempt, &self.context.shared.metrics, &mut self.record.refusal)
+    }
+
+    async fn check_all(
+        &mut self,
+        chain: &Chain,
+        rewrites: &Rewrites,
+    ) -> Result<ControlFlow<LocalReply, Rewrites>, Fault> {
+        // The latest identity is kept apart, so that a single one needs no allocation.
+        let (mut changed, mut earlier, mut latest) = (None, Vec::new(), None);
+        for policy in &chain.policies {
+            // An audit that has failed already is counted once.
+            let has_failed = policy.settings.audits && policy.screen(self.client()).is_err();
+            if has_failed || is_exempt(policy, self.downstream.request(), rewrites) {
+                continue;
+            }
+            let (reason, outcome) = match self.check(policy, rewrites, &mut changed).await {
+                Ok(verified) => {
+                    earlier.extend(verified.and_then(|it| latest.replace((policy, it))));
+                    continue;
+                }
+                Err(Stop::Fault(Fault::ClientGone)) => return Err(Fault::ClientGone),
+                Err(Stop::Fault(fault)) => (fault.reason(), Err(fault)),
+                Err(Stop::Reply(reply)) => {
+                    (reply.reason.unwrap_or("auth_denied"), Ok(ControlFlow::Break(*reply)))
+                }
+            };
+            if self.record.refusal.record(policy, reason, &self.context.shared.metrics) {
+                return outcome;
+            }
+        }
+        let head = self.downstream.request_mut();
+        let rewrites = match changed {
+            Some(changed) => {
+                *head = changed.0;
+                changed.1
+            }
+            None => rewrites.clone(),
+        };
+        let all = || {
+            earlier
+                .iter()
+                .chain(&latest)
+                .filter_map(|(policy, it)| Some((policy, policy.authenticator.as_ref()?, it)))
+        };
+        all()
+            .filter(|(policy, ..)| !policy.settings.audits)
+            .for_each(|(_, methods, _)| methods.remove_credentials(head));
+        all().for_each(|(_, methods, verified)| methods.write_identity(verified, head));
+        Ok(ControlFlow::Continue(rewrites))
+    }
+
+    /// Runs the checks of one policy that follow its `addresses`. Returns the client, if the policy has authenticated it.
+    async fn check(
+        &mut self,
+        policy: &Policy,
+        rewrites: &Rewrites,
+        changed: &mut Option<Changed>,
+    ) -> Result<Option<Verified>, Stop> {
+        let head = self.downstream.request();
+        if policy.settings.csrf.is_some()
+            && !routed(head, rewrites, |it| policy.checks.admits_origin(it, target::authority(head)))
+        {
+            return Err(Stop::Fault(Fault::CsrfDenied));
+        }
+        let verified = self.authenticate(policy).await?;
+        if policy.settings.authorization.is_some() {
+            let claims = verified.as_ref().map(|it| Claims::of_subject(&it.subject));
+            let head = self.downstream.request();
+            routed(head, rewrites, |it| policy.checks.authorize(it, claims.as_ref())).map_err(|denied| {
+                tracing::debug!(policy = &*policy.name, cause = %denied, "request is not authorized");
+                Stop::Fault(Fault::Forbidden)
+            })?;
+        }
+        if let Some(service) = &policy.external {
+            // Boxed: few policies need it, and its future would enlarge that of every connection.
+            Box::pin(self.ask(service, policy.settings.audits, rewrites, changed)).await?;
+        }
+        Ok(verified)
+    }
+
+    async fn authenticate(&mut self, policy: &Policy) -> Result<Option<Verified>, Stop> {
+        let Some(authenticator) = &policy.authenticator else { return Ok(None) };
+        let certificate = self.state.verified_certificate(&self.context.inbound).map(Arc::as_ref);
+        let verified = match authenticator.attempt(self.downstream.request(), certificate) {
+            Attempt::Verified(verified) => Some(verified),
+            Attempt::Refused => None,
+            Attempt::Pending(verifying) => {
+                let verified = tokio::select! {
+                    biased;
+                    verified = verifying => verified,
+                    () = self.downstream.closed() => Err(Fault::ClientGone),
+                };
+                self.deadlines.pause(Instant::now());
+                verified.map_err(Stop::Fault)?
+            }
+        };
+        verified.map(Some).ok_or_else(|| {
+            let headers = &self.downstream.request().headers;
+            let mut reply = LocalReply::fault(&Fault::Unauthenticated, StatusCode::UNAUTHORIZED, headers);
+            authenticator.challenges(&mut reply.headers);
+            Stop::Reply(Box::new(reply))
+        })
+    }
+
+    /// Asks an authorization service. If it does not allow the request, an audit leaves that as it was.
+    async fn ask(
+        &mut self,
+        service: &Arc<Filters>,
+        audits: bool,
+        rewrites: &Rewrites,
+        changed: &mut Option<Changed>,
+    ) -> Result<(), Stop> {
+        self.filters.policies.push(Arc::clone(service));
+        let before = if audits { changed.clone() } else { changed.take() };
+        let (mut head, rewrites) =
+            before.map_or_else(|| (self.downstream.request().clone(), rewrites.clone()), |it| *it);
+        let extensions = &mut self.filters.extensions;
+        let mut request = FilteredRequest::new(&mut head, rewrites, None, &self.context.inbound, extensions);
+        let mut waiting =
+            WaitingFilters::new(self.downstream, self.context, self.state, self.deadlines, self.record);
+        if let Some(reply) = waiting.run(service, &mut request).await.map_err(Stop::Fault)? {
+            return Err(Stop::Reply(Box::new(reply)));
+        }
+        let rewrites = request.rewrites;
+        *changed = Some(Box::new((head, rewrites)));
+        Ok(())
+    }
+}

@@ -1,0 +1,1 @@
+//! AccessPolicies: which requests and connections they admit, and what backends and clients get.
