@@ -79,7 +79,7 @@ enum Suite {
     Outages(outages::Options),
     /// The effects of PosternParameters on data planes
     Parameters,
-    /// Validation and statuses of TrafficPolicy, BackendPolicy and HTTPFilter
+    /// Validation and statuses of Postern's own policies and filters, and access control
     Policies(policies::Options),
     /// A namespace that is saved in one cluster and restored into another: one half of it
     Restore(restore::Options),

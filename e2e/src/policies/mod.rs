@@ -1,5 +1,6 @@
-//! `policies`: TrafficPolicy, BackendPolicy and HTTPFilter on a real API server, with their validation and their statuses.
+//! `policies`: Postern's own policies and filters on a real API server, with their validation and their statuses.
 
+mod access;
 mod fixture;
 mod fleet;
 mod idle;
@@ -21,7 +22,7 @@ pub struct Options {
     /// The parts to run; all when none is named
     #[arg(value_enum)]
     parts: Vec<Part>,
-    /// An image with the data plane of a version without policies, for the part `older`
+    /// An image with the data plane of a version without policies, for the parts `older` and `access`
     #[arg(long, value_name = "NAME:TAG")]
     older: Option<String>,
 }
@@ -37,6 +38,8 @@ enum Part {
     References,
     /// A data plane that does not know policies
     Older,
+    /// An AccessPolicy fails closed
+    Access,
     /// Nothing is written beside 1,000 policies
     Idle,
     /// 40 Gateways under one policy
@@ -57,6 +60,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
                 Part::Status => status::run(cluster, report, namespace).await,
                 Part::References => references::run(cluster, report, namespace).await,
                 Part::Older => older::run(cluster, report, namespace, options.older.as_deref()).await,
+                Part::Access => access::run(cluster, report, namespace, options.older.as_deref()).await,
                 Part::Idle => idle::run(cluster, report, namespace).await,
                 Part::Fleet => fleet::run(cluster, report, namespace).await,
             }

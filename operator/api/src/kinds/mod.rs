@@ -3,6 +3,7 @@
 mod descendant;
 mod invalid;
 mod table;
+mod unreadable;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -292,7 +293,8 @@ impl KindInfo {
     /// refers to one is refused then, and nothing is let through that one would have kept out.
     ///
     /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports and our own. Without a BackendTLSPolicy, its backends would get
-    /// cleartext, and without a ListenerSet or a route, its requests would go to others.
+    /// cleartext, and without a ListenerSet or a route, its requests would go to others. AccessPolicy is optional only as long as
+    /// nobody uses it, which the operator tells from the statuses of the targets.
     pub fn is_optional(&self) -> bool {
         [CERTIFICATES_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP].contains(&self.group)
     }

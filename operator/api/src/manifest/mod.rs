@@ -14,7 +14,7 @@ mod template;
 mod tree;
 mod yaml;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub use foreign::read_kind;
 use object::Validated;
@@ -28,6 +28,10 @@ use crate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
 
 /// The namespace of objects that name none, unless somebody who applies them chooses another.
 pub const DEFAULT_NAMESPACE: &str = "default";
+
+const ACCESS_POLICY: &str = "AccessPolicy";
+/// The name of the stand-in for AccessPolicies whose own names are not known. No object can have it.
+const LOST_POLICY: &str = "(unreadable)";
 
 /// A text, for example the content of a file.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
@@ -45,7 +49,8 @@ pub struct Loaded {
     pub objects: ObjectSet,
     /// The origin of each object, by kind (`HTTPRoute`) and name.
     pub origins: BTreeMap<(&'static str, ObjectKey), Origin>,
-    /// The errors in the order of the texts. An object with an error is not in `objects`.
+    /// The errors in the order of the texts. An object with an error is not in `objects`, except that an AccessPolicy has a stand-in
+    /// there, which refuses the requests of its targets.
     pub errors: Vec<ManifestError>,
     /// Objects of other kinds, by apiVersion and kind.
     pub ignored: Vec<Ignored>,
@@ -80,9 +85,20 @@ pub fn load_into(sources: &[Source], namespace: &str) -> Loaded {
                 }),
             }
         }
+        // A document with a syntax error has no kind, so every such error counts in a file that may have a policy.
+        let mut errors = loading.loaded.errors[first_error..].iter();
+        if let Some(error) = errors.find(|it| it.object.is_none()).filter(|_| names_policy(&source.text)) {
+            loading.lost_policy.get_or_insert(Origin { source: source.name.clone(), line: error.line });
+        }
         template::explain(&source.text, &mut loading.loaded.errors[first_error..]);
     }
+    loading.replace_lost_policy();
     Loaded { ignored: loading.ignored.into_values().collect(), ..loading.loaded }
+}
+
+/// Returns whether a line of a text, other than a comment, names the kind AccessPolicy.
+fn names_policy(text: &str) -> bool {
+    text.lines().any(|line| line.contains(ACCESS_POLICY) && !line.trim_start().starts_with('#'))
 }
 
 /// Validates one object, including `apiVersion` and `kind`. Returns no errors for a valid object and for
@@ -104,6 +120,8 @@ struct Loading<'a> {
     namespace: &'a str,
     loaded: Loaded,
     ignored: BTreeMap<(String, String), Ignored>,
+    /// The first error that may have cost an AccessPolicy whose name is not known.
+    lost_policy: Option<Origin>,
 }
 
 impl Loading<'_> {
@@ -128,13 +146,18 @@ impl Loading<'_> {
         match object::read(node, self.namespace) {
             Validated::Valid(info, object) => self.insert(origin, info, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
-            Validated::Invalid { label, name, findings } => {
+            Validated::Invalid { label, name, findings, node } => {
                 let place =
                     Origin { line: findings.first().map_or(origin.line, |first| first.at.line), ..origin };
-                self.loaded
-                    .objects
-                    .invalid
-                    .extend(name.map(|name| (name, Invalid::InFile(place.to_string()))));
+                let why = Invalid::InFile(place.to_string());
+                match &name {
+                    Some((kind, key)) => self.stand_in(&place, kind, key, &node),
+                    None if node.text("kind").is_some_and(|it| it.eq_ignore_ascii_case(ACCESS_POLICY)) => {
+                        self.lost_policy.get_or_insert(place);
+                    }
+                    None => {}
+                }
+                self.loaded.objects.invalid.extend(name.map(|name| (name, why)));
                 self.loaded.errors.extend(findings.into_iter().map(|finding| ManifestError {
                     source: source.into(),
                     line: finding.at.line,
@@ -145,6 +168,26 @@ impl Loading<'_> {
                     hint: finding.hint,
                 }));
             }
+        }
+    }
+
+    /// Adds the stand-in for an invalid object whose first error is at `place`, if its kind has one.
+    fn stand_in(&mut self, place: &Origin, kind: &'static str, key: &ObjectKey, node: &Node) {
+        let why = Invalid::InFile(place.to_string()).to_string();
+        if let Some(object) = AnyObject::stand_in(kind, key, &node.to_value(), &why) {
+            self.loaded.objects.insert(object);
+            self.loaded.origins.insert((kind, key.clone()), place.clone());
+        }
+    }
+
+    /// Closes all Gateways if an AccessPolicy is so broken that not even its name is known.
+    fn replace_lost_policy(&mut self) {
+        let Some(place) = self.lost_policy.take() else { return };
+        let namespaces =
+            BTreeSet::from_iter(self.loaded.objects.gateways.keys().map(|it| it.namespace.clone()));
+        let nothing = Node::new(Position::default(), Content::Null);
+        for namespace in namespaces {
+            self.stand_in(&place, ACCESS_POLICY, &ObjectKey::new(namespace, LOST_POLICY), &nothing);
         }
     }
 

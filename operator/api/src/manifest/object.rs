@@ -19,6 +19,8 @@ pub(super) enum Validated {
         /// The kind and the name by which others would refer to it, if it has both.
         name: Option<(&'static str, ObjectKey)>,
         findings: Vec<Finding>,
+        /// What could be read of it.
+        node: Node,
     },
     /// An object of a kind that is not read.
     Ignored {
@@ -32,23 +34,23 @@ pub(super) fn read(mut node: Node, namespace: &str) -> Validated {
     let (info, api_version) = match identify(&node) {
         Ok(Kind::Known(info)) => (info, node.text("apiVersion").unwrap_or_default().to_owned()),
         Ok(Kind::Ignored { api_version, kind }) => return Validated::Ignored { api_version, kind },
-        Err(finding) => return invalid(&node, namespace, vec![finding]),
+        Err(finding) => return invalid(node, namespace, vec![finding]),
     };
     let found = validate(&mut node, info, namespace);
     if !found.is_empty() {
-        return invalid(&node, namespace, found);
+        return invalid(node, namespace, found);
     }
     match typed(info, &node, &api_version) {
         Ok(mut object) => {
             set_defaults(&mut object);
             Validated::Valid(info, object)
         }
-        Err(finding) => invalid(&node, namespace, vec![finding]),
+        Err(finding) => invalid(node, namespace, vec![finding]),
     }
 }
 
-fn invalid(node: &Node, namespace: &str, findings: Vec<Finding>) -> Validated {
-    Validated::Invalid { label: label(node), name: name(node, namespace), findings }
+fn invalid(node: Node, namespace: &str, findings: Vec<Finding>) -> Validated {
+    Validated::Invalid { label: label(&node), name: name(&node, namespace), findings, node }
 }
 
 /// Returns the kind and the name of an object whose version or spelling of the kind may be wrong.

@@ -6,6 +6,7 @@ mod confirm;
 mod contents;
 mod debounce;
 pub mod discover;
+mod guarded;
 mod publish;
 mod recent;
 mod reflector;
@@ -268,7 +269,7 @@ impl Store {
         let is_outage = absence == Absence::Failing
             && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
         let can_do_without =
-            self.can_do_without(target) && (self.has_started || target.may_be_left_out(absence));
+            self.can_do_without(target) && (self.has_started || target.may_be_left_out(absence, &self.state));
         self.had_outage |= !can_do_without;
         let Some(watch) = self.watches.get_mut(&target) else { return false };
         if is_outage || watch.unread == Some(absence) || watch.is_synced && absence == Absence::Failing {

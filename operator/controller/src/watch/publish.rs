@@ -7,6 +7,7 @@ use postern_translate::kinds::KindInfo;
 use postern_translate::snapshot::Absence;
 use tokio::time::Instant;
 
+use super::guarded::has_guarded_objects;
 use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
 
 /// Time after the last list in which every watch that has failed makes another attempt. When an outage ends, they come back one
@@ -16,7 +17,9 @@ const RETRY_WINDOW: Duration = Duration::from_secs(8);
 impl Store {
     /// Returns when the first state can be published; `None` while a kind is awaited, and after the start.
     pub(super) fn start_time(&self) -> Option<Instant> {
-        if self.has_started || !self.watches.iter().all(|(target, watch)| watch.is_settled(*target)) {
+        if self.has_started
+            || !self.watches.iter().all(|(target, watch)| watch.is_settled(*target, &self.state))
+        {
             return None;
         }
         let has_failures = self.had_outage || self.watches.values().any(|watch| !watch.is_synced);
@@ -25,7 +28,7 @@ impl Store {
 
     /// Stops holding back the kinds that were installed together, once all of them have been listed.
     pub(super) fn release_batches(&mut self) {
-        let awaited = self.watches.iter().filter(|(target, watch)| !watch.is_settled(**target));
+        let awaited = self.watches.iter().filter(|(target, watch)| !watch.is_settled(**target, &self.state));
         let incomplete: BTreeSet<u64> = awaited.filter_map(|(_, watch)| watch.batch).collect();
         for watch in self.watches.values_mut() {
             if watch.batch.take_if(|batch| !incomplete.contains(batch)).is_some() {
@@ -46,8 +49,8 @@ impl Store {
 
 impl Watch {
     /// Returns whether nothing has to wait for this watch.
-    fn is_settled(&self, target: WatchTarget) -> bool {
-        self.is_synced || self.unread.is_some_and(|absence| target.may_be_left_out(absence))
+    fn is_settled(&self, target: WatchTarget, state: &ClusterState) -> bool {
+        self.is_synced || self.unread.is_some_and(|absence| target.may_be_left_out(absence, state))
     }
 }
 
@@ -55,9 +58,14 @@ impl WatchTarget {
     /// Returns whether the first state may be published while the kind cannot be read for this reason.
     ///
     /// A BackendPolicy can turn on TLS, so a failure that will pass is waited for. A missing permission is not: an installation
-    /// with its own RBAC rules has to keep serving when the CRD arrives.
-    pub(super) fn may_be_left_out(self, absence: Absence) -> bool {
-        self.is_optional() && !(absence == Absence::Failing && self.kind == "BackendPolicy")
+    /// with its own RBAC rules has to keep serving when the CRD arrives. The same holds for AccessPolicies, until an
+    /// operator has enforced one: from then on, a state without them would open their targets.
+    pub(super) fn may_be_left_out(self, absence: Absence, state: &ClusterState) -> bool {
+        match (self.kind, absence) {
+            ("AccessPolicy" | "BackendPolicy", Absence::Failing) => false,
+            ("AccessPolicy", _) => !has_guarded_objects(&state.objects),
+            _ => self.is_optional(),
+        }
     }
 
     /// Returns whether everything else can be served safely without its objects.

@@ -243,6 +243,12 @@ pub fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
     match AnyObject::parse(info.group, info.kind, &value) {
         Some(Ok(object)) => Parsed::Input(object.with_metadata(metadata)),
         Some(Err(error)) => {
+            // The message is left out, since it may quote a value of any length.
+            let why = format!("this version of Postern does not understand `{:.200}`", error.path);
+            if let Some(object) = AnyObject::stand_in(info.kind, &key, &value, &why) {
+                tracing::warn!(kind = target.kind, object = %key, %error, "malformed policy refuses all requests");
+                return Parsed::Input(object.with_metadata(metadata));
+            }
             tracing::warn!(kind = target.kind, object = %key, %error, "ignoring malformed object");
             Parsed::Malformed(key)
         }

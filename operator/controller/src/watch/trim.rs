@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
 use kube::api::DynamicObject;
-use postern_translate::api::{Kind, ListenerSetSpec};
+use postern_translate::api::{Kind, ListenerSetSpec, PasswordFile};
 use postern_translate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
 use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION, GATEWAY_LABEL};
@@ -23,7 +23,7 @@ const MAX_ANNOTATION: usize = 1024;
 /// The annotation in which `kubectl apply` keeps the whole object.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// The kinds whose labels are read. Those after the first two can be selected by the `targetSelectors` of policies.
-const LABELED: [&str; 9] = [
+const LABELED: [&str; 12] = [
     "EndpointSlice",
     "Namespace",
     "GRPCRoute",
@@ -32,6 +32,9 @@ const LABELED: [&str; 9] = [
     "ListenerSet",
     "Service",
     "ServiceImport",
+    "TCPRoute",
+    "TLSRoute",
+    "UDPRoute",
     "XBackend",
 ];
 
@@ -150,6 +153,10 @@ fn trim_input(kind: &str, data: &mut Value) {
             keep(data, &["data", "type"]);
             let may_hold_credentials = data["type"] != TLS_SECRET_TYPE;
             if let Some(entries) = data.get_mut("data") {
+                // A password file stays whole: cutting it short would lock out some of its users without an error.
+                let files = PasswordFile::DEFAULT_KEYS.iter().filter(|_| may_hold_credentials);
+                let files =
+                    Vec::from_iter(files.filter_map(|name| entries.as_object_mut()?.remove_entry(*name)));
                 // An HTTPFilter may name any entry that is short enough.
                 let is_credential = |entry: &Value| {
                     may_hold_credentials
@@ -160,6 +167,9 @@ fn trim_input(kind: &str, data: &mut Value) {
                 }
                 // Four characters of Base64 are three bytes.
                 truncate(entries, (MAX_CERTIFICATE_ENTRY / 3 + 1) * 4);
+                if let Some(entries) = entries.as_object_mut() {
+                    entries.extend(files);
+                }
             }
         }
         "ConfigMap" => {

@@ -183,6 +183,9 @@ impl Reading {
             Some(Err(error)) => {
                 let key = ObjectKey::new(namespace, name);
                 self.leave_out(info, &key, &error.to_string());
+                if let Some(object) = AnyObject::stand_in(info.kind, &key, &value, &error.to_string()) {
+                    self.objects.insert(object);
+                }
                 self.objects.invalid.insert((info.kind, key), Invalid::InCluster);
             }
             None => {}

@@ -1,5 +1,6 @@
 //! TrafficPolicies, BackendPolicies and HTTPFilters in all commands.
 
+mod access_recipes;
 mod changes;
 mod cluster;
 mod explain;

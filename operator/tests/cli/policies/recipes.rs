@@ -25,22 +25,27 @@ const MI: usize = 1 << 20;
 
 /// Returns the YAML below a heading of the guide.
 fn recipe(heading: &str) -> String {
-    let page = fs::read_to_string(PAGE).expect("the page exists");
+    recipe_of(PAGE, heading)
+}
+
+/// Returns the YAML below a heading of a page.
+pub(super) fn recipe_of(page: &str, heading: &str) -> String {
+    let page = fs::read_to_string(page).expect("the page exists");
     let (_, section) = page.split_once(&format!("\n### {heading}\n")).expect("the page has the recipe");
     let (_, yaml) = section.split_once("```yaml\n").expect("the recipe has YAML");
     yaml.split_once("```").expect("the block ends").0.to_owned()
 }
 
 /// `postern serve` with the quickstart and a recipe.
-struct Cafe {
-    address: SocketAddr,
+pub(super) struct Cafe {
+    pub(super) address: SocketAddr,
     _server: Server,
     folder: Folder,
 }
 
 impl Cafe {
     /// Starts it, after `status` and `lint` have found no problem in the files.
-    fn start(name: &str, manifests: &str, options: &[&str]) -> Self {
+    pub(super) fn start(name: &str, manifests: &str, options: &[&str]) -> Self {
         let folder = Folder::with_shop(name);
         fs::copy("../docs/quickstart.yaml", folder.file()).expect("the example exists");
         fs::write(folder.0.join("recipe.yaml"), manifests).expect("writable");
@@ -55,7 +60,7 @@ impl Cafe {
         Self { address: server.listener("cafe/web http"), _server: server, folder }
     }
 
-    fn get(&self, path: &str, headers: &[&str]) -> Response {
+    pub(super) fn get(&self, path: &str, headers: &[&str]) -> Response {
         get(self.address, "cafe.localhost", path, headers)
     }
 

@@ -13,3 +13,4 @@ mod laws;
 mod manifest;
 mod own_filters;
 mod skew;
+mod unreadable_policies;

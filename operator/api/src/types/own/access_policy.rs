@@ -11,7 +11,7 @@ use super::{AuthenticationSettings, ExternalAuthorization, RequestMatch, TargetS
 use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference};
 
 /// Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request.
-#[derive(Clone, CustomResource, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[derive(Clone, CustomResource, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[kube(
     group = "postern.dev",
     version = "v1alpha1",
@@ -81,6 +81,9 @@ pub struct AccessPolicySpec {
     /// A service that is asked about each request that has passed the other checks. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external: Option<ExternalAuthorization>,
+    /// Where the error is, if this is the stand-in for a policy that cannot be read.
+    #[serde(skip)]
+    pub unreadable: Option<String>,
 }
 
 /// `Enforce` refuses requests that fail a check. `Audit` counts and logs them, and lets them pass. Default: `Enforce`.

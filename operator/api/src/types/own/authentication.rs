@@ -67,6 +67,11 @@ pub struct PasswordFile {
     pub key: Option<String>,
 }
 
+impl PasswordFile {
+    /// The keys that are tried without `key`, in order. Only these may hold more than 16 KiB in a cluster.
+    pub const DEFAULT_KEYS: [&str; 4] = ["auth", ".htpasswd", "htpasswd", "users"];
+}
+
 /// Authentication by API keys.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

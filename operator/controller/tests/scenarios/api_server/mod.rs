@@ -1,5 +1,6 @@
 //! An unreliable API server: one that denies what it has, goes silent, or is overloaded.
 
+mod access_policies;
 mod discovery;
 mod overload;
 mod own_kinds;

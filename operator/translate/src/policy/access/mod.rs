@@ -102,6 +102,9 @@ fn each<W, T>(
 fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &AccessPolicySpec) -> TranslatedAccess {
     let (invalid, unresolved, warnings, written) = Default::default();
     let mut draft = Draft { inputs, namespace, invalid, unresolved, warnings, written };
+    if let Some(why) = &spec.unreadable {
+        draft.refuse(format!("the policy cannot be read: {why}"));
+    }
     check_targets(&mut draft, spec);
     let exempt = requests::exemptions(&mut draft, &spec.exempt);
     let checks = config::AccessPolicy {

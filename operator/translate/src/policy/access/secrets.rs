@@ -13,9 +13,6 @@ use crate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, one_of};
 
-/// The keys under which other proxies expect an htpasswd file.
-const USUAL_KEYS: [&str; 4] = ["auth", ".htpasswd", "htpasswd", "users"];
-
 /// The data of a Secret.
 type Entries<'a> = BTreeMap<&'a str, &'a [u8]>;
 
@@ -25,7 +22,7 @@ pub(super) fn users(
     field: &str,
     wanted: &PasswordFile,
 ) -> Option<BTreeMap<String, String>> {
-    let keys = wanted.key.as_deref().map_or(USUAL_KEYS.to_vec(), |key| vec![key]);
+    let keys = wanted.key.as_deref().map_or(PasswordFile::DEFAULT_KEYS.to_vec(), |key| vec![key]);
     let file = read(draft, field, &wanted.name, |entries| {
         let (key, bytes) = keys.iter().find_map(|key| entries.get_key_value(key)).ok_or_else(|| {
             let (keys, limit) = (one_of(keys.iter().map(|key| format!("`{key}`"))), MAX_CREDENTIAL / 1024);

@@ -1,0 +1,146 @@
+//! An AccessPolicy fails closed: while its Secret, its section, the operator or the policy itself come and go, a client without
+//! credentials keeps sending requests, and none of them may reach the backend.
+
+use std::cell::Cell;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Secret;
+use kube::api::{Api, DeleteParams};
+use serde_json::{Value, json};
+use tokio::time::sleep;
+
+use super::TIMEOUT;
+use super::fixture::{Fixture, HOST, IN_EFFECT, api, request, route, target};
+use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
+use crate::report::{Report, print_line};
+use crate::request::get;
+use crate::skew::data_plane;
+
+const POLICY: (&str, &str) = ("AccessPolicy", "partners");
+const GUARDED: &str = "guarded.test";
+const KEY: &str = "marked-key-of-acme";
+
+/// Runs this part. `older` is an image with a data plane of a version without AccessPolicies.
+pub async fn run(
+    cluster: &Cluster,
+    report: &mut Report,
+    namespace: &str,
+    older: Option<&str>,
+) -> Result<(), Error> {
+    let fixture = Fixture::create(cluster, namespace).await?;
+    let (sent, admitted) = (Cell::new(0), Cell::new(0));
+    let without_key = async {
+        loop {
+            sent.set(sent.get() + 1);
+            admitted.set(admitted.get() + usize::from(fixture.get(GUARDED, "/").await.status == 200));
+            sleep(Duration::from_millis(10)).await;
+        }
+    };
+    tokio::select! {
+        changed = changes(&fixture, report, older) => changed?,
+        () = without_key => {}
+    }
+    let what = format!("none of {} requests without a key has reached the backend", sent.get());
+    report.equal(what, admitted.get(), 0);
+    Ok(())
+}
+
+async fn changes(fixture: &Fixture<'_>, report: &mut Report, older: Option<&str>) -> Result<(), Error> {
+    let Fixture { cluster, namespace, address } = *fixture;
+    let keyed = async || Ok(status(address, KEY).await);
+    let keyless = async || Ok(fixture.get(GUARDED, "/").await.status);
+
+    write_route(fixture, "api", true).await?;
+    report.eventually("a rule gets 500 until its required policy exists", TIMEOUT, 500, keyed).await?;
+    fixture.apply(POLICY.0, POLICY.1, &policy()).await?;
+    fixture
+        .expect(
+            report,
+            "the status names a missing Secret",
+            POLICY,
+            &["ResolvedRefs=False/ReferenceUnresolved: keys"],
+        )
+        .await?;
+    report.equal("the rule gets 500 without the Secret", keyed().await?, 500);
+    write_key(fixture, KEY).await?;
+    fixture.expect(report, "the policy is programmed with the Secret", POLICY, &IN_EFFECT).await?;
+    report.eventually("the key is accepted", TIMEOUT, 200, keyed).await?;
+    report.equal("a request without it gets 401", keyless().await?, 401);
+    report.equal("another route stays open", fixture.get(HOST, "/").await.status, 200);
+    let seen = get(address, GUARDED, "/", &[("X-API-Key", KEY), ("X-Client", "forged")]).await?.body;
+    let is_clean = seen.contains("\"acme\"") && !seen.contains(KEY) && !seen.contains("forged");
+    report.check("the backend gets the key's name, and neither the key nor a forged name", is_clean, seen);
+
+    write_key(fixture, "another").await?;
+    report.eventually("a replaced key is refused", TIMEOUT, 401, keyed).await?;
+    Api::<Secret>::namespaced(cluster.client.clone(), namespace)
+        .delete("keys", &DeleteParams::default())
+        .await?;
+    report
+        .eventually("no key outlives its Secret", TIMEOUT, 500, async || Ok(status(address, "another").await))
+        .await?;
+    write_key(fixture, KEY).await?;
+    report.eventually("the restored Secret is used", TIMEOUT, 200, keyed).await?;
+
+    api(cluster, namespace, POLICY.0).delete(POLICY.1, &DeleteParams::default()).await?;
+    report.eventually("deleting a required policy closes its rule", TIMEOUT, 500, keyed).await?;
+    fixture.apply(POLICY.0, POLICY.1, &policy()).await?;
+    report.eventually("the restored policy is used", TIMEOUT, 200, keyed).await?;
+
+    // From here on, only the policy's own target protects the rule.
+    write_route(fixture, "renamed", false).await?;
+    fixture
+        .expect(report, "the status names a renamed section", POLICY, &["Accepted=False/TargetNotFound: api"])
+        .await?;
+    report.equal("the policy then covers the whole route", (keyless().await?, keyed().await?), (401, 200));
+
+    for pod in cluster.pods_of(OPERATOR_NAMESPACE, OPERATOR).await? {
+        let name = pod.metadata.name.unwrap_or_default();
+        cluster.pods(OPERATOR_NAMESPACE).delete(&name, &DeleteParams::default().grace_period(0)).await?;
+    }
+    report.equal("the policy holds without the operator", (keyless().await?, keyed().await?), (401, 200));
+    write_key(fixture, "another").await?;
+    report.eventually("a new operator follows the Secret", TIMEOUT, 401, keyed).await?;
+    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await?;
+
+    let Some(image) = older else {
+        print_line("        not checked: the data plane of an older version, which --older IMAGE names");
+        return Ok(());
+    };
+    let ip =
+        data_plane(cluster, namespace, "older", |pod| pod["containers"][0]["image"] = image.into()).await?;
+    let of_older = async |host| Ok(request(SocketAddr::new(ip, 80), host, "/").await.status);
+    report
+        .eventually("an older data plane serves the open route", TIMEOUT, 200, async || of_older(HOST).await)
+        .await?;
+    report.equal("and responds with 500 on the protected one", of_older(GUARDED).await?, 500);
+    Ok(())
+}
+
+/// Returns the status of a request with a key, or 0 if there is no response.
+async fn status(address: SocketAddr, key: &str) -> u16 {
+    get(address, GUARDED, "/", &[("X-API-Key", key)]).await.map_or(0, |response| response.status)
+}
+
+fn policy() -> Value {
+    let mut targets = target("HTTPRoute", "guarded");
+    targets[0]["sectionName"] = "api".into();
+    let method = json!({ "apiKey": { "secretRefs": [{ "name": "keys" }], "header": "X-Client" } });
+    json!({ "targetRefs": targets, "authentication": { "anyOf": [method] } })
+}
+
+async fn write_key(fixture: &Fixture<'_>, key: &str) -> Result<(), Error> {
+    let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "keys" }, "stringData": { "acme": key } });
+    fixture.cluster.apply(fixture.namespace, &secret.to_string()).await
+}
+
+async fn write_route(fixture: &Fixture<'_>, section: &str, requires_policy: bool) -> Result<(), Error> {
+    let mut rule = json!({ "name": section, "backendRefs": [{ "name": "echo", "port": 80 }] });
+    if requires_policy {
+        let reference = json!({ "group": "postern.dev", "kind": POLICY.0, "name": POLICY.1 });
+        rule["filters"] = json!([{ "type": "ExtensionRef", "extensionRef": reference }]);
+    }
+    let route = route(fixture.namespace, "guarded", GUARDED, &rule);
+    fixture.cluster.apply(fixture.namespace, &route.to_string()).await
+}

@@ -1,0 +1,86 @@
+//! Runs the recipes of `docs/guides/access.md`, from the YAML on that page, against the Gateway of the quickstart.
+
+use std::io::{BufRead, BufReader, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::thread;
+
+use postern_support::run::TIMEOUT;
+
+use super::recipes::{Cafe, recipe_of};
+
+fn recipe(heading: &str) -> String {
+    recipe_of("../docs/guides/access.md", heading)
+}
+
+/// Starts a service that responds like oauth2-proxy: `/oauth2/auth` with 202 for a session and 401 without, and other paths with 200.
+fn login_service() -> SocketAddr {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let address = listener.local_addr().expect("an address");
+    thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let lines = BufReader::new(&stream).lines().map_while(Result::ok);
+            let head = String::from_iter(lines.take_while(|line| !line.is_empty()));
+            let status = match (head.starts_with("GET /oauth2/auth "), head.contains("session=ada")) {
+                (true, true) => "202 Accepted\r\nx-auth-request-user: ada",
+                (true, false) => "401 Unauthorized",
+                (false, _) => "200 OK",
+            };
+            let _ = write!(stream, "HTTP/1.1 {status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n");
+        }
+    });
+    address
+}
+
+/// Returns the status of a DELETE of an order with this API key.
+fn delete(cafe: &Cafe, key: &str) -> String {
+    let mut stream = TcpStream::connect(cafe.address).expect("the listener is open");
+    stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+    write!(stream, "DELETE /api/orders/7 HTTP/1.1\r\nhost: cafe.localhost\r\nx-api-key: {key}\r\n\r\n")
+        .expect("writable");
+    let mut line = String::new();
+    BufReader::new(stream).read_line(&mut line).expect("a response");
+    line.split(' ').nth(1).expect("a status line").into()
+}
+
+#[test]
+fn login_before_a_gateway() {
+    let backend = format!("--backend=cafe/oauth2-proxy=http://{}", login_service());
+    let manifests = recipe("Put a login before a Gateway, except its health check");
+    let cafe = Cafe::start("recipe-login", &manifests, &["--dev", &backend]);
+    let statuses =
+        ["/menu", "/api/orders", "/menu/healthz", "/oauth2/start"].map(|path| cafe.get(path, &[]).status);
+    assert_eq!(statuses, [401, 401, 200, 200]);
+
+    let browser = cafe.get("/menu?day=2", &["sec-fetch-mode: navigate"]);
+    let location = browser.header("location");
+    assert_eq!(browser.status, 302);
+    assert!(location.contains("/oauth2/start?rd=") && location.ends_with("%2Fmenu%3Fday%3D2"), "{location}");
+
+    let seen = cafe.get("/menu", &["cookie: session=ada", "x-auth-request-user: forged"]).body;
+    assert!(seen.contains("x-auth-request-user") && !seen.contains("forged"), "{seen}");
+    assert!(!cafe.get("/menu/healthz", &["x-auth-request-user: forged"]).body.contains("forged"));
+}
+
+#[test]
+fn api_key_for_each_partner() {
+    let cafe = Cafe::start("recipe-keys", &recipe("Give each partner an API key"), &["--dev"]);
+    let [acme, globex] = ["replace-with-a-random-key-1", "replace-with-a-random-key-2"];
+    assert_eq!([cafe.get("/api/orders", &[]).status, cafe.get("/menu", &[]).status], [401, 200]);
+    let seen = cafe.get("/api/orders", &[&format!("x-api-key: {globex}")]).body;
+    assert!(seen.contains("globex") && !seen.contains(globex), "{seen}");
+    assert_eq!([acme, globex, "guessed"].map(|key| delete(&cafe, key)), ["200", "403", "401"]);
+}
+
+#[test]
+fn admin_path_for_the_office() {
+    let manifests = recipe("Restrict an admin path to the office network");
+    let outside = Cafe::start("recipe-outside", &manifests, &["--dev"]);
+    assert_eq!(
+        ["/menu", "/menu/admin", "/menu/%61dmin/x"].map(|path| outside.get(path, &[]).status),
+        [200, 403, 403]
+    );
+    assert_eq!(outside.get("/menu/admin", &["x-forwarded-for: 192.0.2.7"]).status, 403);
+
+    let inside = Cafe::start("recipe-inside", &manifests.replace("192.0.2.0/24", "127.0.0.0/8"), &["--dev"]);
+    assert_eq!(inside.get("/menu/admin", &[]).status, 200);
+}
