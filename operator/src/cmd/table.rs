@@ -4,8 +4,11 @@ use std::collections::BTreeSet;
 
 use postern_config::routing::{Candidate, Layer4Candidate, Layer4Table, ListenerTable, RouteTable};
 use postern_config::{Port, RouteMatch};
+use postern_translate::api::{AccessPolicySpec, Kind};
 use serde::Serialize;
 
+use crate::describe::access::Protection;
+use crate::describe::policy::access::Access;
 use crate::describe::policy::{Policies, Setting};
 use crate::describe::{self, Answer, Share};
 use crate::input::name::GatewayName;
@@ -86,9 +89,12 @@ struct Entry {
     backends: Vec<Share>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     timeouts: Vec<String>,
-    /// The policies that decide a setting of the rule or of its backends, as `KIND/NAMESPACE/NAME`.
+    /// The policies that protect the rule, or decide a setting of it or of its backends, as `KIND/NAMESPACE/NAME`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     policies: BTreeSet<String>,
+    /// The protection of what is not exempt; absent if no AccessPolicy covers it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    protection: Option<Protection>,
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<Answer>,
     #[serde(skip)]
@@ -104,6 +110,9 @@ struct ConnectionEntry {
     backends: Vec<Share>,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     policies: BTreeSet<String>,
+    /// The protection of what is not exempt; absent if no AccessPolicy covers it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    protection: Option<Protection>,
 }
 
 fn tables(policies: &Policies<'_>, unknown: &BTreeSet<ServiceKey>) -> Vec<Table> {
@@ -114,7 +123,10 @@ fn tables(policies: &Policies<'_>, unknown: &BTreeSet<ServiceKey>) -> Vec<Table>
         routes.ports().flat_map(|(port, table)| table.listeners().map(move |listener| (port, listener)));
     let connections = |listener: &ListenerTable<()>| {
         let candidates = layer4.candidates(listener.name());
-        candidates.into_iter().filter_map(|it| connection_entry(policies, unknown, it)).collect()
+        candidates
+            .into_iter()
+            .filter_map(|it| connection_entry(policies, unknown, listener.name(), it))
+            .collect()
     };
     listeners
         .map(|(port, listener)| Table {
@@ -149,20 +161,24 @@ fn table(
 fn connection_entry(
     policies: &Policies<'_>,
     unknown: &BTreeSet<ServiceKey>,
+    listener: &str,
     candidate: &Layer4Candidate<()>,
 ) -> Option<ConnectionEntry> {
     let route = policies.config.layer4_routes.get(&*candidate.name)?;
     let settings = Vec::from_iter(route.backends().flat_map(|key| policies.of_backend(key)));
+    let access = policies.layer4_access(listener, &candidate.name);
     Some(ConnectionEntry {
         hostname: describe::hostname(candidate.hostname()),
         route: candidate.name.to_string(),
         backends: describe::layer4_shares(policies.config, route, unknown),
-        policies: deciders(settings.iter()),
+        policies: deciders(settings.iter(), &access),
+        protection: (!access.is_empty()).then_some(access.protection),
     })
 }
 
-fn deciders<'a>(settings: impl Iterator<Item = &'a Setting>) -> BTreeSet<String> {
-    settings.filter_map(|it| Some(format!("{}/{}", it.kind(), it.policy.as_ref()?))).collect()
+fn deciders<'a>(settings: impl Iterator<Item = &'a Setting>, access: &Access) -> BTreeSet<String> {
+    let guards = access.in_force().map(|it| format!("{}/{}", AccessPolicySpec::KIND, it.policy));
+    settings.filter_map(|it| Some(format!("{}/{}", it.kind(), it.policy.as_ref()?))).chain(guards).collect()
 }
 
 fn entry(
@@ -172,6 +188,7 @@ fn entry(
     candidate: &Candidate<()>,
 ) -> Entry {
     let rule = candidate.rule().rule();
+    let applied = policies.applied(listener, Some((candidate.route(), rule)));
     Entry {
         hostname: describe::hostname(candidate.hostname()),
         matches: candidate.matches().clone(),
@@ -181,7 +198,8 @@ fn entry(
         filters: describe::filters(rule).iter().map(ToString::to_string).collect(),
         backends: describe::shares(policies.config, rule, unknown),
         timeouts: describe::timeouts(rule),
-        policies: deciders(policies.applied(listener, Some((candidate.route(), rule))).all_settings()),
+        policies: deciders(applied.all_settings(), &applied.access),
+        protection: (!applied.access.is_empty()).then_some(applied.access.protection),
         answer: describe::answer(rule),
         label: describe::rule(candidate.route(), rule.index),
     }
@@ -210,7 +228,7 @@ fn table_text(table: &Table) -> String {
                 &number,
                 &entry.hostname,
                 &entry.route,
-                &(shares(&entry.backends) + &marks(&entry.policies)),
+                &(shares(&entry.backends) + &marks(entry.protection, &entry.policies)),
             ]);
         }
         return format!("{}\n{}", paint(TITLE, title), columns.render());
@@ -226,7 +244,7 @@ fn table_text(table: &Table) -> String {
             &conditions,
             &entry.label,
             &filters,
-            &(target(entry) + &marks(&entry.policies)),
+            &(target(entry) + &marks(entry.protection, &entry.policies)),
         ]);
     }
     if entries.is_empty() {
@@ -235,13 +253,14 @@ fn table_text(table: &Table) -> String {
     format!("{}\n{}", paint(TITLE, title), columns.render())
 }
 
-/// Returns `; policies shop/defaults, shop/sticky`, or nothing if there are none.
-fn marks(policies: &BTreeSet<String>) -> String {
+/// Returns `; login required; policies shop/defaults, shop/login`, or nothing if there are none.
+fn marks(protection: Option<Protection>, policies: &BTreeSet<String>) -> String {
+    let protection = protection.map_or(String::new(), |it| format!("; {it}"));
     let names = BTreeSet::from_iter(policies.iter().filter_map(|it| Some(it.split_once('/')?.1)));
     match names.len() {
-        0 => String::new(),
-        1 => format!("; policy {}", describe::first_few(names)),
-        _ => format!("; policies {}", describe::first_few(names)),
+        0 => protection,
+        1 => format!("{protection}; policy {}", describe::first_few(names)),
+        _ => format!("{protection}; policies {}", describe::first_few(names)),
     }
 }
 

@@ -1,5 +1,6 @@
 //! Describes matches, filters, backends and responses for the commands that explain routing.
 
+pub mod access;
 mod balancing;
 pub mod certificate;
 pub mod policy;

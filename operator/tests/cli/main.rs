@@ -1,5 +1,6 @@
 //! The `postern` program as users run it.
 
+mod access;
 mod backends;
 mod changes;
 mod cluster;

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 use postern_config::routing::{Layer4Table, RouteTable};
-use postern_config::{Backend, BackendKey, Config, Layer4Route, Listener, RouteRule, RuleAction};
+use postern_config::{Backend, BackendKey, Config, Guards, Layer4Route, Listener, RouteRule, RuleAction};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -79,8 +79,8 @@ impl Effect {
         parts.extend(describe::tls_options(listener));
         parts.extend(describe::listener_filters(listener));
         let backends = listener.filters.iter().filter_map(|filter| filter.backend());
-        // Another hostname is another set of requests, and not another answer.
-        let listener = Listener { hostname: None, ..listener.clone() };
+        // Another hostname is another set of requests, and not another answer. AccessPolicies have their own comparison.
+        let listener = Listener { hostname: None, guards: Guards::default(), ..listener.clone() };
         Self { parts, settings: settings(&listener, config, backends) }
     }
 

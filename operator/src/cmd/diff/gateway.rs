@@ -7,8 +7,8 @@ use postern_config::routing::{Candidate, Layer4Candidate, RouteTable};
 use postern_config::{Config, Scheme};
 
 use super::effect::{self, Effect};
-use super::settings;
 use super::view::{Change, Example, GatewayView, ListenerChange, Taken, UndecidedHosts};
+use super::{access, settings};
 use crate::describe;
 use crate::describe::policy::Policies;
 use crate::describe::sample::{self, Sample};
@@ -37,7 +37,8 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
     changes.extend(connections.iter().map(|difference| connection_change([new, old], difference)));
     let listeners = comparison.listeners.iter().filter_map(|pair| listener_change(old, new, pair));
     let (settings, undecided) = settings::compare(versions, &comparison.listeners);
-    for hosts in undecided {
+    let (access, also_undecided) = access::compare(versions, [&before, &after], &comparison);
+    for hosts in undecided.into_iter().chain(also_undecided) {
         if !comparison.undecided.iter().any(|it| (it.port, &it.hostname) == (hosts.port, &hosts.hostname)) {
             comparison.undecided.push(hosts);
         }
@@ -47,6 +48,7 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
         listeners: listeners.collect(),
         changes,
         settings,
+        access,
         undecided: comparison.undecided.iter().map(UndecidedHosts::new).collect(),
     }
 }

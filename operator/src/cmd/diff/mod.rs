@@ -1,5 +1,6 @@
 //! `postern diff`: the requests that two versions of manifests answer differently, or a cluster once it gets some manifests.
 
+mod access;
 mod effect;
 mod gateway;
 mod settings;
@@ -20,7 +21,8 @@ use crate::output::{self, Format};
 
 const HELP: &str = "\
 Each change is shown with an example request, and with the rule and backends before and after. A changed policy setting \
-is shown once, with the rules that it changes. As with diff(1), the exit code is 1 if there are differences.
+is shown once, with the rules that it changes, and so is a change of protection by AccessPolicies. The users and keys in \
+Secrets are not compared. As with diff(1), the exit code is 1 if there are differences.
 
 Examples:
   postern diff old.yaml new.yaml

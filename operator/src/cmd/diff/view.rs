@@ -6,6 +6,7 @@ use postern_config::routing::compare::Undecided;
 use postern_config::{BackendKey, Port};
 use serde::Serialize;
 
+use super::access::AccessChange;
 use super::effect::flatten;
 use crate::describe::first_few;
 use crate::describe::policy::Setting;
@@ -28,6 +29,9 @@ pub struct GatewayView {
     /// The settings of policies that change, in the order of the API.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<SettingChange>,
+    /// The changes of protection by AccessPolicies.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub access: Vec<AccessChange>,
     /// Hosts that may have further changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undecided: Vec<UndecidedHosts>,
@@ -120,6 +124,7 @@ impl GatewayView {
         self.listeners.is_empty()
             && self.changes.is_empty()
             && self.settings.is_empty()
+            && self.access.is_empty()
             && self.undecided.is_empty()
     }
 
@@ -136,6 +141,9 @@ impl GatewayView {
 
     fn body(&self) -> String {
         let mut text = String::new();
+        for change in &self.access {
+            text += &format!("\n{}", change.text());
+        }
         for ListenerChange { port, hostname, old, new } in &self.listeners {
             let [old, new] =
                 [old, new].map(|it| it.as_ref().map_or("no listener".into(), |it| it.join("; ")));
@@ -228,7 +236,8 @@ impl Taken {
 }
 
 impl Example {
-    fn text(&self) -> String {
+    /// Returns the command that sends the request, or the port and the server name.
+    pub fn text(&self) -> String {
         match self {
             Self::Request(request) => request.curl(),
             Self::Connection { port, server_name: None } => format!("port {port}"),

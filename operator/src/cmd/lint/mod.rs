@@ -1,11 +1,13 @@
 //! `postern lint`: what is valid in manifests or a cluster, and does nothing or something else than it seems to.
 
+mod access;
 mod certificates;
 mod expressions;
 mod external_auth;
 mod grants;
 mod hostnames;
 mod matches;
+mod open;
 mod policies;
 mod sessions;
 mod ties;
@@ -27,7 +29,9 @@ The exit code is 1 if there is a finding or an invalid object. Use `postern stat
 
 Examples:
   postern lint -f quickstart.yaml
-  postern lint --cluster -n cafe";
+  postern lint --cluster -n cafe
+  # What clients can reach without credentials
+  postern lint --cluster --open";
 
 /// Find likely mistakes in valid manifests, such as unreachable rules, certificates for the wrong hosts and unused ReferenceGrants
 #[derive(clap::Args)]
@@ -35,6 +39,10 @@ Examples:
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
+    /// List the rules, routes and exemptions that are reachable without credentials, instead of findings. They do not change the
+    /// exit code
+    #[arg(long)]
+    open: bool,
     /// Output format. json and yaml print a list of findings
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
@@ -74,6 +82,12 @@ struct Finding {
 
 /// Prints the findings. The verdict is `Findings` if there are any, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    if args.open {
+        let input = args.origin.load_all(args.origin.connect()?.as_ref())?;
+        let openings = open::list(&input, |namespace| args.origin.shows(namespace));
+        output::print(args.output, || &openings, || open::text(&openings))?;
+        return Ok(input.verdict(input.has_errors));
+    }
     let linted = Linted::load(&args.origin)?;
     let configs = linted.input.translation.plans.values().map(|plan| &plan.config);
     let tables: Vec<_> = configs.map(|it| (it, RouteTable::build(it, |_, _, _| ()))).collect();
@@ -86,7 +100,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut findings = matches::check(&linted, &audited);
     findings.extend(ties::check(&linted, &audited));
-    let others: [fn(&Linted) -> Vec<Finding>; 7] = [
+    let others: [fn(&Linted) -> Vec<Finding>; 8] = [
+        access::check,
         policies::check,
         expressions::check,
         hostnames::check,

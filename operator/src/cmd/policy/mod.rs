@@ -3,7 +3,7 @@
 mod view;
 
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::api::{BackendPolicySpec, Kind, OwnFilterSpec, TrafficPolicySpec};
+use postern_translate::api::{AccessPolicySpec, BackendPolicySpec, Kind, OwnFilterSpec, TrafficPolicySpec};
 use postern_translate::kinds::KindInfo;
 
 use crate::describe::policy::Policies;
@@ -15,12 +15,13 @@ use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
 /// The kinds that `--affected-by` takes.
-const KINDS: [&str; 3] = [TrafficPolicySpec::KIND, BackendPolicySpec::KIND, OwnFilterSpec::KIND];
+const KINDS: [&str; 4] =
+    [AccessPolicySpec::KIND, TrafficPolicySpec::KIND, BackendPolicySpec::KIND, OwnFilterSpec::KIND];
 
 const HELP: &str = "\
-For each rule, the output has the settings of its TrafficPolicies, those of the BackendPolicies of its backends, and its \
-HTTPFilters. Each setting names the policy that decides it, and the policies that it overrides. Listeners with equal settings are \
-shown together. A setting that is invalid is not in force: `postern status` says why.
+For each rule, the output has the settings of its TrafficPolicies, those of the BackendPolicies of its backends, its \
+HTTPFilters, and the checks of its AccessPolicies. Each setting names the policy that decides it, and the policies that it overrides. \
+Listeners with equal settings are shown together. A setting that is invalid is not in force: `postern status` says why.
 
 Examples:
   postern policy -f manifests/
@@ -40,7 +41,7 @@ pub struct Args {
     /// Show only the rules of this route
     #[arg(long, value_name = "[KIND/][NAMESPACE/]NAME")]
     route: Option<Selector>,
-    /// Show only the rules that this TrafficPolicy, BackendPolicy or HTTPFilter reaches, with the settings that it has
+    /// Show only the rules that this TrafficPolicy, BackendPolicy, AccessPolicy or HTTPFilter reaches, with the settings that it has
     #[arg(long, value_name = "[KIND/][NAMESPACE/]NAME")]
     affected_by: Option<Selector>,
     /// Output format. json and yaml print a list of rules
@@ -112,7 +113,10 @@ impl Asked {
         let message = match &Vec::from_iter(all.filter(matches))[..] {
             [(kind, key)] => return Ok(Self { kind, name: key.to_string() }),
             [] => {
-                let fact = format!("no valid TrafficPolicy, BackendPolicy or HTTPFilter `{selector}`");
+                let access =
+                    if input.snapshot.objects.access_policies.is_empty() { "" } else { ", AccessPolicy" };
+                let fact =
+                    format!("no valid TrafficPolicy, BackendPolicy{access} or HTTPFilter `{selector}`");
                 Message::new(format!("{fact} in the {}", input.place())).hint(see_status())
             }
             several => {
@@ -125,7 +129,13 @@ impl Asked {
     }
 
     /// Removes everything that this object has no part in.
-    fn narrow(&self, Applied { settings, backends, filters }: &mut Applied) {
+    fn narrow(&self, Applied { settings, backends, filters, access }: &mut Applied) {
+        let is_asked = |name: &String| self.kind == AccessPolicySpec::KIND && *name == self.name;
+        access.policies.retain(|it| is_asked(&it.policy));
+        access.unmet.take_if(|name| !is_asked(name));
+        if access.is_empty() {
+            *access = Default::default();
+        }
         settings.retain(|it| it.involves(self.kind, &self.name));
         backends.retain_mut(|backend| {
             backend.settings.retain(|it| it.involves(self.kind, &self.name));

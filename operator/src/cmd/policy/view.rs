@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Asked;
 use crate::describe::policy::Setting;
+use crate::describe::policy::access::Access;
 use crate::describe::policy::entries::Entry;
 use crate::output::columns::Columns;
 use crate::output::{TITLE, paint};
@@ -44,13 +45,27 @@ fn entry_text(entry: &Entry, asked: Option<&Asked>) -> String {
     for filter in &entry.applied.filters {
         columns.row(["HTTPFilter", filter]);
     }
-    let mut text = format!("{title}\n{}", columns.render());
+    let mut text = format!("{title}\n{}{}", access_text(&entry.applied.access), columns.render());
     for backend in &entry.applied.backends {
         let mut columns = Columns::new(6);
         backend.settings.iter().for_each(|setting| setting.add_rows(&mut columns, &remark(setting)));
         text += &format!("    backend {}\n{}", backend.backend, columns.render());
     }
     text
+}
+
+fn access_text(access: &Access) -> String {
+    if access.is_empty() {
+        return String::new();
+    }
+    let mut columns = Columns::new(6);
+    access.unmet.iter().for_each(|name| columns.row([name, "required, and not in force"]));
+    for covering in &access.policies {
+        let mut checks = covering.checked.checks.iter().filter(|_| covering.replaced_by.is_none());
+        columns.row([&covering.label(), checks.next().map_or("no checks here", String::as_str)]);
+        checks.for_each(|check| columns.row(["", check]));
+    }
+    format!("    access: {}\n{}", access.protection, columns.render())
 }
 
 /// Counts the rules that an object reaches. A rule counts once, however many Gateways and listeners it is on.

@@ -2,12 +2,15 @@
 //! backends.
 
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 
 use postern_config::routing::{self, Layer4Table, RouteTable, Verdict};
 use postern_config::{Config, ObjectKey, Port};
 
 use super::explain::connection_refused;
+use super::guards::Judged;
 use super::view::{Asked, CandidateView, ConnectionView, Explained, ListenerView, Winner};
+use crate::describe::access::Place;
 use crate::describe::{self, Answer};
 use crate::input::slices::ServiceKey;
 
@@ -17,13 +20,20 @@ pub struct ExplainConnection {
     pub port: Port,
     /// The TLS server name in lower case; empty if there is none.
     pub server_name: String,
+    /// The address of the client, if it is known.
+    pub client: Option<IpAddr>,
 }
 
 impl ExplainConnection {
     /// Returns the connection for the options of the command. TLS connections are to port 443 by default.
-    pub fn new(tcp: Option<u16>, udp: Option<u16>, server_name: Option<&str>) -> Self {
+    pub fn new(
+        tcp: Option<u16>,
+        udp: Option<u16>,
+        server_name: Option<&str>,
+        client: Option<IpAddr>,
+    ) -> Self {
         let server_name = routing::host(server_name.unwrap_or_default()).into_owned();
-        Self { port: udp.map_or_else(|| tcp.unwrap_or(443).into(), Port::udp), server_name }
+        Self { port: udp.map_or_else(|| tcp.unwrap_or(443).into(), Port::udp), server_name, client }
     }
 
     /// Returns the view of the connection.
@@ -33,7 +43,7 @@ impl ExplainConnection {
 
     /// Explains what happens to the connection at one Gateway.
     pub fn explain(&self, gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ServiceKey>) -> Explained {
-        let Self { port, server_name } = self;
+        let Self { port, server_name, client } = self;
         let mut explained = Explained::new(self.asked());
         explained.gateway = Some(gateway.to_string());
         let table = RouteTable::build(config, |_, _, _| ());
@@ -70,6 +80,12 @@ impl ExplainConnection {
         });
         explained.winner = Some(Winner { name: winner.name.to_string(), beats_the_next_on: beaten });
         let route = config.layer4_routes.get(&*winner.name);
+        if let Some((listener, route)) = config.listeners.get(&**name).zip(route)
+            && let Some(answer) =
+                explained.guard(Judged::new(&Place::of_layer4(config, listener, route), None, *client))
+        {
+            return explained.answer(answer);
+        }
         explained.backends =
             route.map_or_else(Vec::new, |route| describe::layer4_shares(config, route, unknown));
         let mut shares = explained.backends.iter().filter(|share| share.weight > 0);

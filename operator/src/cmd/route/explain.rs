@@ -8,9 +8,11 @@ use postern_config::routing::{
 use postern_config::{Config, ObjectKey, Port, RuleAction, Scheme};
 use postern_dataplane::{Preview, PreviewResponse};
 
+use super::guards::{Judged, without_written_headers};
 use super::listener_filters::Filtered;
 use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
+use crate::describe::access::Place;
 use crate::describe::{self, Answer, FILTER_RESPONDS, Forwarded, Share};
 use crate::input::slices::ServiceKey;
 use crate::standalone::addresses::OFFSET;
@@ -45,6 +47,8 @@ pub fn explain(
     if let Some(answer) = settings.and_then(|settings| describe::listener_answer(settings)) {
         return explained.answer(answer);
     }
+    let stripped = settings.map(|it| without_written_headers(config, &it.guards, request));
+    let request = stripped.as_ref().unwrap_or(request);
     let filtered = match Filtered::new(settings.map_or(&[][..], |it| &it.filters), request) {
         Ok(filtered) => filtered,
         Err(response) => {
@@ -59,7 +63,13 @@ pub fn explain(
         let because = format!("the request is too long for the rules of listener {}", listener.name());
         return explained.answer(Answer::new(431, because));
     }
+    let guard = |explained: &mut Explained, rule, request: &ExplainRequest| {
+        explained.guard(Judged::new(&Place::of_rule(config, settings?, rule), Some(request), request.client))
+    };
     let Some(winner) = explanation.winner() else {
+        if let Some(answer) = guard(&mut explained, None, request) {
+            return explained.answer(answer);
+        }
         let because = format!("no route of listener {} matches", listener.name());
         return explained.answer(Answer::new(404, because));
     };
@@ -73,6 +83,11 @@ pub fn explain(
     }
     let rule = winner.rule().rule();
     explained.rule = Some((winner.route().clone(), rule.index));
+    if let Some(answer) =
+        guard(&mut explained, Some(rule), &without_written_headers(config, &rule.guards, request))
+    {
+        return explained.answer(answer);
+    }
     explained.filters = describe::filters(rule).iter().map(ToString::to_string).collect();
     explained.backends = describe::shares(config, rule, unknown);
     let Preview { response, host, path_and_query, .. } = filtered.preview(describe::filters(rule), winner);

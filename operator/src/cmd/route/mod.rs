@@ -2,10 +2,13 @@
 
 mod connection;
 mod explain;
+pub mod guards;
 mod listener_filters;
 pub mod request;
 mod settings;
 pub mod view;
+
+use std::net::IpAddr;
 
 use http::Method;
 use postern_config::routing::RouteTable;
@@ -27,9 +30,14 @@ const HELP: &str = "\
 No request is sent. The output lists each candidate rule with the reason why it matches or not, and then the filters, backends \
 and policy settings of the winner. The exit code is 1 unless the request is forwarded or redirected.
 
+Each AccessPolicy that covers the request is listed with its verdict. Credentials in headers are not checked: use --user. A \
+check that depends on an authorization service, or on an address that you do not give, is assumed to pass.
+
 Examples:
   postern route -f quickstart.yaml http://cafe.localhost/menu
   postern route -f quickstart.yaml POST http://cafe.localhost/menu -H 'x-beta: please'
+  # What AccessPolicies make of a user from one address
+  postern route -f manifests/ https://shop.test/admin --user ann --client 10.1.2.3
   # A TLS connection in a cluster
   postern route --cluster --sni db.example.com";
 
@@ -61,6 +69,12 @@ pub struct Args {
     /// Explain a TLS connection with this server name instead of a request. The port is 443 unless you set --tcp
     #[arg(long, value_name = "SERVER_NAME", conflicts_with_all = ["method", "request", "headers"])]
     sni: Option<String>,
+    /// IP address of the client, for the `addresses` of AccessPolicies. Behind a trusted proxy, this is the address that it reports
+    #[arg(long, value_name = "ADDRESS")]
+    client: Option<IpAddr>,
+    /// Assume that the request has valid credentials of this user, API key name or certificate principal
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["tcp", "udp", "sni"])]
+    user: Option<String>,
     /// Gateway to use, as NAME or NAMESPACE/NAME. Needed if several Gateways have a listener for the port and host
     #[arg(long)]
     gateway: Option<GatewayName>,
@@ -77,7 +91,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let explained = match &request {
         Some(request) => ask(&input, named.as_ref(), request)?,
         None => {
-            let connection = ExplainConnection::new(args.tcp, args.udp, args.sni.as_deref());
+            let connection = ExplainConnection::new(args.tcp, args.udp, args.sni.as_deref(), args.client);
             match select_gateway(&input, named.as_ref(), connection.port, &connection.server_name)? {
                 Choice::Gateway(gateway, config) => {
                     let mut explained = connection.explain(gateway, config, &input.unknown_endpoints);
@@ -114,7 +128,8 @@ impl Args {
             return Err(usage(format!("two methods are given, {first} and {second}: remove one")));
         }
         let method = method.or_else(|| self.request.clone()).unwrap_or(Method::GET);
-        ExplainRequest::new(method, url, &self.headers).map(Some).map_err(usage)
+        let request = ExplainRequest::new(method, url, &self.headers).map_err(usage)?;
+        Ok(Some(ExplainRequest { client: self.client, user: self.user.clone(), ..request }))
     }
 }
 

@@ -34,6 +34,10 @@ pub struct ExplainRequest {
     pub query: Option<String>,
     /// The headers.
     pub headers: HeaderMap,
+    /// The address of the client, if it is known.
+    pub client: Option<IpAddr>,
+    /// The subject as which the request is assumed to be authenticated.
+    pub user: Option<String>,
 }
 
 /// A `NAME: VALUE` argument.
@@ -93,6 +97,8 @@ impl ExplainRequest {
             path,
             query: target.split_once('?').map(|(_, query)| query.to_owned()),
             headers,
+            client: None,
+            user: None,
         })
     }
 

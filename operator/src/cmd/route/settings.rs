@@ -33,6 +33,7 @@ pub fn apply(explained: &mut Explained, policies: &Policies<'_>, request: &Expla
     let rule = rule.map(|(_, rule)| rule);
     if let Some((name, policy)) = policies.decider(&settings, TrafficField::RequestBody)
         && let Some(answer) = policy.request_body.and_then(|max| too_large(request, name, max))
+        && explained.access.as_ref().is_none_or(|it| it.answer().is_none())
         && rule.is_some_and(|rule| matches!(rule.action, RuleAction::Forward { .. }))
     {
         (explained.answer, explained.is_served) = (Some(answer), false);

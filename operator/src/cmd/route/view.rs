@@ -6,6 +6,7 @@ use postern_config::routing::{ListenerTable, Verdict};
 use postern_config::{Config, Hostname, Port, RouteName, Transport};
 use serde::Serialize;
 
+use super::guards::Judged;
 use super::request::ExplainRequest;
 use crate::describe::policy::Setting;
 use crate::describe::{self, Answer, Forwarded, Share};
@@ -28,6 +29,9 @@ pub struct Explained {
     /// The route and the index of the rule that handles the request.
     #[serde(skip)]
     pub rule: Option<(RouteName, usize)>,
+    /// The verdicts of AccessPolicies; `None` if it does not get as far as them.
+    #[serde(skip_serializing_if = "has_no_policies")]
+    pub access: Option<Judged>,
     pub filters: Vec<String>,
     /// What the rule's filters change in the request that the backend sees.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -212,6 +216,7 @@ impl Explained {
             candidates: Vec::new(),
             winner: None,
             rule: None,
+            access: None,
             filters: Vec::new(),
             forwarded: None,
             location: None,
@@ -226,6 +231,11 @@ impl Explained {
             refused: None,
             is_served: false,
         }
+    }
+
+    /// Adds the verdicts of AccessPolicies, and returns their refusal.
+    pub fn guard(&mut self, judged: Judged) -> Option<Answer> {
+        self.access.insert(judged).answer()
     }
 
     /// Ends the explanation: the client gets no HTTP response.
@@ -266,6 +276,7 @@ impl Explained {
                 by.unwrap_or_else(|| " (no other candidate matches)".into())
             );
         }
+        text.extend(self.access.iter().map(Judged::text));
         text += &filter_lines("filters", Some(&self.filters));
         if !self.backends.is_empty() {
             let changes = self.forwarded.as_ref().map(|changes| format!(" as {changes}"));
@@ -354,6 +365,10 @@ impl Explained {
         }
         columns.render()
     }
+}
+
+fn has_no_policies(access: &Option<Judged>) -> bool {
+    access.as_ref().is_none_or(Judged::is_empty)
 }
 
 /// Lists filters under a title; empty if there are none.

@@ -1,15 +1,18 @@
 //! A test: a request, and what is expected of its answer.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use http::Method;
 use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::settings;
+use super::{access, settings};
+use crate::cmd::route::guards::Verdict;
 use crate::cmd::route::request::{ExplainRequest, Header, method};
 use crate::cmd::route::view::Explained;
+use crate::describe::access::Protection;
 
 /// A test as it is written.
 #[derive(Clone, Debug, Deserialize)]
@@ -23,6 +26,10 @@ pub struct Case {
     /// The Gateway to ask, if several have a listener for the request.
     #[serde(default)]
     pub gateway: Option<ObjectKey>,
+    /// The address of the client.
+    pub client: Option<IpAddr>,
+    /// The subject as which the request is assumed to be authenticated.
+    pub user: Option<String>,
     /// What is expected. Everything else may be as it is.
     pub expect: Expected,
 }
@@ -46,6 +53,13 @@ pub struct Expected {
     /// Parts of the settings that are in force, by their names in policies. `null` expects that there is no such setting.
     #[serde(default)]
     pub settings: BTreeMap<String, Value>,
+    /// The strongest check that the request has to pass.
+    pub protection: Option<Protection>,
+    /// The overall verdict of the AccessPolicies.
+    pub verdict: Option<Verdict>,
+    /// The verdicts of single AccessPolicies, by `namespace/name`. `null` expects that the policy does not cover the request.
+    #[serde(default)]
+    pub policies: BTreeMap<String, Option<Verdict>>,
 }
 
 /// A part of an answer that is not the expected one.
@@ -71,17 +85,22 @@ impl Case {
         })?;
         let name: Method = method(name)?;
         let headers = self.headers.iter().map(|(name, value)| format!("{name}: {value}").parse::<Header>());
-        ExplainRequest::new(name, url.trim(), &headers.collect::<Result<Vec<_>, _>>()?)
+        let request = ExplainRequest::new(name, url.trim(), &headers.collect::<Result<Vec<_>, _>>()?)?;
+        Ok(ExplainRequest { client: self.client, user: self.user.clone(), ..request })
     }
 }
 
 impl Expected {
     /// Returns whether nothing is expected, which would always hold.
     pub fn is_empty(&self) -> bool {
-        let Self { route, backend, status, location, path, host, settings } = self;
+        let Self { route, backend, status, location, path, host, settings, protection, verdict, policies } =
+            self;
         [route, backend, location, path, host].iter().all(|part| part.is_none())
             && status.is_none()
             && settings.is_empty()
+            && protection.is_none()
+            && verdict.is_none()
+            && policies.is_empty()
     }
 
     /// Returns what is not as expected.
@@ -100,7 +119,8 @@ impl Expected {
             };
             Some(Difference { part: part.into(), expected, found })
         });
-        differing.chain(settings::differences(&self.settings, self.backend.as_deref(), explained)).collect()
+        let settings = settings::differences(&self.settings, self.backend.as_deref(), explained);
+        differing.chain(settings).chain(access::differences(self, explained)).collect()
     }
 }
 
@@ -131,7 +151,7 @@ fn found(request: &ExplainRequest, explained: &Explained) -> [Vec<String>; 6] {
 }
 
 /// Says what happens to a request, for parts that its answer does not have.
-fn outcome(explained: &Explained) -> String {
+pub fn outcome(explained: &Explained) -> String {
     match (&explained.refused, &explained.answer) {
         (Some(because), _) => format!("none, {because}"),
         (None, Some(answer)) => format!("none, the answer is {}: {}", answer.short(), answer.because),

@@ -1,5 +1,6 @@
 //! `postern test`: checks that requests are answered as expected.
 
+mod access;
 mod case;
 mod junit;
 mod settings;
@@ -35,6 +36,11 @@ tests is a YAML list, and each test needs at least one field under `expect`:
     expect:
       status: 301                            # a redirect or error from the Gateway itself
       location: http://cafe.localhost/menu   # the target of the redirect
+
+For AccessPolicies, a test can have `client`, an IP address, and `user`, whose credentials are assumed to be valid. Under \
+`expect`, `protection` is open, restricted, external, login or closed. `verdict` is admitted, refused, credentialsRequired, \
+dependsOnAddress or dependsOnService. `policies` has the verdicts of single policies, such as `{cafe/staff: exempt}`; these can \
+also be exempt, replaced, audit, notReached, or null for a policy that does not cover the request.
 
 Examples:
   postern test -f quickstart.yaml quickstart.tests.yaml

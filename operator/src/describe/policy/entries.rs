@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use postern_config::{BackendKey, Filter, ListenerName, Protocol, RouteName, RouteRule, TrafficField};
 use serde::Serialize;
 
+use super::access::Access;
 use super::{Policies, Setting};
 use crate::describe;
 
@@ -39,6 +40,9 @@ pub struct Applied {
     pub backends: Vec<BackendEntry>,
     /// The HTTPFilters of the listener, the rule and its backendRefs, as `namespace/name`.
     pub filters: BTreeSet<String>,
+    /// The AccessPolicies.
+    #[serde(skip_serializing_if = "Access::is_empty")]
+    pub access: Access,
 }
 
 /// A backend with the settings of its BackendPolicies.
@@ -64,13 +68,21 @@ impl Entry {
 impl Applied {
     /// Returns whether nothing applies.
     pub fn is_empty(&self) -> bool {
-        self.settings.is_empty() && self.backends.is_empty() && self.filters.is_empty()
+        self.settings.is_empty()
+            && self.backends.is_empty()
+            && self.filters.is_empty()
+            && self.access.is_empty()
     }
 
     /// Returns the settings of the rule and of its backends.
     pub fn all_settings(&self) -> impl Iterator<Item = &Setting> {
         self.settings.iter().chain(self.backends.iter().flat_map(|it| &it.settings))
     }
+}
+
+/// Drops the protection that does not come from policies: it is not shown, so it must not tell listeners apart.
+fn if_covered(access: Access) -> Access {
+    if access.is_empty() { Access::default() } else { access }
 }
 
 impl Policies<'_> {
@@ -93,7 +105,10 @@ impl Policies<'_> {
         for (name, route) in &config.layer4_routes {
             let applied = Applied { backends: self.backend_entries(route.backends()), ..Applied::default() };
             let listeners = route.attachments.iter().map(|it| &it.listener);
-            entries.extend(self.grouped(listeners, Some(name), None, |_| applied.clone()));
+            entries.extend(self.grouped(listeners, Some(name), None, |it| Applied {
+                access: if_covered(self.layer4_access(it, name)),
+                ..applied.clone()
+            }));
         }
         entries
     }
@@ -108,7 +123,8 @@ impl Policies<'_> {
         let backends =
             self.backend_entries(of_listener.filter_map(Filter::backend).chain(of_rule).chain(of_errors));
         let filters = self.filters(listener, rule.map(|(route, rule)| (route, rule.index)));
-        Applied { settings, backends, filters }
+        let access = if_covered(self.access(listener, rule.map(|(_, rule)| rule)));
+        Applied { settings, backends, filters, access }
     }
 
     fn backend_entries<'k>(&self, keys: impl Iterator<Item = &'k BackendKey>) -> Vec<BackendEntry> {

@@ -1,5 +1,6 @@
 //! The settings that TrafficPolicies and BackendPolicies give rules and backends, each with its origin. All commands get them here.
 
+pub mod access;
 mod backend;
 pub mod entries;
 mod targets;
@@ -18,6 +19,7 @@ use postern_translate::api::{BackendPolicySpec, Kind, TrafficPolicySpec};
 use postern_translate::kinds::ObjectSet;
 use serde::Serialize;
 
+use self::access::Checked;
 pub use self::backend::NAMES as BACKEND_SETTINGS;
 pub use self::traffic::error_action;
 pub use self::value::{Described, size};
@@ -112,12 +114,15 @@ pub struct Policies<'a> {
     /// One policy can reach thousands of rules and hold whole pages, so that each of its settings is described once.
     described: RefCell<BTreeMap<(&'a str, TrafficField), Arc<Described>>>,
     backends: RefCell<BTreeMap<BackendKey, Vec<Setting>>>,
+    /// The checks of each AccessPolicy, by whether they are for layer 4 and whether only addresses count.
+    checked: RefCell<BTreeMap<(PolicyName, bool, bool), Arc<Checked>>>,
 }
 
 impl<'a> Policies<'a> {
     /// Prepares the search. `objects` are those that the configuration was translated from.
     pub fn new(objects: &'a ObjectSet, gateway: &'a ObjectKey, config: &'a Config) -> Self {
-        Self { gateway, config, objects, described: RefCell::default(), backends: RefCell::default() }
+        let (described, backends, checked) = Default::default();
+        Self { gateway, config, objects, described, backends, checked }
     }
 
     /// Returns the settings for the requests of a rule on a listener, including the rule's own `timeouts` and `retry`. Without a

@@ -3,6 +3,7 @@
 
 pub mod access;
 mod apply;
+mod credentials;
 mod kubeconfig;
 mod list;
 pub mod manifests;
@@ -20,7 +21,9 @@ use kube::core::discovery::ApiResource;
 use kube::{Client, ResourceExt};
 use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
-use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, OwnFilterSpec, ReferenceGrantSpec};
+use postern_translate::api::{
+    AccessPolicySpec, GatewayClassSpec, GatewaySpec, Kind, OwnFilterSpec, ReferenceGrantSpec,
+};
 use postern_translate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
 use postern_translate::workload::pod_selector_name;
@@ -162,8 +165,10 @@ impl Reading {
         let (namespace, name) = (object.namespace().unwrap_or_default(), object.name_any());
         let mut value = serde_json::to_value(&object).expect("what was JSON can be JSON again");
         // Nothing can stand in for a filter, and a missing one would make its rule fail.
-        if !self.may_read(OwnFilterSpec::KIND, &namespace) {
-            references::remove_own_filters(&mut value);
+        for kind in [OwnFilterSpec::KIND, AccessPolicySpec::KIND] {
+            if !self.may_read(kind, &namespace) {
+                references::remove_own_filters(&mut value, kind);
+            }
         }
         let mut found = BTreeSet::new();
         references::find(&value["spec"], &namespace, &mut found);
@@ -272,6 +277,9 @@ impl Reading {
             let consequence = match *kind {
                 "ClusterTrustBundle" | "PosternParameters" | "ReferenceGrant" | "Service"
                 | "ServiceImport" => "references to objects that you cannot read are assumed to be valid",
+                "AccessPolicy" => {
+                    "rules are shown without the policies that you cannot read, and may seem open"
+                }
                 "EndpointSlice" => "the endpoints of some Services are unknown",
                 "GatewayClass" => "every Gateway is assumed to belong to Postern",
                 "HTTPFilter" => "rules are shown without the filters that you cannot read",
@@ -293,7 +301,9 @@ impl Reading {
 
     /// Translates as the operator does, and compares the outcome with what the cluster says.
     fn translate(mut self) -> Input {
+        let credentials = credentials::Needed::find(&self.objects);
         stand_ins::add(&mut self.objects, self.unreadable.iter());
+        credentials.add(&mut self.objects);
         let mut crossings = std::mem::take(&mut self.crossings);
         crossings.retain(|it| !self.may_read(ReferenceGrantSpec::KIND, &it.to.key.namespace));
         stand_ins::permit(&mut self.objects, &crossings);

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{Kind, OwnFilterSpec};
 use postern_translate::kinds::{KindInfo, Scope};
 use serde_json::Value;
 
@@ -83,14 +82,14 @@ fn reference(value: &Value, kind: &str, namespace: &str) -> Option<Reference> {
     Some(Reference { kind: info.kind, key: ObjectKey::new(namespace, value["name"].as_str()?), port, entry })
 }
 
-/// Removes the filters that refer to HTTPFilters from anywhere in a value.
-pub fn remove_own_filters(value: &mut Value) {
+/// Removes the filters that refer to objects of this kind from anywhere in a value.
+pub fn remove_own_filters(value: &mut Value, kind: &str) {
     match value {
         Value::Array(items) => {
-            items.retain(|item| item["extensionRef"]["kind"] != OwnFilterSpec::KIND);
-            items.iter_mut().for_each(remove_own_filters);
+            items.retain(|item| item["extensionRef"]["kind"] != kind);
+            items.iter_mut().for_each(|it| remove_own_filters(it, kind));
         }
-        Value::Object(fields) => fields.values_mut().for_each(remove_own_filters),
+        Value::Object(fields) => fields.values_mut().for_each(|it| remove_own_filters(it, kind)),
         _ => {}
     }
 }

@@ -88,7 +88,8 @@ pub fn permit(objects: &mut ObjectSet, crossings: &[Crossing]) {
     }
 }
 
-fn insert(objects: &mut ObjectSet, kind: &str, object: &Value) {
+/// Adds an object, if it is valid.
+pub fn insert(objects: &mut ObjectSet, kind: &str, object: &Value) {
     let group = KindInfo::find(kind).map_or("", |info| info.group);
     if let Some(Ok(object)) = AnyObject::parse(group, kind, object) {
         objects.insert(object);

@@ -1,0 +1,119 @@
+//! AccessPolicies that protect less than they seem to, and requirements that close a rule.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::access::Checks;
+use postern_config::routing::Request;
+use postern_config::{AccessPolicy, Method, PathMatch, Protocol, RouteMatch, Unmet};
+use postern_translate::api::{AccessPolicySpec, Kind};
+
+use super::{Finding, Linted};
+use crate::describe::access::Place;
+use crate::describe::first_few;
+
+/// Paths that no application has. An expression that matches one of them is not about particular paths.
+const UNRELATED_PATHS: [&str; 3] = ["/qzjx", "/qzjx/", "/qzjx/vwkq"];
+
+/// Looks at the policies that cover something, and at the rules that require one.
+pub(super) fn check(linted: &Linted) -> Vec<Finding> {
+    let (mut policies, mut unmet) = (BTreeMap::new(), BTreeMap::<_, BTreeSet<_>>::new());
+    let [mut cleartext, mut layer4] = [(); 2].map(|()| BTreeMap::<_, BTreeSet<_>>::new());
+    for (gateway, plan) in &linted.input.translation.plans {
+        policies.extend(&plan.config.access_policies);
+        for (route, name, place) in Place::all(&plan.config) {
+            let listener = || format!("{gateway}/{name}");
+            if let Err(Unmet::NotInForce(policy)) = place.guards {
+                unmet.entry((route, place.rule.map(|it| it.index), policy)).or_default().insert(listener());
+            }
+            for guard in place.enforced() {
+                let AccessPolicy { csrf, authentication, authorization, external, .. } = &**guard.policy;
+                let has_others = csrf.is_some() || authorization.is_some() || external.is_some();
+                let has_secrets = authentication.iter().any(|it| it.method != Method::ClientCertificate);
+                if place.listener.protocol.is_layer4() && (has_others || !authentication.is_empty()) {
+                    layer4.entry(guard.name).or_default().insert(listener());
+                } else if place.listener.protocol == Protocol::Http
+                    && has_secrets
+                    && !place.is_redirect_to_https()
+                {
+                    cleartext.entry(guard.name).or_default().insert(listener());
+                }
+            }
+        }
+    }
+    let mut findings = Vec::new();
+    for (name, policy) in policies {
+        let Ok(key) = name.parse() else { continue };
+        let mut add = |path: &str, fact: String, hint: &str| {
+            findings.push(linted.finding(AccessPolicySpec::KIND, &key, path, fact, hint));
+        };
+        for (index, (fact, hint)) in
+            policy.exempt.iter().enumerate().filter_map(|(i, it)| Some((i, too_wide(it)?)))
+        {
+            add(&format!("spec.exempt[{index}]"), fact, hint);
+        }
+        if let Some(listeners) = cleartext.get(name) {
+            let fact =
+                format!("clients send their credentials in cleartext to listener {}", first_few(listeners));
+            let hint = "attach the routes to an HTTPS listener and only redirect on this one, unless a load balancer in front terminates TLS";
+            add("spec.authentication", fact, hint);
+        }
+        if let Some(listeners) = layer4.get(name) {
+            let fact = format!(
+                "only `addresses` applies to TCP, TLS and UDP, so listener {} forwards without the other checks",
+                first_few(listeners)
+            );
+            add(
+                "spec",
+                fact,
+                "target only the HTTP listeners with `sectionName`, and protect the others with `addresses`",
+            );
+        }
+    }
+    findings.extend(unmet.into_iter().map(|((route, index, policy), listeners)| {
+        let path = format!("spec.rules[{}]", index.unwrap_or_default());
+        let fact = format!(
+            "AccessPolicy {policy} is required and is not in force, so all requests get 500 on listener {}",
+            first_few(listeners)
+        );
+        let hint = "check that the policy exists, targets this route or its Gateway, has `mode: Enforce` and is not replaced";
+        linted.finding(route.kind.as_str(), &route.key, path, fact, hint)
+    }));
+    findings
+}
+
+/// Returns the fact and the hint for an exemption that holds for more than a few known paths.
+fn too_wide(exemption: &RouteMatch) -> Option<(String, &'static str)> {
+    match &exemption.path {
+        PathMatch::PathPrefix(prefix) if prefix.trim_end_matches('/').is_empty() => {
+            if !exemption.headers.is_empty() || !exemption.query.is_empty() {
+                let fact = "any client can send these headers or query parameters, and then skips the policy on every path";
+                return Some((fact.into(), "add a `path`, or give those clients an API key"));
+            }
+            let method = exemption.method.as_ref().map_or(String::new(), |method| format!("{method} "));
+            let fact =
+                format!("every {method}request skips the policy, because the prefix `/` matches all paths");
+            Some((fact, "name the public paths; for the start page alone, use `type: Exact`"))
+        }
+        PathMatch::RegularExpression(expression) if is_wide(expression) => Some((
+            format!("`{expression}` matches paths that begin with anything, also those of protected pages"),
+            "begin the expression with a fixed segment, such as `/static/`",
+        )),
+        _ => None,
+    }
+}
+
+fn is_wide(expression: &str) -> bool {
+    let start = expression.trim_start_matches("(?i)").trim_start_matches(['^', '(', '?', ':', '\\', '/']);
+    let path = PathMatch::RegularExpression(expression.into());
+    let alone = AccessPolicy {
+        exempt: vec![RouteMatch { path, ..RouteMatch::default() }],
+        ..AccessPolicy::default()
+    };
+    let (method, headers) = (&http::Method::GET, &http::HeaderMap::new());
+    let matches_unrelated = |checks: Checks| {
+        UNRELATED_PATHS
+            .iter()
+            .any(|path| checks.is_exempt(&Request { host: "", path, query: None, method, headers }))
+    };
+    start.starts_with(".*") || start.starts_with(".+") || Checks::new(&alone).is_ok_and(matches_unrelated)
+}

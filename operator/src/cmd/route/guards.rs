@@ -1,0 +1,256 @@
+//! Predicts the verdict of each AccessPolicy, in the order of the data plane. No credential is verified.
+
+use std::net::IpAddr;
+
+use http::{Method, header};
+use postern_config::access::{Checks, Claims};
+use postern_config::{Config, Guard, Guards, RouteRule};
+use serde::{Deserialize, Serialize};
+
+use super::request::ExplainRequest;
+use crate::describe::Answer;
+use crate::describe::access::{Place, Protection};
+use crate::output::columns::Columns;
+use crate::output::{BAD, DIM, GOOD, WARN, paint};
+
+/// What a policy makes of a request or a connection. Of several verdicts, the last one in this order is the overall one.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Verdict {
+    /// An exemption matches.
+    Exempt,
+    /// A lower policy takes its place.
+    Replaced,
+    /// It only counts and logs.
+    Audit,
+    /// Another policy has refused the request before.
+    NotReached,
+    /// All checks that apply pass.
+    #[default]
+    Admitted,
+    /// The other checks pass, and the address of the client is not given.
+    DependsOnAddress,
+    /// The other checks pass, and an authorization service is asked.
+    DependsOnService,
+    /// It asks for credentials, and no user is given.
+    CredentialsRequired,
+    /// A check fails, or the policy is invalid.
+    Refused,
+}
+
+/// What the AccessPolicies make of a request or a connection.
+#[derive(Default, Serialize)]
+pub struct Judged {
+    /// Its protection, without the policies from which it is exempt.
+    pub protection: Protection,
+    /// The overall verdict.
+    pub verdict: Verdict,
+    /// The verdict of each policy.
+    pub policies: Vec<Judgment>,
+}
+
+/// The verdict of one policy.
+#[derive(Serialize)]
+pub struct Judgment {
+    pub policy: String,
+    pub verdict: Verdict,
+    /// The status of its refusal; for an audit, the one that it would have.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status: Option<u16>,
+    /// The reason of the refusal, as in the access log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<&'static str>,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub because: String,
+}
+
+impl Judgment {
+    fn new(policy: &str, verdict: Verdict, because: impl Into<String>) -> Self {
+        Self { policy: policy.into(), verdict, status: None, reason: None, because: because.into() }
+    }
+
+    fn refused(policy: &str, status: u16, reason: &'static str, because: impl Into<String>) -> Self {
+        let verdict = if status == 401 { Verdict::CredentialsRequired } else { Verdict::Refused };
+        Self { status: Some(status), reason: Some(reason), ..Self::new(policy, verdict, because) }
+    }
+
+    fn refuses(&self) -> bool {
+        self.verdict >= Verdict::CredentialsRequired
+    }
+
+    fn short(&self) -> String {
+        let status = self.status.map_or(String::new(), |status| format!(" with {status}"));
+        match self.verdict {
+            Verdict::Exempt => paint(WARN, "exempt"),
+            Verdict::Replaced => paint(DIM, "replaced"),
+            Verdict::Audit if self.reason.is_some() => paint(WARN, format!("audit, would refuse{status}")),
+            Verdict::Audit => paint(DIM, "audit"),
+            Verdict::NotReached => paint(DIM, "not reached"),
+            Verdict::Admitted => paint(GOOD, "admitted"),
+            Verdict::DependsOnAddress => paint(WARN, "depends on the address"),
+            Verdict::DependsOnService => paint(WARN, "depends on the service"),
+            Verdict::CredentialsRequired => paint(BAD, "credentials required"),
+            Verdict::Refused => paint(BAD, format!("refused{status}")),
+        }
+    }
+}
+
+impl Judged {
+    /// Judges a request, or a connection or datagram if there is none.
+    pub fn new(place: &Place<'_>, request: Option<&ExplainRequest>, client: Option<IpAddr>) -> Self {
+        let mut policies = match &place.guards {
+            Ok(guards) => judge(place, guards, request, client),
+            Err(unmet) => vec![Judgment::refused(unmet.policy(), 500, "invalid_policy", unmet.to_string())],
+        };
+        if request.is_none() {
+            policies.iter_mut().for_each(|it| it.status = None);
+        }
+        let is_exempt =
+            |name: &str| policies.iter().any(|it| it.policy == name && it.verdict == Verdict::Exempt);
+        Self {
+            protection: place.protection(|guard| is_exempt(guard.name)),
+            verdict: policies.iter().map(|it| it.verdict).fold(Verdict::Admitted, Verdict::max),
+            policies,
+        }
+    }
+
+    /// Returns whether no policy covers the request.
+    pub fn is_empty(&self) -> bool {
+        self.policies.is_empty()
+    }
+
+    /// Returns the refusal, if there is one.
+    pub fn answer(&self) -> Option<Answer> {
+        let Judgment { policy, status, reason, .. } = self.policies.iter().find(|it| it.refuses())?;
+        let because = format!("refused by AccessPolicy {policy}");
+        Some(Answer { status: *status, reason: reason.map(Into::into), because })
+    }
+
+    /// Renders the verdicts; empty if there are none.
+    pub fn text(&self) -> String {
+        if self.is_empty() {
+            return String::new();
+        }
+        let mut columns = Columns::new(2);
+        self.policies.iter().for_each(|it| columns.row([&it.policy, &it.short(), &it.because]));
+        format!("access: {}\n{}", self.protection, columns.render())
+    }
+}
+
+/// Removes the headers that these policies write, in every spelling, so that no match or exemption sees the client's.
+pub fn without_written_headers(config: &Config, guards: &Guards, request: &ExplainRequest) -> ExplainRequest {
+    let policies = guards.levels.iter().flatten().filter_map(|name| config.access_policies.get(name));
+    let written = Vec::from_iter(policies.flat_map(|it| &it.written_headers).map(|it| it.replace('_', "-")));
+    let mut stripped = request.clone();
+    for name in request.headers.keys().filter(|name| written.contains(&name.as_str().replace('_', "-"))) {
+        stripped.headers.remove(name);
+    }
+    stripped
+}
+
+/// The addresses of all policies are checked before anything else.
+fn judge(
+    place: &Place<'_>,
+    guards: &[Guard<'_>],
+    request: Option<&ExplainRequest>,
+    client: Option<IpAddr>,
+) -> Vec<Judgment> {
+    let (mut judgments, checks): (Vec<_>, Vec<_>) =
+        guards.iter().map(|it| begin(it, request, client)).unzip();
+    let mut refuser =
+        judgments.iter().zip(guards).position(|(it, guard)| it.refuses() && !guard.policy.audits);
+    for (index, ((judgment, guard), checks)) in judgments.iter_mut().zip(guards).zip(checks).enumerate() {
+        if matches!(judgment.verdict, Verdict::Exempt | Verdict::Replaced) {
+            continue;
+        }
+        if refuser.is_some_and(|refuser| refuser != index) {
+            *judgment = Judgment::new(guard.name, Verdict::NotReached, "");
+            continue;
+        }
+        if let Some((checks, request)) = checks.zip(request) {
+            let later = finish(place, guard, &checks, request);
+            if later.verdict >= judgment.verdict {
+                *judgment = later;
+            }
+        }
+        if guard.policy.audits {
+            judgment.verdict = Verdict::Audit;
+        } else if judgment.refuses() {
+            refuser = Some(index);
+        }
+    }
+    judgments
+}
+
+/// Returns the verdict up to the check of the address, and the checks if more of them follow.
+fn begin(
+    guard: &Guard<'_>,
+    request: Option<&ExplainRequest>,
+    client: Option<IpAddr>,
+) -> (Judgment, Option<Checks>) {
+    let Guard { name, policy, replaced_by } = *guard;
+    if let Some(lower) = replaced_by {
+        return (Judgment::new(name, Verdict::Replaced, format!("by {lower}")), None);
+    }
+    let invalid = |because: &str| (Judgment::refused(name, 500, "invalid_policy", because), None);
+    let checks = match Checks::new(policy) {
+        Ok(checks) => checks,
+        Err(error) => return invalid(&error),
+    };
+    if request.is_some_and(|request| checks.is_exempt(&request.routed())) {
+        return (Judgment::new(name, Verdict::Exempt, ""), None);
+    }
+    if let Some(fault) = &policy.fault {
+        return invalid(&fault.message);
+    }
+    let denied = |because: String| (Judgment::refused(name, 403, "address_denied", because), None);
+    match (&policy.addresses, client) {
+        (Some(_), Some(client)) if !checks.admits_address(client) => {
+            denied(format!("{client} is not allowed"))
+        }
+        (Some(list), None) if list.allow.as_ref().is_some_and(Vec::is_empty) => {
+            denied("no address is allowed".into())
+        }
+        (Some(_), None) => {
+            (Judgment::new(name, Verdict::DependsOnAddress, "set --client to check one"), Some(checks))
+        }
+        _ => (Judgment::new(name, Verdict::Admitted, ""), Some(checks)),
+    }
+}
+
+/// Returns the verdict of the checks after that of the address.
+fn finish(place: &Place<'_>, guard: &Guard<'_>, checks: &Checks, request: &ExplainRequest) -> Judgment {
+    let Guard { name, policy, .. } = *guard;
+    let has = |name| request.headers.contains_key(name);
+    let is_preflight = request.method == Method::OPTIONS
+        && has(header::ORIGIN)
+        && has(header::ACCESS_CONTROL_REQUEST_METHOD);
+    if is_preflight && place.rule.is_some_and(RouteRule::answers_preflights) {
+        return Judgment::new(name, Verdict::Admitted, "a CORS preflight needs no credentials");
+    }
+    if place.is_redirect_to_https() {
+        return Judgment::new(name, Verdict::Admitted, "a redirect to HTTPS needs no credentials");
+    }
+    let routed = request.routed();
+    if !checks.admits_origin(&routed, &request.authority) {
+        return Judgment::refused(name, 403, "csrf_denied", "the request comes from another origin");
+    }
+    let user = match (&policy.authentication[..], &request.user) {
+        ([], _) => None,
+        (_, Some(user)) => Some(user),
+        (_, None) => {
+            return Judgment::refused(name, 401, "unauthenticated", "set --user to assume valid ones");
+        }
+    };
+    if let Err(denied) = checks.authorize(&routed, user.map(|user| Claims::of_subject(user)).as_ref()) {
+        return Judgment::refused(name, 403, "forbidden", denied.to_string());
+    }
+    match &policy.external {
+        Some(service) => {
+            Judgment::new(name, Verdict::DependsOnService, format!("{} is asked", service.backend()))
+        }
+        None => {
+            Judgment::new(name, Verdict::Admitted, user.map_or(String::new(), |user| format!("as {user}")))
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! The places that AccessPolicies can cover, and how well each is protected.
+
+use std::fmt;
+
+use postern_config::{
+    AccessPolicy, Config, Filter, Guard, Guards, Layer4Route, Listener, Protocol, RouteName, RouteRule, Unmet,
+};
+use serde::{Deserialize, Serialize};
+
+/// What a request without a rule has instead of the rule's guards.
+static NO_GUARDS: Guards = Guards { levels: Vec::new(), required: Vec::new() };
+
+/// The strongest check that requests have to pass, from the weakest to the strongest.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Protection {
+    /// None, or only the CSRF check.
+    #[default]
+    Open,
+    /// Networks or authorization rules, but no credentials.
+    Restricted,
+    /// An authorization service, of a policy or of an ExternalAuth filter.
+    External,
+    /// Credentials, for a policy or for a listener that requires a client certificate.
+    Login,
+    /// A policy is invalid or missing, so that everything is refused.
+    Closed,
+}
+
+impl fmt::Display for Protection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Open => "open",
+            Self::Restricted => "restricted",
+            Self::External => "service decides",
+            Self::Login => "login required",
+            Self::Closed => "closed",
+        })
+    }
+}
+
+/// A rule or a route of layer 4 on one listener, or the requests of a listener that match no rule.
+pub struct Place<'c> {
+    /// The listener.
+    pub listener: &'c Listener,
+    /// The rule, where there is one.
+    pub rule: Option<&'c RouteRule>,
+    /// The policies that cover it, in the order in which they are checked.
+    pub guards: Result<Vec<Guard<'c>>, Unmet<'c>>,
+}
+
+impl<'c> Place<'c> {
+    /// Returns the place of a rule, or of the requests that match none.
+    pub fn of_rule(config: &'c Config, listener: &'c Listener, rule: Option<&'c RouteRule>) -> Self {
+        let guards = config.guards(&listener.guards, rule.map_or(&NO_GUARDS, |rule| &rule.guards));
+        Self { listener, rule, guards }
+    }
+
+    /// Returns the place of a route that forwards connections or datagrams.
+    pub fn of_layer4(config: &'c Config, listener: &'c Listener, route: &'c Layer4Route) -> Self {
+        Self { listener, rule: None, guards: config.guards(&listener.guards, &route.guards) }
+    }
+
+    /// Returns the places of all routes, each with the names of its route and its listener.
+    pub fn all(config: &'c Config) -> Vec<(&'c RouteName, &'c str, Self)> {
+        let mut places = Vec::new();
+        for (name, route) in &config.routes {
+            for rule in &route.rules {
+                places.extend(route.attachments.iter().filter_map(|it| {
+                    let listener = config.listeners.get(&it.listener)?;
+                    Some((name, &*it.listener, Self::of_rule(config, listener, Some(rule))))
+                }));
+            }
+        }
+        for (name, route) in &config.layer4_routes {
+            places.extend(route.attachments.iter().filter_map(|it| {
+                let listener = config.listeners.get(&it.listener)?;
+                Some((name, &*it.listener, Self::of_layer4(config, listener, route)))
+            }));
+        }
+        places
+    }
+
+    /// Returns the policies that can refuse something.
+    pub fn enforced(&self) -> impl Iterator<Item = &Guard<'c>> {
+        self.guards.iter().flatten().filter(|it| it.replaced_by.is_none() && !it.policy.audits)
+    }
+
+    /// Returns whether it only sends cleartext requests to HTTPS, for which no credentials are asked.
+    pub fn is_redirect_to_https(&self) -> bool {
+        self.listener.protocol == Protocol::Http && self.rule.is_some_and(RouteRule::only_redirects_to_https)
+    }
+
+    /// Returns whether policies check nothing but the client's address here.
+    pub fn checks_only_addresses(&self) -> bool {
+        self.listener.protocol.is_layer4() || self.is_redirect_to_https()
+    }
+
+    /// Returns the protection of the requests that skip the policies for which `is_exempt` holds.
+    pub fn protection(&self, is_exempt: impl Fn(&Guard<'c>) -> bool) -> Protection {
+        if self.guards.is_err() {
+            return Protection::Closed;
+        }
+        let only_addresses = self.checks_only_addresses();
+        let of_policy = |policy: &AccessPolicy| match policy {
+            AccessPolicy { fault: Some(_), .. } => Protection::Closed,
+            _ if !only_addresses && !policy.authentication.is_empty() => Protection::Login,
+            _ if !only_addresses && policy.external.is_some() => Protection::External,
+            _ if !only_addresses && policy.authorization.is_some() => Protection::Restricted,
+            AccessPolicy { addresses: Some(_), .. } => Protection::Restricted,
+            _ => Protection::Open,
+        };
+        let mut filters = self.listener.filters.iter().chain(self.rule.into_iter().flat_map(super::filters));
+        let asks = filters.any(|it| matches!(it, Filter::ExternalAuth(_))).then_some(Protection::External);
+        let validation = self.listener.protocol.termination().and_then(|(_, validation)| validation);
+        let certificate = validation.filter(|it| !it.insecure_fallback).map(|_| Protection::Login);
+        let policies = self.enforced().filter(|it| !is_exempt(it)).map(|it| of_policy(it.policy));
+        policies.chain(asks).chain(certificate).max().unwrap_or_default()
+    }
+}

@@ -1,0 +1,182 @@
+//! Describes the checks of AccessPolicies. Of Secrets, only the names are shown or compared.
+
+use std::sync::Arc;
+
+use postern_config::{
+    AccessPolicy, Authentication, AuthorizationRule, CredentialSource, ExternalCheck, Filter, Guard, Method,
+    ObjectKey, PolicyName, RouteName, RouteRule,
+};
+use postern_translate::api::AuthenticationMethod;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::Policies;
+use crate::describe;
+use crate::describe::access::{Place, Protection};
+
+/// What protects a place.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize)]
+pub struct Access {
+    /// The protection of the requests that are not exempt.
+    pub protection: Protection,
+    /// The policies that cover it, in the order in which they are checked.
+    pub policies: Vec<Covering>,
+    /// The policy that is required or named, and is not in force.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unmet: Option<PolicyName>,
+}
+
+/// A policy that covers a place.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Covering {
+    /// Its name.
+    pub policy: PolicyName,
+    /// The lower policy that takes its place.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replaced_by: Option<PolicyName>,
+    /// What it checks there.
+    #[serde(flatten)]
+    pub checked: Arc<Checked>,
+}
+
+/// What a policy checks, whatever its name is.
+#[derive(Debug, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Checked {
+    /// Whether it only counts and logs.
+    pub is_audit: bool,
+    /// Its exemptions and checks for people, in order.
+    pub checks: Vec<String>,
+    /// All of its settings, with secrets redacted.
+    #[serde(skip)]
+    pub value: Value,
+}
+
+impl Access {
+    /// Returns whether no policy covers the place.
+    pub fn is_empty(&self) -> bool {
+        self.policies.is_empty() && self.unmet.is_none()
+    }
+
+    /// Returns the policies that are not replaced.
+    pub fn in_force(&self) -> impl Iterator<Item = &Covering> {
+        self.policies.iter().filter(|it| it.replaced_by.is_none())
+    }
+}
+
+impl Covering {
+    /// Returns `shop/login`, `shop/login (audit)` or `shop/login (replaced by shop/keys)`.
+    pub fn label(&self) -> String {
+        match &self.replaced_by {
+            Some(lower) => format!("{} (replaced by {lower})", self.policy),
+            None if self.checked.is_audit => format!("{} (audit)", self.policy),
+            None => self.policy.clone(),
+        }
+    }
+}
+
+impl Policies<'_> {
+    /// Returns what protects a rule on a listener, or the requests that match no rule.
+    pub fn access(&self, listener: &str, rule: Option<&RouteRule>) -> Access {
+        let listener = self.config.listeners.get(listener);
+        listener.map(|it| self.access_of(&Place::of_rule(self.config, it, rule))).unwrap_or_default()
+    }
+
+    /// Returns what protects a route of layer 4 on a listener.
+    pub fn layer4_access(&self, listener: &str, route: &RouteName) -> Access {
+        let both = self.config.listeners.get(listener).zip(self.config.layer4_routes.get(route));
+        both.map(|(it, route)| self.access_of(&Place::of_layer4(self.config, it, route))).unwrap_or_default()
+    }
+
+    fn access_of(&self, place: &Place<'_>) -> Access {
+        let covering = |guard: &Guard<'_>| Covering {
+            policy: guard.name.clone(),
+            replaced_by: guard.replaced_by.cloned(),
+            checked: self.checked(guard, place),
+        };
+        Access {
+            protection: place.protection(|_| false),
+            policies: place.guards.iter().flatten().map(covering).collect(),
+            unmet: place.guards.as_ref().err().map(|unmet| unmet.policy().clone()),
+        }
+    }
+
+    fn checked(&self, guard: &Guard<'_>, place: &Place<'_>) -> Arc<Checked> {
+        let (is_layer4, only_addresses) =
+            (place.listener.protocol.is_layer4(), place.checks_only_addresses());
+        let describe = || {
+            let mut policy = AccessPolicy { is_replaceable: false, ..AccessPolicy::clone(guard.policy) };
+            if only_addresses {
+                let AccessPolicy { fault, audits, exempt, addresses, .. } = policy;
+                let exempt = if is_layer4 { Vec::new() } else { exempt };
+                policy = AccessPolicy { fault, audits, exempt, addresses, ..AccessPolicy::default() };
+            }
+            let object =
+                guard.name.parse::<ObjectKey>().ok().and_then(|key| self.objects.access_policies.get(&key));
+            let methods = object.and_then(|it| it.spec.authentication.as_ref()).map(|it| &it.any_of[..]);
+            let checks = checks(&policy, methods.unwrap_or_default());
+            Arc::new(Checked { is_audit: policy.audits, checks, value: json!(policy) })
+        };
+        let key = (guard.name.clone(), is_layer4, only_addresses);
+        Arc::clone(self.checked.borrow_mut().entry(key).or_insert_with(describe))
+    }
+}
+
+fn checks(policy: &AccessPolicy, written: &[AuthenticationMethod]) -> Vec<String> {
+    let mut lines =
+        Vec::from_iter(policy.exempt.iter().map(|it| format!("exempt {}", describe::conditions(it))));
+    lines.extend(policy.fault.iter().map(|fault| format!("invalid: {}", fault.message)));
+    if let Some(addresses) = &policy.addresses {
+        lines.extend(addresses.allow.iter().filter(|it| it.is_empty()).map(|_| "allow no network".into()));
+        lines.extend(addresses.allow.iter().flatten().map(|network| format!("allow network {network}")));
+        lines.extend(addresses.deny.iter().map(|network| format!("deny network {network}")));
+    }
+    lines.extend(policy.csrf.iter().map(|_| "CSRF check".into()));
+    lines.extend(policy.csrf.iter().flatten().map(|origin| format!("trust origin {origin}")));
+    lines.extend(policy.authentication.iter().enumerate().map(|(index, it)| method(it, written.get(index))));
+    if let Some(rules) = &policy.authorization {
+        lines.extend(rules.deny.iter().map(|it| format!("deny {}", rule(it))));
+        lines.extend(rules.allow.iter().filter(|it| it.is_empty()).map(|_| "allow no request".into()));
+        lines.extend(rules.allow.iter().flatten().map(|it| format!("allow {}", rule(it))));
+    }
+    lines.extend(policy.external.iter().map(|external| match external {
+        ExternalCheck::Service(service) => Filter::ExternalAuth(service.clone()).to_string(),
+        ExternalCheck::ForwardAuth(it) => format!("forward authentication by {}{}", it.backend, it.path),
+    }));
+    lines
+}
+
+/// Returns `accept API keys of Secret keys in header x-api-key, name in x-client`.
+fn method(authentication: &Authentication, written: Option<&AuthenticationMethod>) -> String {
+    let credential = match &authentication.method {
+        Method::Basic(_) => {
+            let file = written.and_then(|it| it.basic.as_ref()).map(|it| &it.secret_ref);
+            let secret = file.map_or(String::new(), |it| format!(" of Secret {}", it.name));
+            let key = file.and_then(|it| it.key.as_ref()).map_or(String::new(), |key| format!(", key {key}"));
+            format!("passwords{secret}{key}")
+        }
+        Method::ApiKey(keys) => {
+            let secrets =
+                written.and_then(|it| it.api_key.as_ref()).into_iter().flat_map(|it| &it.secret_refs);
+            let secrets = Vec::from_iter(secrets.map(|it| it.name.as_str())).join(", ");
+            let places = keys.from.iter().map(|source| match source {
+                CredentialSource::Header { name, .. } => format!("header {name}"),
+                CredentialSource::Cookie(name) => format!("cookie {name}"),
+            });
+            format!("API keys of Secret {secrets} in {}", Vec::from_iter(places).join(" or "))
+        }
+        Method::ClientCertificate => "client certificates".into(),
+    };
+    let header = authentication.header.as_ref().map_or(String::new(), |name| format!(", name in {name}"));
+    let forwarded = if authentication.forwards_credential { ", credential forwarded" } else { "" };
+    format!("accept {credential}{header}{forwarded}")
+}
+
+/// Returns `sub ann or bob, method GET, PathPrefix /admin`.
+fn rule(AuthorizationRule { claims, methods, paths }: &AuthorizationRule) -> String {
+    let mut parts = Vec::from_iter(claims.iter().map(|it| format!("{} {}", it.name, it.any_of.join(" or "))));
+    parts.extend((!methods.is_empty()).then(|| format!("method {}", methods.join(" or "))));
+    parts.extend((!paths.is_empty()).then(|| Vec::from_iter(paths.iter().map(describe::path)).join(" or ")));
+    if parts.is_empty() { "every request".into() } else { parts.join(", ") }
+}

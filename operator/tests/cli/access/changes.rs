@@ -1,0 +1,82 @@
+//! What `diff` and `lint` make of AccessPolicies.
+
+use insta::assert_snapshot;
+use serde_json::json;
+
+use super::{edited, json, seen};
+
+const DIFF: &str = "diff access.yaml -";
+const EXEMPT: &str = "{path: {type: Exact, value: /admin/health}}";
+
+#[test]
+fn diff_reports_changes_of_protection() {
+    let edits: [&[(&str, &str)]; 5] = [
+        &[("mode: Audit", "mode: Enforce")],
+        &[("value: /admin/health", "value: /admin/debug"), ("anyOf: [ann]", "anyOf: [ann, bob]")],
+        &[("192.0.2.0/24", "192.0.2.0/25")],
+        &[("secretRefs: [{name: clients}]", "secretRefs: [{name: users}]")],
+        &[(
+            "value: /wiki}}]",
+            "value: /wiki}}, {path: {type: PathPrefix, value: /admin/wiki}}, {path: {type: Exact, value: /new}}]",
+        )],
+    ];
+    assert_snapshot!("diff", edits.map(|edit| seen(DIFF, &edited(edit))).join("\n"));
+}
+
+#[test]
+fn diff_says_that_a_rule_becomes_open_when_its_policies_go() {
+    let fixture = edited(&[]);
+    let kept = Vec::from_iter(fixture.split("---\n").filter(|it| !it.contains("\nkind: AccessPolicy")));
+    let seen = seen(DIFF, &kept.join("---\n"));
+    for text in [
+        "GET http://shop.test/admin: login required -> open",
+        "login required -> closed",
+        "port 5432: restricted -> open",
+    ] {
+        assert!(seen.contains(text), "no `{text}` in {seen}");
+    }
+    assert!(!seen.contains("listener for port"), "{seen}");
+}
+
+#[test]
+fn diff_ignores_names_of_policies_and_contents_of_secrets() {
+    let input = edited(&[("name: staff", "name: renamed"), ("billing: canary-", "other: canary-2-")]);
+    assert_eq!(json(DIFF, &input), json!([]));
+}
+
+#[test]
+fn diff_finds_a_change_that_descriptions_leave_out() {
+    let input = edited(&[("header: x-user", "header: x-user, realm: Staff")]);
+    let added = &json(DIFF, &input)[0]["access"][0]["added"];
+    assert_eq!(*added, json!(["shop/staff: authentication[0].method.basic.realm: \"Staff\""]));
+}
+
+#[test]
+fn lint_finds_policies_that_protect_less_than_they_seem_to() {
+    let exemptions = "{path: {value: /}}, {method: GET}, {headers: [{name: x-internal, value: '1'}]}, \
+        {path: {type: RegularExpression, value: '.*[.]css'}}, {path: {type: RegularExpression, value: '/[a-z/]+'}}, \
+        {path: {type: RegularExpression, value: '/static/.*'}}, {path: {value: /hooks}, method: POST}";
+    let input = edited(&[
+        (EXEMPT, exemptions),
+        ("name: web, sectionName: http}]\n  replaceable", "name: web}]\n  replaceable"),
+        ("sectionName: api}]", "sectionName: api}]\n  mode: Audit"),
+    ]);
+    assert_snapshot!("lint", seen("lint -f -", &input));
+}
+
+#[test]
+fn lint_lists_what_is_reachable_without_credentials() {
+    assert_snapshot!("open", seen("lint --open -f access.yaml", ""));
+    let second = edited(&[
+        ("replaceable: true", "replaceable: false"),
+        (EXEMPT, "{path: {value: /api/docs}}, {path: {value: /admin/health}}"),
+    ]);
+    let openings = json("lint --open -f -", &second);
+    let exemptions =
+        Vec::from_iter(openings.as_array().into_iter().flatten().filter_map(|it| it["exemption"].as_str()));
+    assert_eq!(
+        exemptions,
+        ["shop/staff: PathPrefix /admin/health"],
+        "another policy still protects /api/docs"
+    );
+}
