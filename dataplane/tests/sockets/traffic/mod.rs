@@ -115,7 +115,7 @@ fn auth(backend: &str, max_body: Option<usize>) -> Value {
 }
 
 /// Builds an entry of `errorResponses` with one body.
-fn page(statuses: &str, from: &str, text: &str) -> Value {
+pub(crate) fn page(statuses: &str, from: &str, text: &str) -> Value {
     let bodies = json!([{ "contentType": "text/html", "text": text }]);
     json!({ "statuses": [statuses], "from": from, "action": { "bodies": bodies } })
 }

@@ -56,3 +56,11 @@ kind: Service
 metadata: {name: empty}
 spec:
   ports: [{port: 80}]
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: audit}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: web}]
+  mode: Audit
+  addresses: {allow: [192.0.2.0/24]}
