@@ -2532,6 +2532,7 @@ spec:
                           - http.response.status_code
                           - rpc.response.status_code
                           - reason
+                          - policy
                           - client.address
                           - client.port
                           - network.peer.address
