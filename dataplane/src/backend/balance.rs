@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
-use postern_config::{BackendKey, BackendSettings, Balancing, ProxyProtocol, Transport};
+use postern_config::{BackendKey, BackendSettings, Balancing, ExternalHostname, ProxyProtocol, Transport};
 
 use super::algorithm::{KeyHash, Selection};
 use super::capacity::Capacity;
@@ -28,6 +28,8 @@ use crate::tls::EndpointTls;
 pub(crate) struct Backend {
     /// Its key as text, for logs and metrics.
     pub(crate) name: Arc<str>,
+    /// The host of an XBackend, which forward authentication names in `Host`.
+    pub(crate) external_hostname: Option<ExternalHostname>,
     pub(super) transport: Transport,
     /// The limit on retries, if there is one. Kept across configuration changes as long as it stays the same.
     pub(crate) retry_budget: Option<Arc<RetryBudget>>,
@@ -94,6 +96,7 @@ impl Backend {
     ) -> Self {
         Self {
             name: key.to_string().into(),
+            external_hostname: None,
             transport: key.port.transport,
             retry_budget,
             endpoints: endpoints.into_iter().collect(),

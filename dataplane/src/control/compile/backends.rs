@@ -143,6 +143,7 @@ impl Backends {
         let settings = self.settings.get(key);
         if same_settings
             && now.settings.as_ref() == settings
+            && now.external_hostname == wanted.external_hostname
             && is_plain
             && now.endpoints().iter().map(|endpoint| &endpoint.address).eq(addresses.iter())
         {
@@ -161,7 +162,8 @@ impl Backends {
         let endpoints = addresses.iter().map(|address| {
             kept.get(address).map_or_else(|| Arc::new(Endpoint::new(*address)), |kept| Arc::clone(kept))
         });
-        let next = Backend::new(key, endpoints, tls.cloned(), budget, persistence, wanted.proxy_protocol);
+        let mut next = Backend::new(key, endpoints, tls.cloned(), budget, persistence, wanted.proxy_protocol);
+        next.external_hostname.clone_from(&wanted.external_hostname);
         Some(next.balanced(balancing, self.zone.as_deref()).with_settings(settings))
     }
 }

@@ -6,6 +6,7 @@ use postern_config::{ForwardAuth, HttpAuthService, SignIn};
 
 use super::http_service::{copy_response_headers, keep_cookies};
 use super::{FilteredRequest, names, sign_in};
+use crate::backend::Backend;
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 use crate::codec::forwarding::is_forwarding_header;
@@ -15,7 +16,8 @@ use crate::filters::callout::{Callout, CalloutResponse};
 
 #[derive(Debug)]
 pub(super) struct ForwardService {
-    /// The `Host` of its requests. With the client's, a server with several sites would let the client choose which one answers.
+    /// The `Host` of its requests, unless it is an XBackend. With the client's, a server with several sites would let the client
+    /// choose which one answers.
     authority: String,
     path: String,
     /// Headers of the request that it gets; `None` stands for all.
@@ -57,7 +59,11 @@ impl ForwardService {
         if self.response_headers.iter().any(is_control) { Err(Fault::InvalidRule) } else { Ok(()) }
     }
 
-    pub(super) fn request(&self, request: &FilteredRequest<'_>) -> Result<Callout, String> {
+    pub(super) fn request(
+        &self,
+        request: &FilteredRequest<'_>,
+        backend: &Backend,
+    ) -> Result<Callout, String> {
         let from = &*request.head;
         let mut head = RequestHeader::build(Method::GET, b"/", None).expect("a valid target");
         // Over HTTP/2, the client may have split its cookies.
@@ -87,8 +93,9 @@ impl ForwardService {
                 HeaderValue::from_str(value).map_err(|_| format!("the request does not fit into {name}"))?;
             set_header(&mut head, &HeaderName::from_static(name), value);
         }
-        let (host, path_and_query) = (self.authority.clone(), self.path.clone());
-        Ok(Callout { head, host, path_and_query, body: Bytes::new(), asks_for: None })
+        let host =
+            backend.external_hostname.as_ref().map_or_else(|| self.authority.clone(), ToString::to_string);
+        Ok(Callout { head, host, path_and_query: self.path.clone(), body: Bytes::new(), asks_for: None })
     }
 
     /// Returns whether the service gets a header as the request has it.

@@ -106,12 +106,12 @@ impl ExternalAuth {
         context: &FilterContext<'_>,
     ) -> Result<Option<LocalReply>, String> {
         let body = if self.max_body > 0 { context.body.clone() } else { Bytes::new() };
+        let backend = context.backend(self.backend);
         let callout = match &self.service {
             Service::Http(service) => service.request(request, body),
             Service::Grpc(service) => service.request(request, body, context.caller.inbound),
-            Service::Forward(service) => service.request(request)?,
+            Service::Forward(service) => service.request(request, backend)?,
         };
-        let backend = context.backend(self.backend);
         let response = callout.send(backend, self.protocol, context.caller, context.trace).await;
         let response = response.map_err(|fault| match fault.cause() {
             Some(cause) => format!("{fault}: {cause}"),

@@ -2,7 +2,7 @@
 
 mod cookies;
 mod envoy;
-mod external_auth;
-mod external_auth_grpc;
+pub mod external_auth;
+pub mod external_auth_grpc;
 mod places;
 mod spellings;

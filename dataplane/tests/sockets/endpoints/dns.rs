@@ -11,7 +11,7 @@ use domain::base::record::Ttl;
 use domain::rdata::{A, Aaaa, Soa};
 use postern_dataplane::Dns;
 use postern_dataplane_support::TIMEOUT;
-use postern_dataplane_support::blocking::Gateway;
+use postern_dataplane_support::blocking::{Backend, Gateway, config, rule};
 use serde_json::json;
 
 use super::{GET, Server, config_to, until};
@@ -125,4 +125,20 @@ fn host_without_any_address_is_asked_for_again_in_spite_of_a_long_negative_ttl()
     assert_eq!(gateway.ask(GET).status, 503);
     zone.replies.lock().expect("no panic")[0] = Reply::Address;
     until("an address", || gateway.ask(GET).status == 200);
+}
+
+#[test]
+fn forward_authentication_asks_an_external_host_by_its_name() {
+    let (mut gateway, _zone) = start([Reply::Address, Reply::Negative(1, 1)], &Server::start(200));
+    let (auth, backend) = (Backend::echo(), Backend::echo());
+    let (mut rule, port) = (rule("/", "shop/web:80"), auth.address().port());
+    rule["guards"] = json!({ "levels": [["shop/login"]] });
+    let mut config = config(&[rule], &[("shop/web:80", backend.address())]);
+    config["backends"]["shop/auth:80"] =
+        json!({ "endpoints": [], "externalHostname": { "hostname": "login.example", "port": port } });
+    config["accessPolicies"]["shop/login"]["external"]["forwardAuth"] =
+        json!({ "backend": "shop/auth:80", "path": "/" });
+    gateway.apply(config);
+    until("an address", || gateway.ask(GET).status == 200);
+    assert_eq!(auth.received()[0].header("host"), [format!("login.example:{port}")]);
 }

@@ -1,6 +1,7 @@
 //! AccessPolicies: which requests and connections they admit, and what backends and clients get.
 
 mod combining;
+mod external;
 mod layer4;
 mod refusals;
 
