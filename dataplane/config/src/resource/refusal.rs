@@ -68,7 +68,12 @@ impl Refusal {
             ResourceKey::AccessPolicy(name) => {
                 let message = Some(describe(error)).filter(|message| message.starts_with("unknown field"));
                 let message = message.unwrap_or_else(|| "the policy cannot be parsed".into());
-                let policy = AccessPolicy::failing(refused(&message));
+                let object = object();
+                let policy = AccessPolicy {
+                    audits: field(&object, "audits").unwrap_or_default(),
+                    written_headers: field(&object, "writtenHeaders").unwrap_or_default(),
+                    ..AccessPolicy::failing(refused(&message))
+                };
                 (message, Some(Resource::AccessPolicy(name.clone(), policy.into())))
             }
             // Settings protect no access. The previous ones are closer to what their author wants than the defaults are.
@@ -128,8 +133,11 @@ impl Resource {
             Self::TrafficPolicy(key, _) => Self::TrafficPolicy(key.clone(), Arc::default()),
             Self::ListenerPolicies(key, _) => Self::ListenerPolicies(key.clone(), Arc::default()),
             Self::RoutePolicies(key, _) => Self::RoutePolicies(key.clone(), Arc::default()),
-            Self::AccessPolicy(name, _) => {
-                Self::AccessPolicy(name.clone(), AccessPolicy::failing(refused(message)).into())
+            Self::AccessPolicy(name, policy) => {
+                let (audits, written_headers) = (policy.audits, policy.written_headers.clone());
+                let policy =
+                    AccessPolicy { audits, written_headers, ..AccessPolicy::failing(refused(message)) };
+                Self::AccessPolicy(name.clone(), policy.into())
             }
             // They claim nothing, and are never large.
             Self::SessionKey(..)

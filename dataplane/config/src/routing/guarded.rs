@@ -85,6 +85,21 @@ fn decided<'c, 'r>(scan: &mut Scan<'c, 'r>, holds: impl FnOnce(&mut Scan<'c, 'r>
     (!scan.budget.has_long_text && !scan.budget.is_exhausted()).then_some(holds)
 }
 
+/// Returns a path with its escaped delimiters decoded, such as `%3A`; `None` if it has none. A route can name these without an escape.
+pub(super) fn with_plain_delimiters(path: &str) -> Option<String> {
+    let delimiter =
+        |part: &str| path::escaped_byte(part.as_bytes()).filter(|it| b"!$&'()*+,;=:@".contains(it));
+    let (first, rest) = path.split_once('%')?;
+    rest.split('%').find_map(delimiter)?;
+    let mut plain = first.to_owned();
+    for part in rest.split('%') {
+        let (sign, digits) = delimiter(part).map_or(('%', 0), |byte| (char::from(byte), 2));
+        plain.push(sign);
+        plain.push_str(&part[digits..]);
+    }
+    Some(plain)
+}
+
 /// Returns a path with all escapes decoded, as most frameworks route it; `None` if it has none.
 fn decoded(path: &str) -> Option<String> {
     let (first, rest) = path.split_once('%')?;
@@ -139,7 +154,7 @@ impl<'c, 'r> Evaluation<'c, 'r> {
         let request = self.request;
         let others_hold = |scan: &mut Scan<'c, 'r>| {
             wanted.headers.iter().all(|it| it.holds(&request, scan))
-                && wanted.query.iter().all(|it| it.holds(&request, scan))
+                && wanted.query.iter().all(|it| it.holds(&request, scan) && !it.is_repeated(request.query))
         };
         wanted.method.as_ref().is_none_or(|method| method == request.method.as_str())
             && self.is_surely_in(&wanted.path)

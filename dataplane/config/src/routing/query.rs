@@ -26,6 +26,11 @@ impl QueryCondition {
         scan.parameter_matches(&self.name, &self.value, request)
     }
 
+    /// Returns whether a query has the parameter more than once. Servers differ in which of the values they read.
+    pub(super) fn is_repeated(&self, query: Option<&str>) -> bool {
+        parameters(query.unwrap_or_default()).filter(|(name, _)| equals(name, &self.name)).nth(1).is_some()
+    }
+
     /// Returns whether the parameter is too long for the expression that has to match it.
     pub(super) fn is_undecided(&self, query: Option<&str>) -> bool {
         self.value.is_undecided(query.and_then(|query| find(&self.name, query)))

@@ -175,6 +175,15 @@ impl<A> ListenerTable<A> {
         let is_selected = |other: &Candidate<A>| {
             other.route() == selected.route() && other.rule().rule().index == selected.rule().rule().index
         };
+        // An escaped delimiter is ordinary data in most paths, so it counts only where it would avoid a protected rule.
+        if let Some(path) = &super::guarded::with_plain_delimiters(request.path)
+            && let Ok(Some(other)) = self.search(&Request { path, ..*request }, &mut Scan::new(Budget::new()))
+            && let guards = &other.candidate.rule().rule().guards
+            && !guards.is_empty()
+            && *guards != selected.rule().rule().guards
+        {
+            return true;
+        }
         let readings = path::other_readings(request.path);
         if readings.is_empty() {
             return false;

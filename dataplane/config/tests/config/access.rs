@@ -205,7 +205,7 @@ proptest! {
             let (listener, rule) = levels.split_at(split.index(levels.len()));
             let [listener, rule] = [listener, rule].map(|levels| {
                 let levels = levels.iter().map(|level| level.iter().map(usize::to_string).collect());
-                Guards { levels: levels.collect(), required: Vec::new() }
+                Guards { levels: levels.collect(), ..Guards::default() }
             });
             let guards = config.guards(&listener, &rule).expect("nothing is missing");
             let in_force = guards.iter().filter(|it| it.replaced_by.is_none() && !it.policy.audits);

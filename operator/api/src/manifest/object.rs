@@ -108,7 +108,11 @@ fn identify(node: &Node) -> Result<Kind, Finding> {
     }
     let ignored = || Ok(Kind::Ignored { api_version: api_version.into(), kind: kind.into() });
     let mut kinds = KINDS.iter().filter(|info| !info.is_of_ingresses());
-    let Some(info) = kinds.find(|info| known(info) && (info.group == group || group.is_empty())) else {
+    // An AccessPolicy that is ignored protects nothing, so a likely mistake in its group is an error.
+    let is_near = group == types::GROUP || group == types::X_GROUP || group.contains("postern");
+    let is_meant =
+        |info: &KindInfo| info.group == group || group.is_empty() || is_near && info.kind == "AccessPolicy";
+    let Some(info) = kinds.find(|info| known(info) && is_meant(info)) else {
         return ignored();
     };
     if info.group != group {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use postern_api::types::AccessPolicy;
 use postern_config::{
-    self as config, Config, Listener, ListenerName, ObjectKey, PolicyLevel, PolicyName, Protocol, RouteName,
+    self as config, Config, Guards, Listener, ListenerName, ObjectKey, PolicyName, Protocol, RouteName,
     SharedMap,
 };
 
@@ -15,7 +15,7 @@ use crate::gateway::Gateways;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::inputs::{Changes, Inputs};
 use crate::policy::access::AccessPolicies;
-use crate::policy::{Attached, AttachedPolicy, Scope, level_names, levels};
+use crate::policy::{Attached, AttachedPolicy, Scope, levels, named_guards};
 use crate::route::RouteResults;
 use crate::route::owners::Owners;
 use crate::route::rules::ServedRoute;
@@ -28,8 +28,8 @@ pub(crate) struct AccessPlans(BTreeMap<ObjectKey, AccessPlan>);
 #[derive(Debug, Default)]
 struct AccessPlan {
     policies: SharedMap<PolicyName, Arc<config::AccessPolicy>>,
-    /// The levels of the listeners that have any. The listener of a single host is a copy of one of these.
-    listeners: BTreeMap<ListenerName, Vec<PolicyLevel>>,
+    /// The guards of the listeners that have any. The listener of a single host is a copy of one of these.
+    listeners: BTreeMap<ListenerName, Guards>,
     /// The routes that policies target, with their guards.
     routes: BTreeMap<RouteName, ServedRoute>,
     /// How often listeners and routes name each policy.
@@ -90,9 +90,9 @@ impl AccessPlans {
 
     /// Returns a configuration with the guards of its listeners.
     pub(super) fn guarded(&self, gateway: &ObjectKey, mut base: Arc<Config>) -> Arc<Config> {
-        for (name, levels) in self.0.get(gateway).into_iter().flat_map(|plan| &plan.listeners) {
+        for (name, guards) in self.0.get(gateway).into_iter().flat_map(|plan| &plan.listeners) {
             let Some(mut listener) = base.listeners.get(name).cloned() else { continue };
-            Arc::make_mut(&mut listener).guards.levels.clone_from(levels);
+            Arc::make_mut(&mut listener).guards.clone_from(guards);
             Arc::make_mut(&mut base).listeners.insert(name.clone(), listener);
         }
         base
@@ -106,7 +106,9 @@ impl AccessPlans {
     /// Returns the listeners of a Gateway that name a policy.
     pub(crate) fn listeners_of(&self, gateway: &ObjectKey, policy: &PolicyName) -> Vec<&ListenerName> {
         let all = self.0.get(gateway).into_iter().flat_map(|plan| &plan.listeners);
-        all.filter(|(_, levels)| levels.iter().any(|it| it.contains(policy))).map(|(name, _)| name).collect()
+        all.filter(|(_, guards)| guards.levels.iter().any(|it| it.contains(policy)))
+            .map(|(name, _)| name)
+            .collect()
     }
 }
 
@@ -170,14 +172,10 @@ pub(crate) fn layer4_levels<'i>(
     [of_route, of_rules].into_iter().filter(|level: &Vec<_>| !level.is_empty()).collect()
 }
 
-fn of_listeners(
-    inputs: &Inputs<'_>,
-    gateway: &ObjectKey,
-    base: &Config,
-) -> BTreeMap<ListenerName, Vec<PolicyLevel>> {
+fn of_listeners(inputs: &Inputs<'_>, gateway: &ObjectKey, base: &Config) -> BTreeMap<ListenerName, Guards> {
     let entries = served_listeners(base, "").filter_map(|(name, _)| {
-        let levels = level_names(&levels::<AccessPolicy>(inputs, &Scope::listener(gateway, name)));
-        (!levels.is_empty()).then(|| (name.clone(), levels))
+        let guards = named_guards(&levels::<AccessPolicy>(inputs, &Scope::listener(gateway, name)));
+        (!guards.is_empty()).then(|| (name.clone(), guards))
     });
     entries.collect()
 }
@@ -195,11 +193,12 @@ fn of_route(context: &Context<'_>, gateway: &ObjectKey, name: &RouteName) -> Opt
         ServedRoute::Http(route) => {
             for rule in &mut Arc::make_mut(route).rules {
                 let scope = Scope::default().rule(name, rule.name.as_deref());
-                rule.guards.levels = level_names(&levels::<AccessPolicy>(inputs, &scope));
+                let required = std::mem::take(&mut rule.guards.required);
+                rule.guards = Guards { required, ..named_guards(&levels::<AccessPolicy>(inputs, &scope)) };
             }
         }
         ServedRoute::Layer4(route) => {
-            Arc::make_mut(route).guards.levels = level_names(&layer4_levels(inputs, &target))
+            Arc::make_mut(route).guards = named_guards(&layer4_levels(inputs, &target))
         }
     }
     (!named_by(&route).is_empty()).then_some(route)

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use postern_config::{ObjectKey, PolicyLevel};
+use postern_config::{Guards, ObjectKey};
 
 use super::{Merge, Policy, Scope, target};
 use crate::inputs::targets::{Target, TargetEntry};
@@ -20,6 +20,8 @@ pub(crate) struct AttachedPolicy<'i, P: Policy> {
     pub(crate) target: &'i Target,
     /// The listener, rule or port that it covers; `None` is the whole target.
     pub(crate) section: Option<&'i str>,
+    /// Whether it covers the whole target only because the section that it names does not exist.
+    is_widened: bool,
 }
 
 impl<'i, P: Policy> AttachedPolicy<'i, P> {
@@ -75,9 +77,14 @@ pub(crate) fn levels<'i, P: Policy>(
     levels
 }
 
-/// Returns [`levels`] as a configuration has them.
-pub(crate) fn level_names<P: Policy>(levels: &[Vec<AttachedPolicy<'_, P>>]) -> Vec<PolicyLevel> {
-    levels.iter().map(|level| level.iter().map(|it| it.key.to_string()).collect()).collect()
+/// Returns the [`levels`] of guards as a configuration has them.
+pub(crate) fn named_guards<P: Policy>(levels: &[Vec<AttachedPolicy<'_, P>>]) -> Guards {
+    let name = |policy: &AttachedPolicy<'_, P>| policy.key.to_string();
+    Guards {
+        levels: levels.iter().map(|level| level.iter().map(name).collect()).collect(),
+        required: Vec::new(),
+        widened: levels.iter().flatten().filter(|it| it.is_widened).map(name).collect(),
+    }
 }
 
 /// The policies of one kind that name one target or a section of it, in order of precedence.
@@ -93,6 +100,7 @@ impl<'i, P: Policy> Attached<'i, P> {
             object,
             target: &entry.target,
             section: entry.section.as_deref().filter(|_| P::HAS_SECTIONS),
+            is_widened: false,
         };
         let mut attached = Self(entries.into_iter().map(policy).collect());
         attached.sort();
@@ -164,7 +172,7 @@ impl<'i, P: Policy> Attached<'i, P> {
     fn widen(&mut self, inputs: &Inputs<'_>) {
         let sections = self.existing_sections(inputs);
         for policy in &mut self.0 {
-            policy.section = policy.section.filter(|name| sections.contains(name));
+            policy.is_widened = policy.section.take_if(|name| !sections.contains(name)).is_some();
         }
         self.sort();
     }
@@ -176,7 +184,7 @@ impl<'i, P: Policy> Attached<'i, P> {
     }
 
     fn sort(&mut self) {
-        self.0.sort_unstable_by_key(AttachedPolicy::precedence);
+        self.0.sort_unstable_by_key(|policy| (policy.precedence(), policy.is_widened));
         self.0.dedup_by_key(|policy| policy.precedence());
     }
 }

@@ -13,7 +13,7 @@ mod scope;
 mod target;
 pub(crate) mod traffic;
 
-pub(crate) use attach::{Attached, AttachedPolicy, effective, level_names, levels};
+pub(crate) use attach::{Attached, AttachedPolicy, effective, levels, named_guards};
 pub(crate) use scope::Scope;
 pub(crate) use target::{Unattached, exists, unattached, unselected};
 

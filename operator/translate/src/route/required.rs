@@ -9,7 +9,7 @@ use postern_config::{self as config, Config, Guards, RouteName, RouteRule, RuleA
 use super::attach::{ParentResult, attachments};
 use super::rules::{Rules, ServedRules};
 use crate::inputs::Inputs;
-use crate::policy::{Scope, level_names, levels};
+use crate::policy::{Scope, levels, named_guards};
 use crate::refusal::{Reason, Refusal};
 
 /// Returns those rules by index, each with the first requirement that is not met.
@@ -48,6 +48,6 @@ fn not_in_force(inputs: &Inputs<'_>, scope: &Scope<'_>, rule: &Guards) -> Option
         (it.key.to_string(), Arc::new(config::AccessPolicy { audits, is_replaceable, ..Default::default() }))
     });
     let config = Config { access_policies: policies.collect(), ..Config::default() };
-    let covering = Guards { levels: level_names(&levels), required: Vec::new() };
+    let covering = named_guards(&levels);
     config.guards(&covering, rule).err().map(|unmet| unmet.policy().clone())
 }

@@ -1,5 +1,6 @@
 //! Tests of translation and of reading manifests that need nothing but this repository.
 
+mod access_mistakes;
 mod access_secrets;
 mod attachment;
 mod challenges;

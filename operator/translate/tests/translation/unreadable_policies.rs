@@ -53,7 +53,10 @@ fn policy_with_an_error_closes_its_targets_and_no_others() {
     ] {
         assert_eq!(closed(&format!("{HEAD}spec: {spec}")), ["admin"], "{spec}");
     }
-    assert_eq!(closed(&format!("{}spec: {{{ADMIN}}}", HEAD.replace("v1alpha1", "v9"))), ["admin"]);
+    for version in ["postern.dev/v9", "postern.io/v1alpha1", "gateway.networking.k8s.io/v1"] {
+        let head = HEAD.replace("postern.dev/v1alpha1", version);
+        assert_eq!(closed(&format!("{head}spec: {{{ADMIN}}}")), ["admin"], "{version}");
+    }
 }
 
 #[test]

@@ -9,7 +9,7 @@ use super::AccessPolicy;
 use crate::{Config, PolicyLevel, PolicyName};
 
 /// The AccessPolicies that a listener, a rule or a route of layer 4 names.
-#[derive(Clone, Debug, Default, Eq, Hash, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Guards {
     /// The policies that target it or an object around it, from the highest level to the lowest. No level is empty.
@@ -18,6 +18,10 @@ pub struct Guards {
     /// The policies that its `ExtensionRef` filters require. Each has to be enforced at some level, or requests get 500.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub required: Vec<PolicyName>,
+    /// The policies of `levels` that are there only because they name a section that does not exist. They replace no other policy,
+    /// or renaming a rule would lift a login from the other rules.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub widened: Vec<PolicyName>,
 }
 
 impl Guards {
@@ -71,11 +75,15 @@ impl Config {
     /// lowest of them. Fails if a policy is missing, or if a required one is not in force.
     pub fn guards<'c>(&'c self, listener: &'c Guards, rule: &'c Guards) -> Result<Vec<Guard<'c>>, Unmet<'c>> {
         let mut guards: Vec<Guard<'c>> = Vec::new();
-        for level in listener.levels.iter().chain(&rule.levels) {
+        let levels =
+            [listener, rule].into_iter().flat_map(|it| it.levels.iter().map(|level| (level, &it.widened)));
+        for (level, widened) in levels {
             let found =
                 |name| self.access_policies.get(name).map(|it| (name, it)).ok_or(Unmet::Missing(name));
             let policies = level.iter().map(found).collect::<Result<Vec<_>, _>>()?;
-            if let Some((lower, _)) = policies.iter().find(|(_, policy)| !policy.audits) {
+            if let Some((lower, _)) =
+                policies.iter().find(|(name, policy)| !policy.audits && !widened.contains(name))
+            {
                 for higher in guards.iter_mut().filter(|it| it.policy.is_replaceable) {
                     higher.replaced_by.get_or_insert(lower);
                 }

@@ -126,23 +126,24 @@ impl<'f> Guarded<'_, 'f> {
     ) -> Result<ControlFlow<LocalReply, Rewrites>, Fault> {
         // The latest identity is kept apart, so that a single one needs no allocation.
         let (mut changed, mut earlier, mut latest) = (None, Vec::new(), None);
-        for policy in &chain.policies {
+        for (index, policy) in chain.policies.iter().enumerate() {
             // An audit that has failed already is counted once.
             let has_failed = policy.settings.audits && policy.screen(self.client()).is_err();
             if has_failed || is_exempt(policy, self.downstream.request(), rewrites) {
                 continue;
             }
-            let (reason, outcome) = match self.check(policy, rewrites, &mut changed).await {
-                Ok(verified) => {
-                    earlier.extend(verified.and_then(|it| latest.replace((policy, it))));
-                    continue;
-                }
-                Err(Stop::Fault(Fault::ClientGone)) => return Err(Fault::ClientGone),
-                Err(Stop::Fault(fault)) => (fault.reason(), Err(fault)),
-                Err(Stop::Reply(reply)) => {
-                    (reply.reason.unwrap_or("auth_denied"), Ok(ControlFlow::Break(*reply)))
-                }
-            };
+            let (reason, outcome) =
+                match self.check(policy, &chain.policies[..index], rewrites, &mut changed).await {
+                    Ok(verified) => {
+                        earlier.extend(verified.and_then(|it| latest.replace((policy, it))));
+                        continue;
+                    }
+                    Err(Stop::Fault(Fault::ClientGone)) => return Err(Fault::ClientGone),
+                    Err(Stop::Fault(fault)) => (fault.reason(), Err(fault)),
+                    Err(Stop::Reply(reply)) => {
+                        (reply.reason.unwrap_or("auth_denied"), Ok(ControlFlow::Break(*reply)))
+                    }
+                };
             if self.record.refusal.record(policy, reason, &self.context.shared.metrics) {
                 return outcome;
             }
@@ -172,6 +173,7 @@ impl<'f> Guarded<'_, 'f> {
     async fn check(
         &mut self,
         policy: &Policy,
+        earlier: &[Arc<Policy>],
         rewrites: &Rewrites,
         changed: &mut Option<Changed>,
     ) -> Result<Option<Verified>, Stop> {
@@ -192,7 +194,7 @@ impl<'f> Guarded<'_, 'f> {
         }
         if let Some(service) = &policy.external {
             // Boxed: few policies need it, and its future would enlarge that of every connection.
-            Box::pin(self.ask(service, policy.settings.audits, rewrites, changed)).await?;
+            Box::pin(self.ask(service, policy.settings.audits, earlier, rewrites, changed)).await?;
         }
         Ok(verified)
     }
@@ -226,13 +228,20 @@ impl<'f> Guarded<'_, 'f> {
         &mut self,
         service: &Arc<Filters>,
         audits: bool,
-        rewrites: &Rewrites,
+        earlier: &[Arc<Policy>],
+        original: &Rewrites,
         changed: &mut Option<Changed>,
     ) -> Result<(), Stop> {
         self.filters.policies.push(Arc::clone(service));
         let before = if audits { changed.clone() } else { changed.take() };
         let (mut head, rewrites) =
-            before.map_or_else(|| (self.downstream.request().clone(), rewrites.clone()), |it| *it);
+            before.map_or_else(|| (self.downstream.request().clone(), original.clone()), |it| *it);
+        // The service may belong to a tenant, who must not learn the passwords and keys of the Gateway's users.
+        let is_in_force =
+            |it: &&Arc<Policy>| !it.settings.audits && !is_exempt(it, self.downstream.request(), original);
+        for methods in earlier.iter().filter(is_in_force).filter_map(|it| it.authenticator.as_ref()) {
+            methods.remove_credentials(&mut head);
+        }
         let extensions = &mut self.filters.extensions;
         let mut request = FilteredRequest::new(&mut head, rewrites, None, &self.context.inbound, extensions);
         let mut waiting =

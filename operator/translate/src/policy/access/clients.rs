@@ -10,6 +10,10 @@ use postern_config::AddressList;
 use super::each;
 
 pub(super) fn addresses(wanted: &AddressSettings) -> Result<AddressList, String> {
+    // The API server drops a misspelled field, which must not leave a policy that admits everyone.
+    if wanted.allow.is_none() && wanted.deny.is_empty() {
+        return Err("`addresses` lists no network: add `allow` or `deny`, or remove it".into());
+    }
     let networks = |field, all: &[String]| each(field, all, |field, text| network(field, text));
     Ok(AddressList {
         allow: wanted.allow.as_deref().map(|all| networks("addresses.allow", all)).transpose()?,

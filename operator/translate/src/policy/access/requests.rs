@@ -109,6 +109,17 @@ pub(super) fn authorization(
     wanted: &AuthorizationSettings,
     has_identity: bool,
 ) -> Option<Authorization> {
+    // The API server drops a misspelled field, which must not leave a policy that admits everyone.
+    if wanted.allow.is_none() && wanted.deny.is_empty() {
+        draft.refuse("`authorization` has no rule: add `allow` or `deny`, or remove it".into());
+    }
+    let is_empty =
+        |it: &AuthorizationRuleSettings| it.claims.is_empty() && it.methods.is_empty() && it.paths.is_empty();
+    if let Some(index) = wanted.allow.iter().flatten().position(is_empty) {
+        draft.refuse(format!(
+            "`authorization.allow[{index}]` has no condition: add `claims`, `methods` or `paths`"
+        ));
+    }
     let mut rules = |field, all: &[AuthorizationRuleSettings]| {
         let rules = each(field, all, |field, wanted| {
             Ok(AuthorizationRule {

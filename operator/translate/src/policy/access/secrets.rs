@@ -26,7 +26,7 @@ pub(super) fn users(
     let file = read(draft, field, &wanted.name, |entries| {
         let (key, bytes) = keys.iter().find_map(|key| entries.get_key_value(key)).ok_or_else(|| {
             let (keys, limit) = (one_of(keys.iter().map(|key| format!("`{key}`"))), MAX_CREDENTIAL / 1024);
-            format!("has no key {keys} with an htpasswd file of at most {limit} KiB: add it")
+            format!("has no key {keys} with an htpasswd file: add it, under the key `auth` if it has more than {limit} KiB")
         })?;
         htpasswd::parse(bytes).map_err(|why| format!("cannot be used because of `{key}`: {why}"))
     })?;
@@ -96,6 +96,6 @@ fn entries<'a>(inputs: &Inputs<'a>, name: &ObjectKey) -> Result<Entries<'a>, Str
     // Files may have entries in `stringData`, which the API server would have folded into `data`.
     entries.extend(secret.string_data.iter().flatten().map(|(key, text)| (key.as_str(), text.as_bytes())));
     // The operator drops longer entries, so it cannot tell them from missing ones.
-    entries.retain(|_, bytes| bytes.len() <= MAX_CREDENTIAL);
+    entries.retain(|key, bytes| bytes.len() <= MAX_CREDENTIAL || PasswordFile::DEFAULT_KEYS.contains(key));
     Ok(entries)
 }

@@ -249,7 +249,7 @@ impl RuleDraft<'_> {
             name: self.name.cloned(),
             matches: self.matches,
             action,
-            guards: Guards { levels: Vec::new(), required },
+            guards: Guards { required, ..Guards::default() },
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::inputs::targets::{ObjectKind, Target};
 use crate::plan::AccessPlans;
 use crate::plan::access::{layer4_levels, served_listeners};
 use crate::policy::access::AccessPolicies;
-use crate::policy::{Attached, AttachedPolicy, Scope, level_names, levels};
+use crate::policy::{Attached, AttachedPolicy, Scope, levels, named_guards};
 use crate::refusal::{Reason, quoted, sentence};
 use crate::route::RouteResults;
 use crate::route::rules::ServedRoute;
@@ -37,7 +37,7 @@ impl OwnPolicy for AccessPolicy {
                 let own = levels.iter().flatten().filter(|it| it.target == target);
                 let own = Vec::from_iter(own.map(|it| (it.key, it.section)));
                 served.extend(own.iter().map(|(_, section)| *section));
-                if seen.insert((level_names(&levels), own, is_layer4)) {
+                if seen.insert((named_guards(&levels), own, is_layer4)) {
                     add(&mut findings, context, target, gateway, &levels, is_layer4);
                 }
             }
@@ -108,7 +108,7 @@ fn add(
     let access_policies =
         all.iter().map(|(it, policy)| (it.key.to_string(), policy.settings.clone())).collect();
     let config = Config { access_policies, ..Config::default() };
-    let (named, none) = (Guards { levels: level_names(levels), required: Vec::new() }, Guards::default());
+    let (named, none) = (named_guards(levels), Guards::default());
     let guards = config.guards(&named, &none).unwrap_or_default();
     for (attached, policy) in all {
         let name = attached.key.to_string();
