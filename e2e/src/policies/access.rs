@@ -48,8 +48,8 @@ pub async fn run(
 
 async fn changes(fixture: &Fixture<'_>, report: &mut Report, older: Option<&str>) -> Result<(), Error> {
     let Fixture { cluster, namespace, address } = *fixture;
-    let keyed = async || Ok(status(address, KEY).await);
-    let keyless = async || Ok(fixture.get(GUARDED, "/").await.status);
+    let keyed = async || Ok::<_, Error>(status(address, KEY).await);
+    let keyless = async || Ok::<_, Error>(fixture.get(GUARDED, "/").await.status);
 
     write_route(fixture, "api", true).await?;
     report.eventually("a rule gets 500 until its required policy exists", TIMEOUT, 500, keyed).await?;
@@ -110,7 +110,7 @@ async fn changes(fixture: &Fixture<'_>, report: &mut Report, older: Option<&str>
     };
     let ip =
         data_plane(cluster, namespace, "older", |pod| pod["containers"][0]["image"] = image.into()).await?;
-    let of_older = async |host| Ok(request(SocketAddr::new(ip, 80), host, "/").await.status);
+    let of_older = async |host| Ok::<_, Error>(request(SocketAddr::new(ip, 80), host, "/").await.status);
     report
         .eventually("an older data plane serves the open route", TIMEOUT, 200, async || of_older(HOST).await)
         .await?;
