@@ -89,6 +89,8 @@ async fn policy_is_programmed_once_data_planes_have_it_and_a_restart_writes_noth
 #[tokio::test(start_paused = true)]
 async fn access_policy_marks_its_route_and_waits_for_data_planes() {
     let (cluster, running) = shop().await;
+    running.at_rest().await;
+    cluster.change("deployments", "shop", "web-postern", |it| it["status"] = json!({ "readyReplicas": 1 }));
     cluster.put(
         "{apiVersion: postern.dev/v1alpha1, kind: AccessPolicy, metadata: {name: office, namespace: shop}, \
          spec: {targetSelectors: [{kind: HTTPRoute}], addresses: {allow: [192.0.2.0/24]}}}",
