@@ -1,17 +1,20 @@
 //! Targets for coverage-guided fuzzing. Each panics where a parser breaks a law. `tests/fuzz/run` runs them.
 
 mod connections;
+mod credentials;
 mod messages;
 
 /// Takes any bytes.
 pub type Target = fn(&[u8]);
 
 /// The targets by name.
-pub const TARGETS: [(&str, Target); 6] = [
+pub const TARGETS: [(&str, Target); 8] = [
     ("chunk", messages::chunk),
+    ("credential", credentials::credential),
     ("frame", connections::frame),
     ("head", messages::head),
     ("host", messages::host),
+    ("htpasswd", credentials::htpasswd),
     ("path", messages::path),
     ("proxy", connections::proxy),
 ];

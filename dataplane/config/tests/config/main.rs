@@ -4,6 +4,7 @@ mod access;
 mod compare;
 mod cost;
 mod delta;
+mod htpasswd;
 mod laws;
 mod layer4;
 mod precedence;
