@@ -1,5 +1,6 @@
 //! AccessPolicies: which requests and connections they admit, and what backends and clients get.
 
+mod authentication;
 mod combining;
 mod external;
 mod layer4;
