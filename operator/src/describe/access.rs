@@ -8,7 +8,7 @@ use postern_config::{
 use serde::{Deserialize, Serialize};
 
 /// What a request without a rule has instead of the rule's guards.
-static NO_GUARDS: Guards = Guards { levels: Vec::new(), required: Vec::new() };
+static NO_GUARDS: Guards = Guards { levels: Vec::new(), required: Vec::new(), widened: Vec::new() };
 
 /// The strongest check that requests have to pass, from the weakest to the strongest.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]

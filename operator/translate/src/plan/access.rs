@@ -130,7 +130,8 @@ impl AccessPlan {
         if listeners {
             let now = of_listeners(&context.inputs, gateway, base);
             changed.listeners = now != self.listeners;
-            let [old, new] = [&self.listeners, &now].map(|it| it.values().flatten().flatten().collect());
+            let [old, new] =
+                [&self.listeners, &now].map(|it| it.values().flat_map(|it| &it.levels).flatten().collect());
             count(old, new);
             self.listeners = now;
         }
