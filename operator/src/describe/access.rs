@@ -118,3 +118,13 @@ impl<'c> Place<'c> {
         policies.chain(asks).chain(certificate).max().unwrap_or_default()
     }
 }
+
+/// Returns the hostnames of a route on a listener: its own, or else that of the listener.
+pub fn hostnames(config: &Config, route: &RouteName, listener: &str) -> Vec<String> {
+    let of_http = config.routes.get(route).map(|it| &it.attachments);
+    let attachments = of_http.or_else(|| config.layer4_routes.get(route).map(|it| &it.attachments));
+    match attachments.into_iter().flatten().find(|it| it.listener == listener) {
+        Some(it) if !it.hostnames.is_empty() => it.hostnames.iter().map(ToString::to_string).collect(),
+        _ => vec![super::hostname(config.listeners.get(listener).and_then(|it| it.hostname.as_ref()))],
+    }
+}

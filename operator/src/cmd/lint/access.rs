@@ -8,7 +8,7 @@ use postern_config::{AccessPolicy, Method, PathMatch, Protocol, RouteMatch, Unme
 use postern_translate::api::{AccessPolicySpec, Kind};
 
 use super::{Finding, Linted};
-use crate::describe::access::Place;
+use crate::describe::access::{Place, hostnames};
 use crate::describe::first_few;
 
 /// Paths that no application has. An expression that matches one of them is not about particular paths.
@@ -34,6 +34,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                 } else if place.listener.protocol == Protocol::Http
                     && has_secrets
                     && !place.is_redirect_to_https()
+                    && !hostnames(&plan.config, route, name).iter().all(|it| is_local(it))
                 {
                     cleartext.entry(guard.name).or_default().insert(listener());
                 }
@@ -79,6 +80,11 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         linted.finding(route.kind.as_str(), &route.key, path, fact, hint)
     }));
     findings
+}
+
+/// Returns whether requests for a hostname stay on the client's machine (RFC 6761 section 6.3).
+fn is_local(hostname: &str) -> bool {
+    hostname.rsplit('.').next() == Some("localhost")
 }
 
 /// Returns the fact and the hint for an exemption that holds for more than a few known paths.

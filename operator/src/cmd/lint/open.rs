@@ -4,7 +4,7 @@ use postern_config::{Guard, PathMatch, RouteMatch};
 use serde::Serialize;
 
 use crate::describe;
-use crate::describe::access::{Place, Protection};
+use crate::describe::access::{Place, Protection, hostnames};
 use crate::input::Input;
 use crate::output::columns::Columns;
 
@@ -36,17 +36,7 @@ pub(super) fn list(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Opening> 
         for (route, listener, place) in
             places.filter(|it| shows(&gateway.namespace) || shows(&it.0.key.namespace))
         {
-            let of_http = config.routes.get(route).map(|it| &it.attachments);
-            let attachments = of_http.or_else(|| config.layer4_routes.get(route).map(|it| &it.attachments));
-            let own = attachments
-                .into_iter()
-                .flatten()
-                .filter(|it| it.listener == listener)
-                .flat_map(|it| &it.hostnames);
-            let mut hostnames = Vec::from_iter(own.map(ToString::to_string));
-            if hostnames.is_empty() {
-                hostnames.push(describe::hostname(place.listener.hostname.as_ref()));
-            }
+            let hostnames = hostnames(config, route, listener);
             let matches = place.rule.map_or(vec![None], |rule| rule.matches.iter().map(Some).collect());
             for wanted in matches {
                 openings.extend(

@@ -65,6 +65,12 @@ fn lint_finds_policies_that_protect_less_than_they_seem_to() {
 }
 
 #[test]
+fn lint_accepts_cleartext_credentials_only_for_localhost() {
+    let findings = |hosts| json("lint -f -", &edited(&[("[shop.test]", hosts)])).as_array().map(Vec::len);
+    assert_eq!(["[shop.localhost]", "[shop.localhost, shop.test]"].map(findings), [Some(0), Some(2)]);
+}
+
+#[test]
 fn lint_lists_what_is_reachable_without_credentials() {
     assert_snapshot!("open", seen("lint --open -f access.yaml", ""));
     let second = edited(&[
