@@ -139,6 +139,8 @@ configs:
             - - shop/admins
             required:
             - shop/admins
+            widened:
+            - shop/renamed
           index: 0
           matches:
           - path:
@@ -154,6 +156,8 @@ configs:
             - - shop/renamed
             required:
             - shop/gone
+            widened:
+            - shop/renamed
           index: 1
           matches:
           - path:
@@ -167,6 +171,8 @@ configs:
             - - shop/renamed
             required:
             - shop/admins
+            widened:
+            - shop/renamed
           index: 2
           matches:
           - path:
@@ -179,6 +185,8 @@ configs:
           guards:
             levels:
             - - shop/renamed
+            widened:
+            - shop/renamed
           index: 3
           matches:
           - path:

@@ -53,7 +53,7 @@ configs:
           reason: Invalid
       shop/no-file:
         fault:
-          message: "`authentication.anyOf[0].basic.secretRef`: Secret `shop/good` has no key `other` with an htpasswd file of at most 16 KiB: add it"
+          message: "`authentication.anyOf[0].basic.secretRef`: Secret `shop/good` has no key `other` with an htpasswd file: add it, under the key `auth` if it has more than 16 KiB"
           reason: ReferenceUnresolved
       shop/no-grant:
         fault:
@@ -242,8 +242,8 @@ policies:
   AccessPolicy shop/no-file:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "False/Invalid: `authentication.anyOf[0].basic.secretRef`: Secret `shop/good` has no key `other` with an htpasswd file of at most 16 KiB: add it. The requests that the policy covers get 500, and TCP, TLS and UDP traffic is refused"
-      ResolvedRefs: "False/ReferenceUnresolved: `authentication.anyOf[0].basic.secretRef`: Secret `shop/good` has no key `other` with an htpasswd file of at most 16 KiB: add it"
+      Accepted: "False/Invalid: `authentication.anyOf[0].basic.secretRef`: Secret `shop/good` has no key `other` with an htpasswd file: add it, under the key `auth` if it has more than 16 KiB. The requests that the policy covers get 500, and TCP, TLS and UDP traffic is refused"
+      ResolvedRefs: "False/ReferenceUnresolved: `authentication.anyOf[0].basic.secretRef`: Secret `shop/good` has no key `other` with an htpasswd file: add it, under the key `auth` if it has more than 16 KiB"
   AccessPolicy shop/no-grant:
   - ancestor: Gateway shop/web
     conditions:

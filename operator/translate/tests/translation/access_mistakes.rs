@@ -1,7 +1,7 @@
 //! Valid AccessPolicies whose mistakes, such as a renamed rule or a field that the API server has dropped, must not open anything.
 
 use postern_api::manifest::{self, Source};
-use postern_translate::snapshot::Snapshot;
+use postern_translate::snapshot::{Claim, Snapshot};
 use postern_translate::translate;
 
 const ROUTES: &str = r"
@@ -33,7 +33,9 @@ fn on_gateway(checks: &str) -> String {
 fn in_force(objects: &str) -> Vec<String> {
     let loaded = manifest::load(&[Source { name: "all.yaml".into(), text: format!("{ROUTES}{objects}") }]);
     assert_eq!(loaded.errors.len(), 0, "{:?}", loaded.errors);
-    let translation = translate(&Snapshot { objects: loaded.objects, ..Snapshot::default() });
+    let mut snapshot = Snapshot { objects: loaded.objects, ..Snapshot::default() };
+    snapshot.settings.claim = Claim::OurClasses;
+    let translation = translate(&snapshot);
     let config = &translation.plans.values().next().expect("the Gateway").config;
     let listener = &config.listeners.values().next().expect("the listener").guards;
     let rules = config.routes.values().flat_map(|route| &route.rules).map(|rule| {

@@ -45,7 +45,7 @@ fn values_are_in_no_status_and_no_dump() {
     for (file, keys, is_valid) in [
         (format!("{USER}\nMARKED\nbob:MARKED\neve:$2y$MARKED"), keys.clone(), true),
         ("ada:MARKED".into(), keys.clone(), false),
-        (format!("{USER}\n{}", "#".repeat(credential::MAX_CREDENTIAL)), keys, true),
+        (format!("{USER}\nMARKED\n{}", "#".repeat(credential::MAX_CREDENTIAL)), keys, true),
         (USER.into(), json!({ "acme": "MARKED\nMARKED" }), false),
         (USER.into(), json!({ "acme": "MARKED", "zenith": "MARKED" }), false),
     ] {

@@ -1,7 +1,7 @@
 //! An AccessPolicy with an error in its file is not left out: its targets refuse all requests.
 
 use postern_api::manifest::{self, Source};
-use postern_translate::snapshot::Snapshot;
+use postern_translate::snapshot::{Claim, Snapshot};
 use postern_translate::translate;
 
 const ROUTES: &str = r"
@@ -29,7 +29,9 @@ fn closed(file: &str) -> Vec<String> {
     let source = |name: &str, text: &str| Source { name: name.into(), text: text.into() };
     let loaded = manifest::load(&[source("policy.yaml", file), source("routes.yaml", ROUTES)]);
     assert!(!loaded.errors.is_empty(), "no error in {file}");
-    let translation = translate(&Snapshot { objects: loaded.objects, ..Snapshot::default() });
+    let mut snapshot = Snapshot { objects: loaded.objects, ..Snapshot::default() };
+    snapshot.settings.claim = Claim::OurClasses;
+    let translation = translate(&snapshot);
     let config = &translation.plans.values().next().expect("the Gateway").config;
     let listener = &config.listeners.values().next().expect("the listener").guards;
     let routes = config.routes.iter().filter(|(_, route)| {
