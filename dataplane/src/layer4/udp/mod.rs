@@ -116,7 +116,11 @@ impl Receiver {
                         sleep(BACKOFF).await;
                     }
                 }
-                _ = upkeep.tick(), if !is_idle => self.end_silent(),
+                _ = upkeep.tick(), if !is_idle => {
+                    // The notice of a new configuration is lost if another branch is ready at the same time.
+                    self.follow_config();
+                    self.end_silent();
+                }
                 Ok(()) = calls.changed() => self.make_room(),
                 () = async { sleep_until(until).await }, if waits => self.forward_waiting(),
                 () = self.new_config.notified() => self.follow_config(),

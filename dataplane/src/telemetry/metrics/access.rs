@@ -44,9 +44,6 @@ impl Tally {
     }
 
     pub(super) fn encode_refusals(&self, out: &mut Exposition) {
-        if self.refusals.is_empty() {
-            return;
-        }
         let all = sorted(&self.refusals).into_iter().map(|(key, count)| {
             let mode = if key.audits { "audit" } else { "enforce" };
             let labels = [("policy", &*key.policy), ("reason", key.reason), ("mode", mode)];

@@ -142,15 +142,12 @@ fn written_headers_are_removed_in_every_spelling_where_their_policy_covers() {
 }
 
 #[test]
-fn later_policies_see_the_credential_and_filters_of_the_rule_do_not() {
+fn other_methods_and_the_own_service_see_the_credential_and_filters_of_the_rule_do_not() {
     let (backend, service) = (Backend::echo(), service());
     let rules = [rule("/a", WEB), filtered("/b", WEB, json!([with(ask_service(), "type", "externalAuth")]))];
-    let config = on_listener(
-        config(&rules, &[(WEB, backend.address()), (AUTH, service.address())]),
-        "shop/key",
-        api_key(),
-    );
-    let config = on_rule(config, 0, "shop/service", json!({ "external": { "service": ask_service() } }));
+    let policy = with(api_key(), "external", json!({ "service": ask_service() }));
+    let config = config(&rules, &[(WEB, backend.address()), (AUTH, service.address())]);
+    let config = on_listener(config, "shop/key", policy);
     let gateway = Gateway::with(|_| (), on_rule(config, 0, "shop/again", api_key()));
     let answer = send(&gateway, "GET /a", KEY);
     assert_eq!((answer.status, answer.header("set-cookie")), (200, Some("s=1")));

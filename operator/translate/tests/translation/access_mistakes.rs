@@ -34,7 +34,7 @@ fn in_force(objects: &str) -> Vec<String> {
     let loaded = manifest::load(&[Source { name: "all.yaml".into(), text: format!("{ROUTES}{objects}") }]);
     assert_eq!(loaded.errors.len(), 0, "{:?}", loaded.errors);
     let mut snapshot = Snapshot { objects: loaded.objects, ..Snapshot::default() };
-    snapshot.settings.claim = Claim::OurClasses;
+    snapshot.settings.claim = Claim::OurAndMissingClasses;
     let translation = translate(&snapshot);
     let config = &translation.plans.values().next().expect("the Gateway").config;
     let listener = &config.listeners.values().next().expect("the listener").guards;

@@ -30,7 +30,7 @@ fn closed(file: &str) -> Vec<String> {
     let loaded = manifest::load(&[source("policy.yaml", file), source("routes.yaml", ROUTES)]);
     assert!(!loaded.errors.is_empty(), "no error in {file}");
     let mut snapshot = Snapshot { objects: loaded.objects, ..Snapshot::default() };
-    snapshot.settings.claim = Claim::OurClasses;
+    snapshot.settings.claim = Claim::OurAndMissingClasses;
     let translation = translate(&snapshot);
     let config = &translation.plans.values().next().expect("the Gateway").config;
     let listener = &config.listeners.values().next().expect("the listener").guards;
