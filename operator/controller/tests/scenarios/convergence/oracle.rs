@@ -36,10 +36,29 @@ pub fn differences(fresh: &Cluster, translation: &Translation, found: &Cluster) 
         let [wanted, found] = [&fresh, &found].map(|objects| objects.get(key).unwrap_or(&Value::Null));
         let object = if found.is_null() { wanted } else { found };
         if !depends_on_the_past(&fresh, translation, key, object) {
-            compare(&key.join("/"), wanted, found, &mut all);
+            let [wanted, found] = [wanted, found].map(|it| without_reports_of_kept_pods(translation, it));
+            compare(&key.join("/"), &wanted, &found, &mut all);
         }
     }
     all
+}
+
+/// Returns a policy or a filter without the condition `Programmed` for the Gateways that are refused. It says what their pods have
+/// loaded, and those run only if the Gateway was accepted before.
+fn without_reports_of_kept_pods(translation: &Translation, object: &Value) -> Value {
+    let mut object = object.clone();
+    for entry in object.pointer_mut("/status/ancestors").and_then(Value::as_array_mut).into_iter().flatten() {
+        let [namespace, name] =
+            ["namespace", "name"].map(|it| entry["ancestorRef"][it].as_str().unwrap_or_default());
+        let plan = translation.plans.get(&ObjectKey::new(namespace, name));
+        if entry["ancestorRef"]["kind"] == "Gateway"
+            && plan.is_some_and(|plan| plan.workload.is_none())
+            && let Some(conditions) = entry["conditions"].as_array_mut()
+        {
+            conditions.retain(|it| it["type"] != "Programmed");
+        }
+    }
+    object
 }
 
 /// Returns whether it is decided that an object may be as it was before.
