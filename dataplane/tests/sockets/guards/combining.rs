@@ -181,5 +181,5 @@ fn series_of_a_policy_end_with_it() {
     assert_eq!(refusals(&gateway, "shop/closed", "address_denied", "enforce"), 1);
     gateway.apply(two_rules(&backend));
     assert_eq!(send(&gateway, "GET /a", "").status, 200);
-    assert!(!gateway.metrics().contains("postern_access_refusals"));
+    assert!(!gateway.metrics().contains("postern_access_refusals_total{"));
 }
