@@ -5,7 +5,7 @@
 mod callout;
 pub(crate) mod compression;
 mod cors;
-pub(crate) mod external_auth;
+mod external_auth;
 mod fail;
 pub(crate) mod grpc_web;
 mod header_modifier;

@@ -27,8 +27,8 @@ pub(crate) struct Policy {
 }
 
 impl Policy {
-    /// Compiles a policy, which refuses everything if that fails. Keeps the authenticator of its `previous` version, with the
-    /// passwords that it has verified, if the methods are the same.
+    /// Compiles a policy, which refuses everything if that fails. Keeps the authenticator of its `previous` version if the
+    /// methods are the same, since a large password file takes time to compile.
     pub(super) fn compile(
         name: &str,
         settings: &Arc<AccessPolicy>,

@@ -44,7 +44,7 @@ enum Service {
 }
 
 /// Compiles the `external` check of an AccessPolicy. `backend` is the service that it asks.
-pub(crate) fn of_policy(check: &ExternalCheck, backend: BackendIndex) -> Box<dyn HttpFilter> {
+pub(super) fn of_policy(check: &ExternalCheck, backend: BackendIndex) -> Box<dyn HttpFilter> {
     Box::new(match check {
         ExternalCheck::Service(auth) => ExternalAuth::new(auth, backend),
         ExternalCheck::ForwardAuth(auth) => ExternalAuth {

@@ -10,13 +10,9 @@ use serde_json::Value;
 
 use super::AnyObject;
 use crate::types::{
-    AccessPolicy, AccessPolicySpec, GROUP, GuardMode, Kind, LabelOperator, PolicyStatus,
+    AccessPolicy, AccessPolicySpec, GROUP, GuardMode, Kind, LabelRequirement, PolicyStatus,
     PolicyTargetReference, TargetSelector, UnknownFields,
 };
-
-/// The kinds that an AccessPolicy can target.
-const TARGETS: [&str; 7] =
-    ["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 
 impl AnyObject {
     /// Returns what takes the place of an invalid object; `None` for the kinds that are left out.
@@ -63,7 +59,7 @@ fn targets(spec: &Value) -> Option<(Vec<PolicyTargetReference>, Vec<TargetSelect
 
 fn kind(target: &Value) -> Option<&'static str> {
     let written = target["kind"].as_str()?;
-    TARGETS.into_iter().find(|kind| kind.eq_ignore_ascii_case(written))
+    AccessPolicySpec::TARGET_KINDS.into_iter().find(|kind| kind.eq_ignore_ascii_case(written))
 }
 
 fn reference(target: &Value) -> Option<PolicyTargetReference> {
@@ -79,11 +75,8 @@ fn reference(target: &Value) -> Option<PolicyTargetReference> {
 /// Reads a selector. One whose conditions cannot be read selects all objects of its kind.
 fn selector(target: &Value) -> Option<TargetSelector> {
     let all = all_of(kind(target)?);
-    let is_valid = |selector: &TargetSelector| {
-        let mut expressions = selector.match_expressions.iter();
-        expressions
-            .all(|it| matches!(it.operator, LabelOperator::In | LabelOperator::NotIn) != it.values.is_empty())
-    };
+    let is_valid =
+        |selector: &TargetSelector| selector.match_expressions.iter().all(LabelRequirement::is_valid);
     Some(match TargetSelector::deserialize(target).ok().filter(is_valid) {
         Some(read) => TargetSelector {
             match_labels: read.match_labels,
@@ -95,7 +88,7 @@ fn selector(target: &Value) -> Option<TargetSelector> {
 }
 
 fn everything() -> Vec<TargetSelector> {
-    TARGETS.map(all_of).into()
+    AccessPolicySpec::TARGET_KINDS.map(all_of).into()
 }
 
 fn all_of(kind: &str) -> TargetSelector {

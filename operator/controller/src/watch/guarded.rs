@@ -1,14 +1,12 @@
 //! Tells from statuses whether AccessPolicies protect anything, for an operator that may not read the policies themselves.
 
+use postern_translate::ACCESS_AFFECTED;
 use postern_translate::api::{Condition, ListenerStatus};
 use postern_translate::kinds::ObjectSet;
 
-/// The condition that an operator writes on each object that an AccessPolicy targets.
-const AFFECTED: &str = "postern.dev/AccessPolicyAffected";
-
 /// Returns whether the status of a Gateway, ListenerSet or route says that an AccessPolicy targets it.
 pub(super) fn has_guarded_objects(objects: &ObjectSet) -> bool {
-    let is_marked = |conditions: &[Condition]| conditions.iter().any(|it| it.kind == AFFECTED);
+    let is_marked = |conditions: &[Condition]| conditions.iter().any(|it| it.kind == ACCESS_AFFECTED);
     let is_parent_marked = |own: &[Condition], listeners: &[ListenerStatus]| {
         is_marked(own) || listeners.iter().any(|it| is_marked(&it.conditions))
     };

@@ -17,11 +17,6 @@ pub(crate) fn kind(selector: &TargetSelector) -> Option<ObjectKind> {
     ObjectKind::all().find(|kind| selector.kind == kind.as_str() && is_of_group(kind))
 }
 
-/// Returns whether an expression has values exactly if its operator needs them. A selector with any other selects nothing.
-pub(crate) fn is_valid(expression: &LabelRequirement) -> bool {
-    matches!(expression.operator, LabelOperator::In | LabelOperator::NotIn) != expression.values.is_empty()
-}
-
 /// Returns whether the labels of an object fulfill a selector.
 pub(super) fn matches(selector: &TargetSelector, object: &ObjectMeta) -> bool {
     let label = |name: &String| object.labels.as_ref()?.get(name);
@@ -35,7 +30,7 @@ pub(super) fn matches(selector: &TargetSelector, object: &ObjectMeta) -> bool {
         }
     };
     selector.match_labels.iter().flatten().all(|(name, value)| label(name) == Some(value))
-        && selector.match_expressions.iter().all(|it| is_valid(it) && holds(it))
+        && selector.match_expressions.iter().all(|it| it.is_valid() && holds(it))
 }
 
 /// Returns whether a selector selects an object of this kind, if the object is in the policy's namespace.

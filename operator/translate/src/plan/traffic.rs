@@ -12,6 +12,7 @@ use postern_config::{
     RouteName, RoutePolicies, SharedMap, TrafficField, inherit,
 };
 
+use super::recount;
 use crate::gateway::Gateways;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::targets::{ObjectKind, Target};
@@ -173,17 +174,9 @@ impl TrafficPlan {
         new: impl Iterator<Item = &'n PolicyName>,
         outdated: &mut BTreeSet<PolicyName>,
     ) {
-        for name in new {
-            *self.uses.entry(name.clone()).or_default() += 1;
-            outdated.insert(name.clone());
-        }
-        for name in old {
-            match self.uses.get_mut(name) {
-                Some(count) if *count > 1 => *count -= 1,
-                _ => _ = self.uses.remove(name),
-            }
-            outdated.insert(name.clone());
-        }
+        let (old, new) = (Vec::from_iter(old), Vec::from_iter(new));
+        outdated.extend(old.iter().chain(&new).copied().cloned());
+        recount(&mut self.uses, old, new);
     }
 
     /// Returns the entry of a route, if it needs one. The routes that are made of Ingresses are no objects, and so no targets.

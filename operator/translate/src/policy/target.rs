@@ -93,7 +93,7 @@ pub(crate) fn unselected<P: Policy>(all: &[TargetSelector]) -> Vec<Unattached> {
         if !selectors::kind(selector).is_some_and(|kind| P::TARGETS.contains(&kind)) {
             return Some(unsupported(selector.group.as_deref(), &selector.kind, P::TARGETS));
         }
-        let wrong = selector.match_expressions.iter().position(|it| !selectors::is_valid(it))?;
+        let wrong = selector.match_expressions.iter().position(|it| !it.is_valid())?;
         Some(Unattached::Unsupported(format!(
             "`targetSelectors[{index}]` selects nothing because of `matchExpressions[{wrong}]`: use In or NotIn with values, or \
              Exists or DoesNotExist without values"

@@ -169,6 +169,12 @@ pub struct ClaimSettings {
     pub any_of: Vec<String>,
 }
 
+impl AccessPolicySpec {
+    /// The kinds that it can target, all in the group of the Gateway API.
+    pub(crate) const TARGET_KINDS: [&str; 7] =
+        ["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
+}
+
 impl Kind for AccessPolicySpec {
     const GROUP: &'static str = OWN_GROUP;
     const KIND: &'static str = "AccessPolicy";

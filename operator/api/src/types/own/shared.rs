@@ -45,6 +45,13 @@ pub struct LabelRequirement {
     pub values: Vec<String>,
 }
 
+impl LabelRequirement {
+    /// Returns whether it has values exactly if its operator needs them. A selector with any other selects nothing.
+    pub fn is_valid(&self) -> bool {
+        matches!(self.operator, LabelOperator::In | LabelOperator::NotIn) != self.values.is_empty()
+    }
+}
+
 /// How a label is compared.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum LabelOperator {

@@ -8,7 +8,7 @@ use crate::manifest::schema::{RelativePath, Rule, Step};
 use crate::manifest::tree::Node;
 use crate::pattern::LABEL_KEY;
 use crate::types::own::rules as cel;
-use crate::types::{GROUP, MULTICLUSTER_GROUP, X_GROUP, label_keys_rule};
+use crate::types::{AccessPolicySpec, GROUP, MULTICLUSTER_GROUP, X_GROUP, label_keys_rule};
 
 type Violations = fn(&Node) -> Vec<RelativePath>;
 
@@ -33,8 +33,7 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::TRAFFIC_ENFORCE, enforced_but_not_set),
     (cel::BACKEND_ENFORCE, enforced_but_not_set),
     (cel::ACCESS_TARGETS, |targets| {
-        let kinds = ["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
-        other_targets(targets, &kinds.map(|kind| (GROUP, kind)))
+        other_targets(targets, &AccessPolicySpec::TARGET_KINDS.map(|kind| (GROUP, kind)))
     }),
     (cel::ONLY_ADDRESSES, |spec| {
         let mut targets = spec.items("targetRefs").iter().chain(spec.items("targetSelectors"));
