@@ -89,6 +89,15 @@ pub struct Config {
     /// The AccessPolicies that listeners and routes name as their guards.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub access_policies: SharedMap<PolicyName, Arc<AccessPolicy>>,
+    /// The RateLimitPolicies that `listener_limits` and `route_limits` name.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub rate_limit_policies: SharedMap<PolicyName, Arc<RateLimitPolicy>>,
+    /// The RateLimitPolicies that cover each listener, from those of the Gateway down to its own. No list is empty.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub listener_limits: SharedMap<ListenerName, Arc<Vec<AttachedLimits>>>,
+    /// The RateLimitPolicies that target routes and their rules.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub route_limits: SharedMap<RouteName, Arc<RouteLimits>>,
     /// The zones that the data planes are in. There is one entry at most.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub zones: SharedMap<String, Arc<PodZones>>,

@@ -14,10 +14,11 @@ use serde::{Deserialize, Serialize};
 pub use self::refusal::Refusal;
 pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 use crate::{
-    AccessLogSettings, AccessPolicy, Authority, AuthorityKey, Backend, BackendKey, BackendSettings,
-    Balancing, Certificate, CertificateKey, Config, Layer4Route, Listener, ListenerName, LogLevel,
-    MetricsSettings, PodZones, PolicyLevel, PolicyName, Route, RouteName, RoutePolicies, SessionKey,
-    SessionKeyName, SharedMap, Tracing, TracingName, TrafficPolicy, with_secrets_exposed,
+    AccessLogSettings, AccessPolicy, AttachedLimits, Authority, AuthorityKey, Backend, BackendKey,
+    BackendSettings, Balancing, Certificate, CertificateKey, Config, Layer4Route, Listener, ListenerName,
+    LogLevel, MetricsSettings, PodZones, PolicyLevel, PolicyName, RateLimitPolicy, Route, RouteLimits,
+    RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap, Tracing, TracingName, TrafficPolicy,
+    with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -159,6 +160,9 @@ resources! {
     "listener-policies" => ListenerPolicies(ListenerName, Vec<PolicyLevel>) in listener_policies,
     "route-policies" => RoutePolicies(RouteName, RoutePolicies) in route_policies,
     "access-policy" => AccessPolicy(PolicyName, AccessPolicy) in access_policies,
+    "rate-limit-policy" => RateLimitPolicy(PolicyName, RateLimitPolicy) in rate_limit_policies,
+    "listener-limits" => ListenerLimits(ListenerName, Vec<AttachedLimits>) in listener_limits,
+    "route-limits" => RouteLimits(RouteName, RouteLimits) in route_limits,
 }
 
 impl Delta {

@@ -81,6 +81,10 @@ impl Refusal {
             | ResourceKey::TrafficPolicy(_)
             | ResourceKey::ListenerPolicies(_)
             | ResourceKey::RoutePolicies(_) => (describe(error), None),
+            // The previous limits protect more than none would.
+            ResourceKey::RateLimitPolicy(_)
+            | ResourceKey::ListenerLimits(_)
+            | ResourceKey::RouteLimits(_) => (describe(error), None),
             // No request depends on them.
             ResourceKey::Tracing(_) | ResourceKey::AccessLog(_) => {
                 // Other messages may quote a header for the collector.
@@ -133,6 +137,9 @@ impl Resource {
             Self::TrafficPolicy(key, _) => Self::TrafficPolicy(key.clone(), Arc::default()),
             Self::ListenerPolicies(key, _) => Self::ListenerPolicies(key.clone(), Arc::default()),
             Self::RoutePolicies(key, _) => Self::RoutePolicies(key.clone(), Arc::default()),
+            Self::RateLimitPolicy(key, _) => Self::RateLimitPolicy(key.clone(), Arc::default()),
+            Self::ListenerLimits(key, _) => Self::ListenerLimits(key.clone(), Arc::default()),
+            Self::RouteLimits(key, _) => Self::RouteLimits(key.clone(), Arc::default()),
             Self::AccessPolicy(name, policy) => {
                 let (audits, written_headers) = (policy.audits, policy.written_headers.clone());
                 let policy =

@@ -75,6 +75,7 @@ impl Authenticator {
                 }
                 Method::ApiKey(keys) => (Kind::ApiKey(Keys::new(keys)?), Some(api_key::challenge(keys))),
                 Method::ClientCertificate => (Kind::ClientCertificate, None),
+                Method::Jwt(_) | Method::Oidc(_) => return Err("this method is not supported".into()),
             };
             let challenge = challenge.map(HeaderValue::try_from).transpose();
             let challenge = challenge.map_err(|_| "the realm must be printable ASCII")?;

@@ -38,8 +38,12 @@ fn keys() -> Method {
 }
 
 fn accepting(methods: impl IntoIterator<Item = Method>) -> Authenticator {
-    let settings =
-        |(at, method)| Authentication { method, header: Some(format!("x-{at}")), forwards_credential: false };
+    let settings = |(at, method)| Authentication {
+        method,
+        header: Some(format!("x-{at}")),
+        claim_headers: Vec::new(),
+        forwards_credential: false,
+    };
     Authenticator::new(&Vec::from_iter(methods.into_iter().enumerate().map(settings))).unwrap()
 }
 

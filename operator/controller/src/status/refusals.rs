@@ -63,6 +63,9 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         ResourceKey::BackendSettings(_)
         | ResourceKey::TrafficPolicy(_)
         | ResourceKey::AccessPolicy(_)
+        | ResourceKey::RateLimitPolicy(_)
+        | ResourceKey::ListenerLimits(_)
+        | ResourceKey::RouteLimits(_)
         | ResourceKey::ListenerPolicies(_)
         | ResourceKey::RoutePolicies(_) => return None,
         ResourceKey::Listener(_)

@@ -167,6 +167,8 @@ fn method(authentication: &Authentication, written: Option<&AuthenticationMethod
             format!("API keys of Secret {secrets} in {}", Vec::from_iter(places).join(" or "))
         }
         Method::ClientCertificate => "client certificates".into(),
+        Method::Jwt(jwt) => format!("tokens of {}", jwt.provider.issuer),
+        Method::Oidc(oidc) => format!("login at {}", oidc.provider.issuer),
     };
     let header = authentication.header.as_ref().map_or(String::new(), |name| format!(", name in {name}"));
     let forwarded = if authentication.forwards_credential { ", credential forwarded" } else { "" };

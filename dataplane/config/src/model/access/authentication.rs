@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::{ClaimHeader, Jwt, Oidc, Provider};
 use crate::Secret;
 
 /// One way in which a client can prove who it is.
@@ -15,6 +16,9 @@ pub struct Authentication {
     /// The header, in lower case, in which the backend gets the name of the client.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub header: Option<String>,
+    /// The claims that the backend gets as headers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claim_headers: Vec<ClaimHeader>,
     /// Whether the backend gets the credential, too.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub forwards_credential: bool,
@@ -30,6 +34,21 @@ pub enum Method {
     ApiKey(ApiKeys),
     /// A client certificate that the listener has verified.
     ClientCertificate,
+    /// A JSON Web Token.
+    Jwt(Box<Jwt>),
+    /// The session of a login with OpenID Connect.
+    Oidc(Box<Oidc>),
+}
+
+impl Method {
+    /// Returns the identity provider that it relies on.
+    pub fn provider(&self) -> Option<&Provider> {
+        match self {
+            Self::Jwt(jwt) => Some(&jwt.provider),
+            Self::Oidc(oidc) => Some(&oidc.provider),
+            Self::Basic(_) | Self::ApiKey(_) | Self::ClientCertificate => None,
+        }
+    }
 }
 
 /// The users of Basic authentication.

@@ -6,11 +6,13 @@
 mod authentication;
 mod external;
 mod guards;
+mod tokens;
 
 pub use authentication::{ApiKeys, Authentication, BasicUsers, CredentialSource, Method};
 pub use external::{ExternalCheck, ForwardAuth, SignIn};
 pub use guards::{Guard, Guards, Unmet};
 use serde::{Deserialize, Serialize};
+pub use tokens::{ClaimHeader, ForwardedToken, Jwt, KeySource, LoginSession, Oidc, Provider};
 
 use crate::{BackendKey, Fault, PathMatch, RouteMatch};
 
@@ -58,7 +60,8 @@ impl AccessPolicy {
 
     /// Returns the backends that it asks.
     pub fn backends(&self) -> impl Iterator<Item = &BackendKey> {
-        self.external.iter().map(ExternalCheck::backend)
+        let providers = self.authentication.iter().filter_map(|it| it.method.provider()?.backend.as_ref());
+        self.external.iter().map(ExternalCheck::backend).chain(providers)
     }
 }
 

@@ -8,6 +8,7 @@ mod backend;
 mod error_response;
 mod inherit;
 mod negotiation;
+mod rate_limit;
 mod traffic;
 
 pub use attribute::{InvalidAttribute, RequestAttribute};
@@ -18,6 +19,9 @@ pub use backend::{
 pub use error_response::{ErrorAction, ErrorResponse, ErrorSource, StatusRange};
 pub use inherit::{Inherited, inherit};
 pub use negotiation::{Body, preferences};
+pub use rate_limit::{
+    AttachedLimits, KeyPart, Limit, LimitService, OnFailure, Quota, RateLimitPolicy, RouteLimits,
+};
 pub use traffic::{
     Compression, DefaultRetry, DefaultTimeouts, Encoding, PolicyLevel, PolicyName, RoutePolicies,
     TrafficField, TrafficPolicy,

@@ -23,7 +23,7 @@ use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetRe
     namespaced,
     status = "PolicyStatus",
     label("gateway.networking.k8s.io/policy", "Inherited"),
-    doc = "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, passwords, API keys, client certificates and external authorization.",
+    doc = "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, logins, tokens, passwords, API keys, client certificates and external authorization.",
     crates(kube_core = "kube_core"),
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name"),
     printcolumn(
@@ -161,10 +161,11 @@ pub struct AuthorizationRuleSettings {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct ClaimSettings {
-    /// The name of the claim. `sub` is the user's name, the API key's name or the certificate's principal.
+    /// The name of the claim. Dots lead into nested objects, as in `realm_access.roles`. Without a token, the only claim is
+    /// `sub`: the user's name, the API key's name or the certificate's principal.
     #[schemars(length(min = 1, max = 256))]
     pub name: String,
-    /// The values, one of which the claim must have.
+    /// The values, one of which the claim must have. A list must contain one, and so must the words of `scope` and `scp`.
     #[schemars(length(min = 1, max = 256), inner(length(max = 1024)))]
     pub any_of: Vec<String>,
 }

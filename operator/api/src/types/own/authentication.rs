@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{rules, values};
+use super::{JwtSettings, OidcSettings, rules, values};
 
 /// The credentials that clients must present.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
@@ -30,6 +30,13 @@ pub struct AuthenticationMethod {
     /// A client certificate that the listener has verified with the Gateway's `tls.frontend` settings. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_certificate: Option<ClientCertificateSettings>,
+    /// A JSON Web Token. Of several such methods, the first one that has the token's issuer decides. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub jwt: Option<JwtSettings>,
+    /// A login with OpenID Connect. Browsers that carry no credential are sent to the provider. A policy can have one such
+    /// method. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oidc: Option<OidcSettings>,
 }
 
 /// Basic authentication.

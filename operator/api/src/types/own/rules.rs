@@ -52,8 +52,12 @@ rules! {
     HAS_CONDITION = "has(self.path) || has(self.method) || (has(self.headers) && size(self.headers) > 0) || \
         (has(self.queryParams) && size(self.queryParams) > 0)",
         "at least one of path, method, headers and queryParams must be set";
-    ONE_METHOD = "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) == 1",
-        "exactly one of basic, apiKey and clientCertificate must be set";
+    ONE_METHOD = "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) + \
+        (has(self.jwt) ? 1 : 0) + (has(self.oidc) ? 1 : 0) == 1",
+        "exactly one of basic, apiKey, clientCertificate, jwt and oidc must be set";
+    ONE_KEY_SET = "has(self.url) != has(self.secretRef)", "exactly one of url and secretRef must be set";
+    ONE_WAY_TO_PROVIDER = "!(has(self.backendRef) && has(self.caCertificateRef))",
+        "caCertificateRef cannot be set together with backendRef: give the backend a BackendTLSPolicy";
     ONE_LOCATION = "has(self.header) != has(self.cookie)", "exactly one of header and cookie must be set";
     PREFIX_OF_HEADER = "!(has(self.prefix) && has(self.cookie))", "prefix cannot be set together with cookie";
     ONE_PROTOCOL = "(has(self.forwardAuth) ? 1 : 0) + (has(self.http) ? 1 : 0) + (has(self.grpc) ? 1 : 0) == 1",

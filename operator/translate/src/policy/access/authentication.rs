@@ -22,7 +22,7 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettin
 }
 
 fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod) -> Option<Authentication> {
-    let AuthenticationMethod { basic, api_key, client_certificate } = wanted;
+    let AuthenticationMethod { basic, api_key, client_certificate, .. } = wanted;
     // Headers come first: exempt requests reach the backend even if the method is invalid, and must not carry them.
     let [user, client, principal] = [
         ("basic", basic.as_ref().and_then(|it| it.header.as_deref())),
@@ -42,7 +42,12 @@ fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod)
             return None;
         }
     };
-    Some(Authentication { method, header, forwards_credential: forwards == Some(true) })
+    Some(Authentication {
+        method,
+        header,
+        claim_headers: Vec::new(),
+        forwards_credential: forwards == Some(true),
+    })
 }
 
 fn identity_header(field: &str, wanted: &str) -> Result<String, String> {

@@ -46,7 +46,13 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
             count(it, &["path", "method"]) == 0 && !has_items(it, "headers") && !has_items(it, "queryParams"),
         )
     }),
-    (cel::ONE_METHOD, |method| violated(count(method, &["basic", "apiKey", "clientCertificate"]) != 1)),
+    (cel::ONE_METHOD, |method| {
+        violated(count(method, &["basic", "apiKey", "clientCertificate", "jwt", "oidc"]) != 1)
+    }),
+    (cel::ONE_KEY_SET, |keys| violated(keys.has("url") == keys.has("secretRef"))),
+    (cel::ONE_WAY_TO_PROVIDER, |provider| {
+        violated(provider.has("backendRef") && provider.has("caCertificateRef")).within("caCertificateRef")
+    }),
     (cel::ONE_LOCATION, |place| violated(place.has("header") == place.has("cookie"))),
     (cel::PREFIX_OF_HEADER, |place| violated(place.has("prefix") && place.has("cookie")).within("prefix")),
     (cel::ONE_PROTOCOL, |external| violated(count(external, &["forwardAuth", "http", "grpc"]) != 1)),

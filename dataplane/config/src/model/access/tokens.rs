@@ -1,0 +1,127 @@
+//! The methods of authentication that rely on an identity provider.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::CredentialSource;
+use crate::model::milliseconds;
+use crate::{AppProtocol, BackendKey, Secret, SecretKey};
+
+/// An identity provider, and how data planes reach it.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Provider {
+    /// The value of the claim `iss`. Wherever endpoints or keys are discovered, it is a URL.
+    pub issuer: String,
+    /// The backend that gets all requests to the provider. Without one, the host of each URL is resolved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backend: Option<BackendKey>,
+    /// The protocol that the endpoints of `backend` speak.
+    #[serde(default)]
+    pub protocol: AppProtocol,
+    /// The CAs, in PEM, that are trusted instead of the public ones. Only without `backend`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authorities: Option<String>,
+}
+
+/// The JSON Web Tokens that are accepted.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Jwt {
+    /// Their issuer.
+    pub provider: Provider,
+    /// The audiences, one of which a token must name; any if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub audiences: Vec<String>,
+    /// The accepted values of `alg`; all that fit a key if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub algorithms: Vec<String>,
+    /// The keys that sign them.
+    pub keys: KeySource,
+    /// Where requests carry a token. Never empty.
+    pub from: Vec<CredentialSource>,
+    /// The tolerance for `exp` and `nbf`.
+    #[serde(with = "milliseconds")]
+    pub clock_skew: Duration,
+}
+
+/// The place of a JSON Web Key Set.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum KeySource {
+    /// The `jwks_uri` of the issuer's OpenID configuration.
+    Discovered,
+    /// This URL.
+    Url(String),
+    /// The set itself, as JSON. Only this one may hold symmetric keys.
+    Given(Secret<String>),
+}
+
+/// A claim that the backend gets as a header.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ClaimHeader {
+    /// The name of the claim.
+    pub claim: String,
+    /// The name of the header, in lower case.
+    pub header: String,
+}
+
+/// A login with OpenID Connect.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Oidc {
+    /// The provider, whose endpoints are discovered.
+    pub provider: Provider,
+    /// The ID of the client.
+    pub client_id: String,
+    /// The secret of the client; `None` for a public client.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_secret: Option<Secret<String>>,
+    /// The scopes that are requested, with `openid` first.
+    pub scopes: Vec<String>,
+    /// Further parameters of the authorization request. None of them is one that the flow itself sets.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub parameters: Vec<(String, String)>,
+    /// The path of the redirect URI, without a query.
+    pub callback_path: String,
+    /// The path that ends a session, without a query.
+    pub logout_path: String,
+    /// The URL or path to which browsers go after a logout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after_logout: Option<String>,
+    /// Its sessions.
+    pub session: LoginSession,
+    /// The token that the backend gets in `Authorization`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forwards: Option<ForwardedToken>,
+}
+
+/// The sessions of a login.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct LoginSession {
+    /// The time after the login at which a session ends.
+    #[serde(with = "milliseconds")]
+    pub ttl: Duration,
+    /// The time without a request after which a session ends.
+    #[serde(default, with = "milliseconds::optional", skip_serializing_if = "Option::is_none")]
+    pub idle: Option<Duration>,
+    /// The domain of the cookies, in lower case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cookie_domain: Option<String>,
+    /// The keys of the cookies, of which the first encrypts. Without any, those of `Config::session_keys` are used.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub keys: Vec<SecretKey>,
+}
+
+/// A token of a session.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ForwardedToken {
+    /// The ID token.
+    Id,
+    /// The access token.
+    Access,
+}

@@ -1,0 +1,238 @@
+//! The methods of an AccessPolicy that rely on an identity provider: JSON Web Tokens, and logins with OpenID Connect.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{CredentialLocation, KeySecret, ServiceReference, rules, values};
+
+/// Authentication by JSON Web Tokens. A token must be signed, and must have the claims `iss` and `exp`.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct JwtSettings {
+    /// The value that the claim `iss` must have. Without `keys`, it is also the URL at which the keys are discovered.
+    #[schemars(length(min = 1, max = 1024))]
+    pub issuer: String,
+    /// The audiences, one of which the claim `aud` must name. Default: any, so tokens for the issuer's other applications pass too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(min = 1, max = 1024)))]
+    pub audiences: Vec<String>,
+    /// The accepted signature algorithms. Default: those that fit the keys.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub algorithms: Vec<SignatureAlgorithm>,
+    /// Where the keys are. Default: at the `jwks_uri` of the issuer's OpenID configuration.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keys: Option<KeySetSettings>,
+    /// How data planes reach the issuer. Default: by the hostnames of its URLs, trusting the public CAs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub provider: Option<ProviderSettings>,
+    /// Where requests carry the token. Default: the header `Authorization`, after `Bearer `.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub from: Vec<CredentialLocation>,
+    /// The tolerance for clocks that differ, when `exp` and `nbf` are checked. Default: `60s`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
+    pub clock_skew: Option<String>,
+    /// Claims that the backend gets as headers. Headers of those names from the client are always removed. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    pub claims_to_headers: Vec<ClaimHeaderSettings>,
+    /// Whether the backend also gets the token. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward_credential: Option<bool>,
+}
+
+/// A signature algorithm of JSON Web Tokens.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum SignatureAlgorithm {
+    /// RSA PKCS #1 v1.5 with SHA-256
+    RS256,
+    /// RSA PKCS #1 v1.5 with SHA-384
+    RS384,
+    /// RSA PKCS #1 v1.5 with SHA-512
+    RS512,
+    /// RSA-PSS with SHA-256
+    PS256,
+    /// RSA-PSS with SHA-384
+    PS384,
+    /// RSA-PSS with SHA-512
+    PS512,
+    /// ECDSA on P-256
+    ES256,
+    /// ECDSA on P-384
+    ES384,
+    /// Ed25519
+    EdDSA,
+    /// HMAC with SHA-256, for keys in a Secret
+    HS256,
+    /// HMAC with SHA-384, for keys in a Secret
+    HS384,
+    /// HMAC with SHA-512, for keys in a Secret
+    HS512,
+}
+
+/// The place of a JSON Web Key Set. Exactly one field must be set.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::ONE_KEY_SET]))]
+pub struct KeySetSettings {
+    /// The URL from which data planes fetch it. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 2048))]
+    pub url: Option<String>,
+    /// The Secret that holds it, by default under the key `jwks`. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret_ref: Option<EntryReference>,
+}
+
+/// An entry of a Secret or ConfigMap in the same namespace.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct EntryReference {
+    /// The name of the object.
+    #[schemars(schema_with = "values::object_name")]
+    pub name: String,
+    /// The key in its data. Default: the key that the enclosing field names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::data_key")]
+    pub key: Option<String>,
+}
+
+/// How data planes reach an identity provider. At most one field may be set.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::ONE_WAY_TO_PROVIDER]))]
+pub struct ProviderSettings {
+    /// The backend that gets all requests of data planes to the provider, whatever host their URLs name. A BackendTLSPolicy turns
+    /// on TLS. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backend_ref: Option<ServiceReference>,
+    /// The ConfigMap with the CAs that are trusted instead of the public ones, by default under the key `ca.crt`. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca_certificate_ref: Option<EntryReference>,
+}
+
+/// A claim that the backend gets as a header.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ClaimHeaderSettings {
+    /// The name of the claim. Dots lead into nested objects, as in `realm_access.roles`. A list is joined with commas.
+    #[schemars(length(min = 1, max = 256))]
+    pub claim: String,
+    /// The name of the header.
+    #[schemars(schema_with = "values::header_name")]
+    pub header: String,
+}
+
+/// A login with OpenID Connect, by the authorization code flow with PKCE. The session is kept in encrypted cookies.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct OidcSettings {
+    /// The URL of the issuer, exactly as its OpenID configuration states it.
+    #[schemars(length(min = 1, max = 1024))]
+    pub issuer: String,
+    /// The ID of the client that is registered with the provider.
+    #[serde(rename = "clientID")]
+    #[schemars(length(min = 1, max = 1024))]
+    pub client_id: String,
+    /// The Secret with the client's secret, by default under the key `client-secret`. Default: none, for a public client.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_secret_ref: Option<EntryReference>,
+    /// The scopes that are requested. `openid` is always added. Default: `profile` and `email`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 32), inner(length(min = 1, max = 256)))]
+    pub scopes: Option<Vec<String>>,
+    /// Further parameters of the authorization request, such as `prompt` or `audience`. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub parameters: Vec<LoginParameter>,
+    /// How data planes reach the provider. Default: by the hostnames of its URLs, trusting the public CAs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub provider: Option<ProviderSettings>,
+    /// The paths that the login answers itself. They must match a rule that the policy covers. Default: those of each field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paths: Option<LoginPaths>,
+    /// The lifetime and the cookies of sessions. Default: those of each field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub session: Option<LoginSessionSettings>,
+    /// Claims of the ID token that the backend gets as headers. Headers of those names from the client are always removed.
+    /// Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    pub claims_to_headers: Vec<ClaimHeaderSettings>,
+    /// The token that the backend gets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forward: Option<ForwardedTokenKind>,
+}
+
+/// A query parameter of the authorization request.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct LoginParameter {
+    /// Its name.
+    #[schemars(schema_with = "values::data_key")]
+    pub name: String,
+    /// Its value.
+    #[schemars(length(max = 1024))]
+    pub value: String,
+}
+
+/// The paths of a login.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct LoginPaths {
+    /// The path of the redirect URI, on the host that the browser has asked for. Default: `/oauth2/callback`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::request_target")]
+    pub callback: Option<String>,
+    /// The path that ends the session, also at the provider if that supports it. Default: `/oauth2/logout`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::request_target")]
+    pub logout: Option<String>,
+    /// The URL or path to which browsers go after the logout. It must be registered with the provider. Default: the provider's
+    /// own page, or a short text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::location")]
+    pub after_logout: Option<String>,
+}
+
+/// The sessions of a login.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct LoginSessionSettings {
+    /// The time after the login at which a session ends, however often its tokens were refreshed. Default: `24h`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::timeout")]
+    pub ttl: Option<String>,
+    /// The time without a request after which a session ends. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::timeout")]
+    pub idle: Option<String>,
+    /// The domain of the cookies, so that its subdomains share one session. Default: only the requested host.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::hostname")]
+    pub cookie_domain: Option<String>,
+    /// A Secret with the keys of the cookies, of at least 32 bytes each. Its entry `current` encrypts, and all entries decrypt.
+    /// Default: keys that the operator creates and rotates. `postern serve` creates a new key at each start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret_ref: Option<KeySecret>,
+}
+
+/// The token that the backend gets in `Authorization: Bearer`: `None`, `IDToken` or `AccessToken`. Default: `None`.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum ForwardedTokenKind {
+    /// No token
+    None,
+    /// The ID token
+    IDToken,
+    /// The access token
+    AccessToken,
+}
