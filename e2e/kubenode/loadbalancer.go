@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
@@ -58,9 +59,10 @@ func balance(ctx context.Context, client kubernetes.Interface, prefix netip.Pref
 	services, endpoints := factory.Core().V1().Services().Lister(), factory.Discovery().V1().EndpointSlices().Lister()
 	go forwardToPods(ctx, services, endpoints)
 	factory.Start(ctx.Done())
+	leased := leases{}
 	for range changed {
 		time.Sleep(20 * time.Millisecond) // changes come in groups
-		for service, address := range assign(informer.GetStore().List(), prefix) {
+		for service, address := range assign(informer.GetStore().List(), prefix, leased) {
 			service = service.DeepCopy()
 			service.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: address.String(), IPMode: ipMode(service)}}
 			if _, err := client.CoreV1().Services(service.Namespace).UpdateStatus(ctx, service, metav1.UpdateOptions{}); err != nil {
@@ -72,9 +74,14 @@ func balance(ctx context.Context, client kubernetes.Interface, prefix netip.Pref
 	return nil
 }
 
-// assign names an address for every Service that waits for one and can have one.
-func assign(services []any, prefix netip.Prefix) map[*corev1.Service]netip.Addr {
+// leases holds the addresses that were assigned and that the informer's cache does not show yet. The cache lags behind our own
+// writes, so without them the next round could give the same address to a second Service.
+type leases map[types.UID]netip.Addr
+
+// assign names an address for every Service that waits for one and can have one, and leaves only those in leased.
+func assign(services []any, prefix netip.Prefix, leased leases) map[*corev1.Service]netip.Addr {
 	used := map[netip.Addr]bool{}
+	given := map[*corev1.Service]netip.Addr{}
 	var waiting []*corev1.Service
 	for _, object := range services {
 		service := object.(*corev1.Service)
@@ -82,7 +89,12 @@ func assign(services []any, prefix netip.Prefix) map[*corev1.Service]netip.Addr 
 			continue
 		}
 		if len(service.Status.LoadBalancer.Ingress) == 0 {
-			waiting = append(waiting, service)
+			if address, ok := leased[service.UID]; ok {
+				used[address] = true
+				given[service] = address
+			} else {
+				waiting = append(waiting, service)
+			}
 		}
 		for _, ingress := range service.Status.LoadBalancer.Ingress {
 			if address, err := netip.ParseAddr(ingress.IP); err == nil {
@@ -90,12 +102,15 @@ func assign(services []any, prefix netip.Prefix) map[*corev1.Service]netip.Addr 
 			}
 		}
 	}
-	given := map[*corev1.Service]netip.Addr{}
 	for _, service := range waiting {
 		if address, ok := choose(prefix, used, service.Spec.LoadBalancerIP); ok {
 			used[address] = true
 			given[service] = address
 		}
+	}
+	clear(leased)
+	for service, address := range given {
+		leased[service.UID] = address
 	}
 	return given
 }
