@@ -29,6 +29,15 @@ pub fn parse(text: &str) -> Option<Duration> {
     (rest.is_empty() && !text.is_empty()).then_some(total)
 }
 
+/// Writes a duration in the largest unit that holds it exactly, such as `90s`. Fractions of a millisecond are dropped.
+pub fn format(duration: Duration) -> String {
+    let milliseconds = duration.as_millis();
+    let units = [(3_600_000, "h"), (60_000, "m"), (1000, "s")];
+    let (size, unit) =
+        units.into_iter().find(|(it, _)| milliseconds.is_multiple_of(*it)).unwrap_or((1, "ms"));
+    format!("{}{unit}", milliseconds / size)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::routing::Request;
-use crate::routing::guarded::{Evaluation, Paths};
+use crate::routing::guarded::{Evaluation, Paths, may_be_method};
 use crate::{Authorization, AuthorizationRule, ClaimCondition, PathMatch};
 
 /// What authentication has verified about a client.
@@ -71,9 +71,7 @@ impl Rules {
     pub(super) fn authorize(&self, request: &Request<'_>, claims: Option<&Claims>) -> Result<(), Denied> {
         let mut evaluation = Evaluation::new(request);
         let method = request.method.as_str();
-        // Some servers ignore the case of a method, and most answer HEAD with the handler of GET.
-        let is_denied =
-            |it: &str| it.eq_ignore_ascii_case(method) || it == "GET" && method.eq_ignore_ascii_case("HEAD");
+        let is_denied = |it: &str| may_be_method(request.method, it);
         let denies = |rule: &Rule| rule.is_for(claims, is_denied) && evaluation.may_be_in(&rule.paths);
         if let Some(index) = self.deny.iter().position(denies) {
             return Err(Denied::ByRule(index));

@@ -3,6 +3,7 @@
 mod addresses;
 mod authorization;
 mod csrf;
+pub mod limits;
 
 use std::net::IpAddr;
 

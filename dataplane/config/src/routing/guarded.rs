@@ -1,4 +1,4 @@
-//! The conditions of routes as AccessPolicies evaluate them: on every way in which a backend could read a path.
+//! The conditions of routes as AccessPolicies and rate limits evaluate them: on every way in which a backend could read a path.
 //!
 //! What cannot be decided within the limits of routing counts against the request.
 
@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use super::budget::Budget;
 use super::candidate::PathCondition;
 use super::header::HeaderCondition;
-use super::query::QueryCondition;
+use super::query::{self, QueryCondition};
 use super::regex::RegexCompiler;
 use super::scan::Scan;
 use super::{Request, check_regex, path};
@@ -112,7 +112,37 @@ fn decoded(path: &str) -> Option<String> {
     Some(path::merge_slashes(&String::from_utf8_lossy(&bytes)).into_owned())
 }
 
+/// Returns whether a backend could take a method for `wanted`. Some servers ignore its case, and most answer HEAD with the handler of GET.
+pub(crate) fn may_be_method(method: &http::Method, wanted: &str) -> bool {
+    let method = method.as_str();
+    wanted.eq_ignore_ascii_case(method) || wanted == "GET" && method.eq_ignore_ascii_case("HEAD")
+}
+
+/// Returns what is left of a path once it is read in all ways at the same time. The root is the empty string.
+pub(crate) fn plainest_path(path: &str) -> String {
+    let decoded = decoded(path);
+    let mut plain = String::with_capacity(path.len());
+    for segment in decoded.as_deref().unwrap_or(path).split(['/', '\\']) {
+        match segment.split_once(';').map_or(segment, |(name, _)| name) {
+            "" | "." => {}
+            ".." => plain.truncate(plain.rfind('/').unwrap_or(0)),
+            name => plain.extend(["/", name]),
+        }
+    }
+    plain
+}
+
+/// Returns the names and values of a query without their escapes.
+pub(crate) fn decoded_parameters(text: &str) -> impl Iterator<Item = (Cow<'_, [u8]>, Cow<'_, [u8]>)> {
+    query::parameters(text).map(|(name, value)| (query::decoded(name), query::decoded(value)))
+}
+
 impl Match {
+    /// Compiles a match for [`Evaluation::may_match`]. Fails on an unsupported expression.
+    pub(crate) fn counted(wanted: &RouteMatch) -> Result<Self, String> {
+        Ok(Self { path: Paths::denied(std::slice::from_ref(&wanted.path))?, ..Self::new(wanted)? })
+    }
+
     /// Compiles a match. Fails on an unsupported expression.
     pub(crate) fn new(wanted: &RouteMatch) -> Result<Self, String> {
         let RouteMatch { path, method, headers, query } = wanted;
@@ -159,6 +189,18 @@ impl<'c, 'r> Evaluation<'c, 'r> {
         wanted.method.as_ref().is_none_or(|method| method == request.method.as_str())
             && self.is_surely_in(&wanted.path)
             && decided(&mut self.scan, others_hold) == Some(true)
+    }
+
+    /// Returns whether a backend could read the request as one for which a match holds.
+    pub(crate) fn may_match(&mut self, wanted: &'c Match) -> bool {
+        let request = self.request;
+        let others_hold = |scan: &mut Scan<'c, 'r>| {
+            wanted.headers.iter().all(|it| it.holds(&request, scan) || it.holds_for_a_line(&request, scan))
+                && wanted.query.iter().all(|it| it.holds_for_a_value(request.query, scan))
+        };
+        wanted.method.as_ref().is_none_or(|method| may_be_method(request.method, method))
+            && self.may_be_in(&wanted.path)
+            && decided(&mut self.scan, others_hold) != Some(false)
     }
 
     /// Returns whether every reading of the path is one of `paths`.

@@ -69,6 +69,12 @@ impl HeaderCondition {
         self.name.as_ref().is_some_and(|name| scan.header_matches(name, &self.value, request))
     }
 
+    /// Returns whether it holds for one line of a repeated header. Servers differ in which of them they read.
+    pub(super) fn holds_for_a_line(&self, request: &Request<'_>, scan: &mut Scan<'_, '_>) -> bool {
+        let lines = || self.name.iter().flat_map(|name| request.headers.get_all(name));
+        lines().nth(1).is_some() && lines().any(|line| self.value.matches(line.as_bytes(), &mut scan.budget))
+    }
+
     /// Returns whether the header is too long for the expression that has to match it.
     pub(super) fn is_undecided(&self, request: &Request<'_>) -> bool {
         self.value.is_undecided(self.found(request))

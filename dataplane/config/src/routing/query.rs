@@ -26,6 +26,13 @@ impl QueryCondition {
         scan.parameter_matches(&self.name, &self.value, request)
     }
 
+    /// Returns whether it holds for any value that a query gives the parameter.
+    pub(super) fn holds_for_a_value(&self, query: Option<&str>, scan: &mut Scan<'_, '_>) -> bool {
+        parameters(query.unwrap_or_default()).any(|(name, value)| {
+            equals(name, &self.name) && self.value.matches(&decoded(value), &mut scan.budget)
+        })
+    }
+
     /// Returns whether a query has the parameter more than once. Servers differ in which of the values they read.
     pub(super) fn is_repeated(&self, query: Option<&str>) -> bool {
         parameters(query.unwrap_or_default()).filter(|(name, _)| equals(name, &self.name)).nth(1).is_some()

@@ -65,11 +65,7 @@ pub(super) fn duration(duration: Duration) -> String {
     if duration.is_zero() || duration == Timeouts::UNLIMITED {
         return "0s".into();
     }
-    let milliseconds = duration.as_millis();
-    let units = [(3_600_000, "h"), (60_000, "m"), (1000, "s")];
-    let (unit, suffix) =
-        units.into_iter().find(|(it, _)| milliseconds.is_multiple_of(*it)).unwrap_or((1, "ms"));
-    format!("{}{suffix}", milliseconds / unit)
+    postern_config::durations::format(duration)
 }
 
 /// Returns `404, 500-599`.
