@@ -141,6 +141,7 @@ impl Plane {
         let (mut own, mut next) = (self.control.lock().await, successor.control.lock().await);
         let Control { ports, workers, compiler, .. } = &mut *own;
         next.compiler.inherit_session_keys(compiler);
+        next.compiler.counters = Arc::clone(&compiler.counters);
         ports.hand_over(&mut next.ports, workers, self.shared.settings.drain).await;
     }
 

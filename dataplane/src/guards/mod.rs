@@ -2,6 +2,7 @@
 
 pub(crate) mod authentication;
 mod chain;
+pub(crate) mod counters;
 mod policy;
 mod table;
 

@@ -24,6 +24,7 @@ use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
 use crate::guards::GuardTable;
+use crate::guards::counters::Counters;
 use crate::settings::Location;
 use crate::state::{
     Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
@@ -38,6 +39,8 @@ pub(crate) struct Compiler {
     pub(crate) config: Arc<Config>,
     /// Where this data plane runs.
     pub(crate) location: Location,
+    /// The counts of rate limits.
+    pub(crate) counters: Arc<Counters>,
     table: Arc<RouteTable<Arc<Action>>>,
     listener_filters: Arc<ListenerFilters>,
     traffic: Option<Arc<TrafficTable>>,
@@ -61,6 +64,7 @@ impl Compiler {
         Ok(Self {
             config: Arc::default(),
             location: Location::default(),
+            counters: Arc::default(),
             table: Arc::default(),
             listener_filters: Arc::default(),
             traffic: None,
@@ -101,6 +105,7 @@ impl Compiler {
             self.server_configs.update(&self.credentials);
         }
         let before = std::mem::replace(&mut self.config, Arc::clone(config));
+        self.counters.follow(config);
         self.update_tables(&before, config);
         if new_credentials || before.listeners != config.listeners {
             self.tls = Arc::new(self.tls(config));
