@@ -9,7 +9,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [postern.dev]
-    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, trafficpolicies]
+    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -22,6 +22,6 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [postern.dev]
-    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, trafficpolicies]
+    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
     verbs: [create, update, patch, delete, deletecollection]
 {{- end }}

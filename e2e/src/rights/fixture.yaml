@@ -87,6 +87,13 @@ spec:
   csrf: {}
 ---
 apiVersion: postern.dev/v1alpha1
+kind: RateLimitPolicy
+metadata: { name: web }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: Gateway, name: web }]
+  limits: [{ name: all, requests: 10000, per: 1s }]
+---
+apiVersion: postern.dev/v1alpha1
 kind: TrafficPolicy
 metadata: { name: web }
 spec:

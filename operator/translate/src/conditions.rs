@@ -17,11 +17,15 @@ pub const CONDITION_TYPES: &[&str] = &[
     ConditionType::ResolvedRefs.as_str(),
     ConditionType::SupportedVersion.as_str(),
     ACCESS_AFFECTED,
+    LIMITS_AFFECTED,
     AFFECTED,
 ];
 
 /// The type of the condition on the targets of AccessPolicies.
 pub const ACCESS_AFFECTED: &str = "postern.dev/AccessPolicyAffected";
+
+/// The type of the condition on the targets of RateLimitPolicies.
+pub const LIMITS_AFFECTED: &str = "postern.dev/RateLimitPolicyAffected";
 
 /// The type of the condition on the targets of TrafficPolicies.
 pub const AFFECTED: &str = "postern.dev/TrafficPolicyAffected";

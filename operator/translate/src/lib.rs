@@ -27,7 +27,7 @@ mod translator;
 
 pub use postern_api::{kinds, manifest, types as api};
 
-pub use crate::conditions::{ACCESS_AFFECTED, AFFECTED, CONDITION_TYPES, warning_of};
+pub use crate::conditions::{ACCESS_AFFECTED, AFFECTED, CONDITION_TYPES, LIMITS_AFFECTED, warning_of};
 pub use crate::filters::own::credential;
 pub use crate::ingress::live::ingress_of;
 pub use crate::inputs::last_good::{LastGood, MAX_BODY};

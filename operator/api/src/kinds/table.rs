@@ -35,6 +35,7 @@ macro_rules! kinds {
                 backend_policies: BackendPolicy = OWN_GROUP "BackendPolicy" ["v1alpha1"] Namespaced backend_policy,
                 own_filters: OwnFilter = OWN_GROUP "HTTPFilter" ["v1alpha1"] Namespaced http_filter,
                 access_policies: AccessPolicy = OWN_GROUP "AccessPolicy" ["v1alpha1"] Namespaced access_policy,
+                rate_limit_policies: RateLimitPolicy = OWN_GROUP "RateLimitPolicy" ["v1alpha1"] Namespaced rate_limit_policy,
             }
             Ingress {
                 ingresses: Ingress = INGRESS_GROUP "Ingress" ["v1"] Namespaced,

@@ -140,6 +140,8 @@ pub type BackendTrafficPolicy = Object<BackendTrafficPolicySpec>;
 pub type TelemetryPolicy = Object<TelemetryPolicySpec>;
 /// An `AccessPolicy`
 pub type AccessPolicy = Object<AccessPolicySpec>;
+/// A `RateLimitPolicy`
+pub type RateLimitPolicy = Object<RateLimitPolicySpec>;
 /// A `TrafficPolicy`
 pub type TrafficPolicy = Object<TrafficPolicySpec>;
 /// A `BackendPolicy`

@@ -6,7 +6,7 @@ use postern_translate::api::{
     Condition, ConditionStatus, GatewayClassStatus, GatewayStatus, ListenerSetStatus, ListenerStatus,
     MAX_ANCESTORS, PolicyStatus, RouteStatus, StatusEntry,
 };
-use postern_translate::{ACCESS_AFFECTED, AFFECTED, CONDITION_TYPES};
+use postern_translate::{ACCESS_AFFECTED, AFFECTED, CONDITION_TYPES, LIMITS_AFFECTED};
 
 use crate::status::conditions::set_transition_times;
 use crate::status::events::{Notice, transitions};
@@ -255,7 +255,9 @@ fn merge_conditions(desired: &[Condition], present: &[Condition], now: Timestamp
     all.append(&mut ours);
     // Where other controllers take the room, the API server would refuse the whole status for a condition that only informs.
     if all.len() > MAX_CONDITIONS {
-        all.retain(|condition| ![ACCESS_AFFECTED, AFFECTED].contains(&condition.kind.as_str()));
+        all.retain(|condition| {
+            ![ACCESS_AFFECTED, LIMITS_AFFECTED, AFFECTED].contains(&condition.kind.as_str())
+        });
     }
     all
 }

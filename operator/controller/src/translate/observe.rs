@@ -42,8 +42,12 @@ pub struct Acknowledged {
 /// Returns whether a resource carries nothing but Postern's own policies. If data planes refuse it, they serve everything else as before,
 /// and only the statuses of those policies say so.
 pub fn is_of_policies(resource: &ResourceKey) -> bool {
-    use ResourceKey::{BackendSettings, ListenerPolicies, RoutePolicies, TrafficPolicy};
+    use ResourceKey::{
+        BackendSettings, ListenerLimits, ListenerPolicies, RateLimitPolicy, RouteLimits, RoutePolicies,
+        TrafficPolicy,
+    };
     matches!(resource, BackendSettings(_) | ListenerPolicies(_) | RoutePolicies(_) | TrafficPolicy(_))
+        || matches!(resource, ListenerLimits(_) | RateLimitPolicy(_) | RouteLimits(_))
 }
 
 /// Generations of the ListenerSets of a Gateway.

@@ -1,4 +1,4 @@
-//! The page of AccessPolicy, TrafficPolicy, BackendPolicy and HTTPFilter, from the schemas of their CRDs.
+//! The page of AccessPolicy, RateLimitPolicy, TrafficPolicy, BackendPolicy and HTTPFilter, from the schemas of their CRDs.
 
 use postern_config::{Compression, Encoding};
 use serde_json::Value;
@@ -8,8 +8,9 @@ use super::sources::Sources;
 use super::{check_page, table, template, wrapped};
 
 /// The kinds with the names of their CRDs' files.
-const KINDS: [(&str, &str); 4] = [
+const KINDS: [(&str, &str); 5] = [
     ("AccessPolicy", "accesspolicies"),
+    ("RateLimitPolicy", "ratelimitpolicies"),
     ("TrafficPolicy", "trafficpolicies"),
     ("BackendPolicy", "backendpolicies"),
     ("HTTPFilter", "httpfilters"),

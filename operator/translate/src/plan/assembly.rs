@@ -11,6 +11,7 @@ use postern_config::{
 use super::recount;
 use crate::gateway::OurGateway;
 use crate::plan::backends::ServedBackends;
+use crate::plan::limits::LimitConfig;
 use crate::plan::traffic::TrafficConfig;
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, host_listeners};
@@ -31,6 +32,8 @@ pub(super) struct Assembly {
     traffic: TrafficConfig,
     /// Its AccessPolicies.
     access: SharedMap<PolicyName, Arc<AccessPolicy>>,
+    /// Its RateLimitPolicies.
+    limits: LimitConfig,
     outdated: Outdated,
 }
 
@@ -78,6 +81,20 @@ impl Assembly {
             let [old, new] =
                 [change.old, change.new].map(|it| it.into_iter().flat_map(|it| it.backends()).collect());
             self.refer(old, new);
+        }
+    }
+
+    /// Replaces the RateLimitPolicies, and the references to their services.
+    pub(super) fn set_limits(&mut self, limits: LimitConfig) {
+        let before = std::mem::replace(&mut self.limits, limits.clone());
+        for change in before.policies.changes(&limits.policies) {
+            let [old, new] =
+                [change.old, change.new].map(|it| Vec::from_iter(it.and_then(|it| it.backend())));
+            self.refer(old, new);
+        }
+        if before.listeners != limits.listeners {
+            self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
+            self.outdated.listener_policies = true;
         }
     }
 
@@ -149,7 +166,10 @@ impl Assembly {
         self.config.access_policies = self.access.clone();
         self.config.traffic_policies = self.traffic.policies.clone();
         self.config.route_policies = self.traffic.routes.clone();
+        self.config.rate_limit_policies = self.limits.policies.clone();
+        self.config.route_limits = self.limits.routes.clone();
         if std::mem::take(&mut self.outdated.listener_policies) {
+            self.config.listener_limits = self.limits.listeners.clone();
             self.config.listener_policies = self.traffic.listeners.clone();
         }
         for name in std::mem::take(&mut self.outdated.host_listeners) {
@@ -161,9 +181,13 @@ impl Assembly {
                 host_listeners::listener(&self.base, &name, offered)
             });
             let (listener, credentials) = listener.unzip();
-            let policies =
-                listener.as_ref().and_then(|_| self.traffic.listeners.get(host_listeners::origin(&name)));
-            self.config.listener_policies.set(&name, policies.cloned());
+            let origin = listener.as_ref().map(|_| host_listeners::origin(&name));
+            self.config
+                .listener_policies
+                .set(&name, origin.and_then(|it| self.traffic.listeners.get(it)).cloned());
+            self.config
+                .listener_limits
+                .set(&name, origin.and_then(|it| self.limits.listeners.get(it)).cloned());
             self.config.listeners.set(&name, listener);
             self.set_credentials(ResourceKey::Listener(name), credentials);
         }

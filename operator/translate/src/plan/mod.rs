@@ -3,6 +3,7 @@
 pub(crate) mod access;
 mod assembly;
 mod backends;
+mod limits;
 mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,6 +13,7 @@ use postern_config::{BackendKey, BackendKind, ObjectKey, RouteName, SharedMap};
 
 pub(crate) use self::access::AccessPlans;
 use self::assembly::Assembly;
+pub(crate) use self::limits::{LimitPlans, MAX_NAMESPACE_KEYS};
 pub(crate) use self::traffic::{TrafficPlans, http_listeners};
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Inputs};
@@ -76,6 +78,10 @@ impl Plans {
             changed.iter().copied().chain(touched.keys()).cloned().collect();
         for key in context.changed::<TrafficPlans>().iter() {
             self.assembly(key).set_traffic(context.results::<TrafficPlans>().config(key));
+            outdated.insert(key.clone());
+        }
+        for key in context.changed::<LimitPlans>().iter() {
+            self.assembly(key).set_limits(context.results::<LimitPlans>().config(key));
             outdated.insert(key.clone());
         }
         for (key, changed) in reguarded.iter() {

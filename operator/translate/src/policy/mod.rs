@@ -9,6 +9,7 @@ mod attach;
 pub(crate) mod backend;
 pub(crate) mod backend_tls;
 pub(crate) mod backend_traffic;
+pub(crate) mod rate_limit;
 mod scope;
 mod target;
 pub(crate) mod traffic;

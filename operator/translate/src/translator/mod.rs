@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod policy_tests;
 
-use postern_api::types::{AccessPolicy, BackendPolicy, TrafficPolicy};
+use postern_api::types::{AccessPolicy, BackendPolicy, RateLimitPolicy, TrafficPolicy};
 
 use crate::backend::x_backends::Destinations;
 use crate::filters::own::OwnFilters;
@@ -11,9 +11,10 @@ use crate::gateway::listener_sets::ListenerSets;
 use crate::gateway::{GatewayListeners, Gateways};
 use crate::ingress::live::Ingresses;
 use crate::inputs::{Inputs, Previous};
-use crate::plan::{AccessPlans, Plans, TrafficPlans};
+use crate::plan::{AccessPlans, LimitPlans, Plans, TrafficPlans};
 use crate::policy::access::AccessPolicies;
 use crate::policy::backend_tls::TlsSettings;
+use crate::policy::rate_limit::RateLimitPolicies;
 use crate::policy::traffic::TrafficPolicies;
 use crate::route::RouteResults;
 use crate::route::owners::Owners;
@@ -46,6 +47,8 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<TrafficPolicies>,
     stage::<TrafficPlans>,
     stage::<AccessPlans>,
+    stage::<RateLimitPolicies>,
+    stage::<LimitPlans>,
     stage::<Plans>,
     // Statuses and other reports.
     stage::<ClassStatuses>,
@@ -56,8 +59,10 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<OwnStatuses<BackendPolicy>>,
     stage::<OwnStatuses<TrafficPolicy>>,
     stage::<OwnStatuses<AccessPolicy>>,
+    stage::<OwnStatuses<RateLimitPolicy>>,
     stage::<FilterStatuses>,
     stage::<AffectedTargets<AccessPolicy>>,
+    stage::<AffectedTargets<RateLimitPolicy>>,
     stage::<AffectedTargets<TrafficPolicy>>,
     stage::<Expiries>,
     stage::<GrantNotes>,

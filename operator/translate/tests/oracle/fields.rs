@@ -100,6 +100,7 @@ fn parse(kind: &str, object: &Value) -> Result<Value, WrongShape> {
         AnyObject::TelemetryPolicy(object) => serde_json::to_value(object),
         AnyObject::TrafficPolicy(object) => serde_json::to_value(object),
         AnyObject::AccessPolicy(object) => serde_json::to_value(object),
+        AnyObject::RateLimitPolicy(object) => serde_json::to_value(object),
         AnyObject::BackendPolicy(object) => serde_json::to_value(object),
         AnyObject::OwnFilter(object) => serde_json::to_value(object),
         AnyObject::BackendTrafficPolicy(object) => serde_json::to_value(object),

@@ -11,7 +11,7 @@ use crate::schema::keywords;
 use crate::server::Server;
 use crate::tally::Tally;
 
-const KINDS: [&str; 4] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy"];
+const KINDS: [&str; 5] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy", "RateLimitPolicy"];
 
 fn server() -> Server {
     Server::of_own_crds(&KINDS.map(|kind| policy_crd(kind).expect("a kind of ours")))

@@ -31,6 +31,13 @@ pub struct RateLimitPolicy {
     pub service: Option<LimitService>,
 }
 
+impl RateLimitPolicy {
+    /// Returns the backend of its service, if it has one that can be resolved.
+    pub fn backend(&self) -> Option<&BackendKey> {
+        self.service.as_ref()?.backend.as_ref()
+    }
+}
+
 /// One limit.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

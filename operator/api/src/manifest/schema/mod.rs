@@ -34,7 +34,7 @@ pub(super) use check::{Finding, check};
 pub use openapi::{openapi, openapi_of_version};
 use serde_json::Value;
 
-use self::own::{access_policy, backend_policy, http_filter, traffic_policy};
+use self::own::{access_policy, backend_policy, http_filter, rate_limit_policy, traffic_policy};
 use self::policies::{backend_tls_policy, backend_traffic_policy, telemetry_policy};
 use super::tree::Node;
 use crate::kinds;

@@ -3,20 +3,25 @@
 use kube_core::CustomResourceExt;
 use serde_json::Value;
 
-use super::{AccessPolicyResource, BackendPolicyResource, OwnFilterResource, TrafficPolicyResource};
+use super::{
+    AccessPolicyResource, BackendPolicyResource, OwnFilterResource, RateLimitPolicyResource,
+    TrafficPolicyResource,
+};
 use crate::types::parameters::schema::{crd as parameters_crd, tidy};
 
 /// Returns the CRDs of all kinds in the group `postern.dev`.
 pub fn crds() -> Vec<Value> {
-    let policies =
-        ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy"].into_iter().filter_map(policy_crd);
+    let policies = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy", "RateLimitPolicy"]
+        .into_iter()
+        .filter_map(policy_crd);
     [parameters_crd()].into_iter().chain(policies).collect()
 }
 
-/// Returns the CRD of AccessPolicy, TrafficPolicy, BackendPolicy or HTTPFilter; `None` for any other kind.
+/// Returns the CRD of AccessPolicy, RateLimitPolicy, TrafficPolicy, BackendPolicy or HTTPFilter; `None` for any other kind.
 pub fn policy_crd(kind: &str) -> Option<Value> {
     let crd = match kind {
         "AccessPolicy" => AccessPolicyResource::crd(),
+        "RateLimitPolicy" => RateLimitPolicyResource::crd(),
         "TrafficPolicy" => TrafficPolicyResource::crd(),
         "BackendPolicy" => BackendPolicyResource::crd(),
         "HTTPFilter" => OwnFilterResource::crd(),

@@ -1,11 +1,13 @@
 //! `RateLimitPolicy`: how many requests clients may send to Gateways, listeners, routes and rules.
+//!
+//! A limit with a field of a newer API is not in force, since the field could change what it counts. The other limits hold.
 
 use kube_derive::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{GuardMode, RequestMatch, ServiceReference, TargetSelector, rules, values};
-use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference};
+use super::{GuardMode, Part, RequestMatch, ServiceReference, TargetSelector, rules, values};
+use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference, UnknownFields};
 
 /// Limits on requests. Policies add up: every limit from the Gateway down to the rule must admit a request.
 #[derive(Clone, CustomResource, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
@@ -58,22 +60,31 @@ pub struct RateLimitPolicySpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<GuardMode>,
     /// The limits. A request that one of them refuses uses up none of the others.
-    #[schemars(length(min = 1, max = 16))]
-    pub limits: Vec<LimitSettings>,
+    #[schemars(with = "Vec<LimitSettings>", length(min = 1, max = 16), extend("x-kubernetes-validations" = [rules::UNIQUE_LIMITS]))]
+    pub limits: Vec<Part<LimitSettings>>,
     /// What the numbers of the limits apply to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scope: Option<RateLimitScope>,
     /// A service with Envoy's rate limit protocol, which counts the limits with `requests` instead of the data planes. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub service: Option<LimitServiceSettings>,
+    #[schemars(with = "Option<LimitServiceSettings>")]
+    pub service: Option<Part<LimitServiceSettings>>,
     /// The headers that tell clients about the limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub headers: Option<LimitHeaders>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    #[schemars(skip)]
+    pub unknown: UnknownFields,
 }
 
 /// One limit. It has either `requests` and `per`, or `concurrent`.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(
+    !deny_unknown_fields,
+    extend("x-kubernetes-validations" = [rules::ONE_QUOTA, rules::PERIOD_OF_REQUESTS, rules::BURST_OF_REQUESTS])
+)]
 pub struct LimitSettings {
     /// Its name in headers, logs and metrics. It must be unique in the policy.
     #[schemars(schema_with = "values::namespace")]
@@ -112,7 +123,7 @@ pub struct LimitSettings {
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub concurrent: Option<u32>,
     /// The number of keys that each data plane remembers, at 16 bytes each. Beyond it, the keys that are furthest from the limit are
-    /// forgotten. Default: `65536`.
+    /// forgotten. The limits of one namespace may have 4194304 keys in total at each Gateway. Default: `65536`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 64, max = 4_194_304))]
     pub max_keys: Option<u32>,
@@ -120,7 +131,8 @@ pub struct LimitSettings {
 
 /// The lengths of the prefixes by which addresses are counted together.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
 pub struct AddressPrefix {
     /// The length for IPv4, in bits. Default: `32`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -153,7 +165,8 @@ pub enum LimitHeaders {
 
 /// A service with Envoy's rate limit protocol.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
 pub struct LimitServiceSettings {
     /// The service, which speaks gRPC.
     pub backend_ref: ServiceReference,

@@ -65,6 +65,11 @@ rules! {
     BODY_OF_FORWARD_AUTH = "!(has(self.forwardBody) && has(self.forwardAuth))",
         "forwardBody cannot be set together with forwardAuth";
 
+    UNIQUE_LIMITS = "self.all(a, self.exists_one(b, a.name == b.name))", "the names of the limits must be unique";
+    ONE_QUOTA = "has(self.requests) != has(self.concurrent)", "exactly one of requests and concurrent must be set";
+    PERIOD_OF_REQUESTS = "has(self.requests) == has(self.per)", "per must be set if requests is set, and only then";
+    BURST_OF_REQUESTS = "!has(self.burst) || has(self.requests)", "burst can only be set together with requests";
+
     /// The rule of an HTTPRoute's `timeouts`.
     BACKEND_REQUEST_FITS = "!(has(self.request) && has(self.backendRequest) && duration(self.request) != duration('0s') && \
         duration(self.backendRequest) > duration(self.request))",

@@ -22,7 +22,7 @@ pub(super) fn addresses(wanted: &AddressSettings) -> Result<AddressList, String>
 }
 
 /// Returns a network in CIDR notation. An IPv4-mapped one becomes IPv4, like the addresses of clients.
-fn network(field: &str, text: &str) -> Result<String, String> {
+pub(in crate::policy) fn network(field: &str, text: &str) -> Result<String, String> {
     let parse = || {
         // The parser of `IpNet` accepts leading zeros, which other programs read as octal numbers.
         let Some((address, length)) = text.split_once('/') else {

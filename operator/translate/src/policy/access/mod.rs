@@ -16,6 +16,8 @@ use std::sync::Arc;
 use postern_api::types::{AccessPolicy, AccessPolicySpec, GuardMode};
 use postern_config::{self as config, ObjectKey, RouteKind};
 
+pub(super) use self::clients::network;
+pub(super) use self::requests::request_match;
 use super::{Merge, Policy};
 use crate::inputs::targets::ObjectKind;
 use crate::inputs::{Changes, Inputs, Memo, Refreshed};
@@ -91,7 +93,7 @@ impl Draft<'_, '_> {
 }
 
 /// Translates the entries of a list, each with its place, as in `exempt[2]`. Fails with the first mistake.
-fn each<W, T>(
+pub(super) fn each<W, T>(
     field: &str,
     wanted: &[W],
     mut translate: impl FnMut(&str, &W) -> Result<T, String>,

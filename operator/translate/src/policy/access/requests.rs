@@ -16,17 +16,24 @@ use crate::refusal::one_of;
 
 /// Returns the valid exemptions. One with a mistake is left out whole, because its other conditions alone would exempt more.
 pub(super) fn exemptions(draft: &mut Draft<'_, '_>, wanted: &[RequestMatch]) -> Vec<RouteMatch> {
-    let translate =
-        |(index, wanted)| draft.valid(exemption(draft.inputs, &format!("exempt[{index}]"), wanted));
+    let translate = |(index, wanted)| {
+        draft.valid(request_match(draft.inputs, &format!("exempt[{index}]"), wanted, "exempt"))
+    };
     wanted.iter().enumerate().filter_map(translate).collect()
 }
 
-fn exemption(inputs: &Inputs<'_>, field: &str, wanted: &RequestMatch) -> Result<RouteMatch, String> {
+/// Translates conditions on a request. `effect` is a verb for what happens to the requests that match.
+pub(in crate::policy) fn request_match(
+    inputs: &Inputs<'_>,
+    field: &str,
+    wanted: &RequestMatch,
+    effect: &str,
+) -> Result<RouteMatch, String> {
     let RequestMatch { path: wanted_path, method, headers, query_params } = wanted;
     // This is what remains of an entry with a misspelled field once the API server has pruned it.
     if wanted_path.is_none() && method.is_none() && headers.is_empty() && query_params.is_empty() {
         return Err(format!(
-            "`{field}` has no condition, so it would exempt all requests: add one, such as `path`"
+            "`{field}` has no condition, so it would {effect} all requests: add one, such as `path`"
         ));
     }
     if let Some(method) = method.as_deref().filter(|method| !HTTP_METHODS.contains(method)) {

@@ -6,7 +6,7 @@ mod balancing;
 mod capacity;
 mod health;
 pub(crate) mod tls;
-mod values;
+pub(super) mod values;
 
 use std::collections::BTreeMap;
 

@@ -14,7 +14,10 @@ pub(super) fn duration(field: &str, text: Option<&str>) -> Result<Option<Duratio
 }
 
 /// Parses a duration that is longer than zero.
-pub(super) fn positive_duration(field: &str, text: Option<&str>) -> Result<Option<Duration>, String> {
+pub(in crate::policy) fn positive_duration(
+    field: &str,
+    text: Option<&str>,
+) -> Result<Option<Duration>, String> {
     match duration(field, text)? {
         Some(Duration::ZERO) => Err(format!("`{field}` is zero: use a longer duration, or remove the field")),
         other => Ok(other),

@@ -7,14 +7,14 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 use postern_api::types::{
-    AccessPolicy, Condition, ConditionStatus, GatewayStatus, ListenerSetStatus, ListenerStatus, RouteStatus,
-    TrafficPolicy,
+    AccessPolicy, Condition, ConditionStatus, GatewayStatus, ListenerSetStatus, ListenerStatus,
+    RateLimitPolicy, RouteStatus, TrafficPolicy,
 };
 use postern_config::{ObjectKey, RouteName, SharedMap};
 
 use super::findings::Findings;
 use super::{OwnPolicy, OwnStatuses};
-use crate::conditions::{ACCESS_AFFECTED, AFFECTED, ConditionType};
+use crate::conditions::{ACCESS_AFFECTED, AFFECTED, ConditionType, LIMITS_AFFECTED};
 use crate::inputs::parents::ParentKey;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::inputs::{Changes, Input, Inputs};
@@ -35,6 +35,11 @@ pub(crate) trait Marking: OwnPolicy {
 impl Marking for AccessPolicy {
     const CONDITION: &str = ACCESS_AFFECTED;
     const PLURAL: &str = "AccessPolicies";
+}
+
+impl Marking for RateLimitPolicy {
+    const CONDITION: &str = LIMITS_AFFECTED;
+    const PLURAL: &str = "RateLimitPolicies";
 }
 
 impl Marking for TrafficPolicy {

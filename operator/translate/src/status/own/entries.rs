@@ -109,7 +109,7 @@ impl<C: Fn() -> Conditions> Subject<'_, '_, C> {
         let warning = |texts: Vec<&str>| (!texts.is_empty()).then(|| texts.join("; "));
         // GEP-713: a policy that is not accepted has no condition Programmed.
         if let Some(Refusal { reason, message }) = joined(&refusals) {
-            // An invalid guard does not apply in part: it refuses what it covers.
+            // The message of a guard says itself what becomes of the requests.
             let rest =
                 if decides && P::MERGE != Merge::Guards { ". The rest of the policy applies" } else { "" };
             let message = with_warning(&(message + rest), warning(risks.collect()).as_deref());
@@ -129,7 +129,7 @@ impl<C: Fn() -> Conditions> Subject<'_, '_, C> {
             (Some(by), None) => {
                 conditions.yes(kind, Reason::PartiallyProgrammed, format!("the policy applies in part: {by}"))
             }
-            (None, None) => conditions.yes(kind, Reason::Programmed, "the data plane applies the policy"),
+            (None, None) => conditions.yes(kind, Reason::Programmed, P::applied(self.context, self.key)),
         };
         conditions.sorted()
     }

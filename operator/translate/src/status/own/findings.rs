@@ -48,7 +48,7 @@ pub(crate) struct Findings {
 }
 
 /// The Gateways that serve a target, each with the different ways that its requests take through the target.
-type Places<'c> = BTreeMap<&'c ObjectKey, Vec<Scope<'c>>>;
+pub(super) type Places<'c> = BTreeMap<&'c ObjectKey, Vec<Scope<'c>>>;
 
 impl Findings {
     /// Examines a target; `None` if it has no policy.
@@ -132,7 +132,7 @@ impl Findings {
 }
 
 /// Returns why a policy for listeners has no effect. One for a port or a rule that a Gateway does not use is no concern of it.
-fn without_http(target: &Target, section: Option<&str>) -> Option<String> {
+pub(super) fn without_http(target: &Target, section: Option<&str>) -> Option<String> {
     let named = section.map(|name| format!(" named `{name}`")).unwrap_or_default();
     matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet).then(|| {
         sentence(format!(
@@ -141,7 +141,7 @@ fn without_http(target: &Target, section: Option<&str>) -> Option<String> {
     })
 }
 
-fn places<'c, P: OwnPolicy>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> {
+pub(super) fn places<'c, P: OwnPolicy>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> {
     let Target { kind, key } = target;
     context.inputs.depend_on_serving(target);
     match *kind {

@@ -7,6 +7,7 @@ mod affected;
 mod entries;
 mod findings;
 mod guards;
+mod limits;
 pub(super) mod programmed;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -53,6 +54,11 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
 
     /// Returns what is wrong with the content of a policy at a Gateway.
     fn problems(context: &Context<'_>, policy: &ObjectKey, gateway: Option<&ObjectKey>) -> Problems;
+
+    /// Returns the message of the condition Programmed of a policy that applies in full.
+    fn applied(_context: &Context<'_>, _policy: &ObjectKey) -> String {
+        "the data plane applies the policy".into()
+    }
 
     /// Returns a setting that an object of another kind decides in a scope, and the name of that object.
     fn superseded(_context: &Context<'_>, _scope: &Scope<'_>) -> Option<(&'static str, String)> {

@@ -27,6 +27,7 @@ pub fn graph() -> impl Strategy<Value = Vec<Value>> {
         4 => backend_policy().boxed(),
         4 => crate::traffic_policies::policy(crate::traffic_policies::OF_GRAPHS).boxed(),
         4 => crate::access_policies::policy(crate::traffic_policies::OF_GRAPHS).boxed(),
+        3 => crate::rate_limit_policies::policy(crate::traffic_policies::OF_GRAPHS, &[64, 1024]).boxed(),
         1 => x_backend().boxed(),
         1 => telemetry_policy().boxed(),
     ];

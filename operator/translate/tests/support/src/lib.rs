@@ -6,6 +6,7 @@ pub mod graphs;
 mod own_filters;
 pub mod own_kinds;
 pub mod pairs;
+pub mod rate_limit_policies;
 pub mod render;
 pub mod traffic_policies;
 

@@ -300,6 +300,7 @@ fn of_listeners(config: &Config) -> impl Iterator<Item = &BackendKey> {
         .chain(config.collectors())
         .chain(config.traffic_policies.values().flat_map(|policy| policy.backends()))
         .chain(config.access_policies.values().flat_map(|policy| policy.backends()))
+        .chain(config.rate_limit_policies.values().filter_map(|policy| policy.backend()))
 }
 
 /// A config without a route and the backends that only it needs.
@@ -310,6 +311,9 @@ fn without(config: &Config, route: &RouteName) -> Config {
     config.route_policies.remove(route);
     let named = policies::named(&config);
     config.traffic_policies.retain(|name, _| named.contains(name));
+    config.route_limits.remove(route);
+    let limits = policies::limits(&config);
+    config.rate_limit_policies.retain(|name, _| limits.contains(name));
     let guards = policies::guards(&config);
     config.access_policies.retain(|name, _| guards.contains(name));
     let http = config.routes.values().flat_map(|route| route.rules.iter().flat_map(RouteRule::backends));

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use postern_config::{Config, PolicyName, RouteName, TrafficField, TrafficPolicy, inherit};
 use postern_translate::snapshot::{Hosts, Observed, ObservedGateway, Snapshot};
 use postern_translate::{LastGood, Translation, Translator, translate};
-use postern_translate_support::{access_policies, object, traffic_policies};
+use postern_translate_support::{access_policies, object, rate_limit_policies, traffic_policies};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use serde_json::{Value, json};
@@ -59,11 +59,17 @@ proptest! {
             let config = &plan.config;
             prop_assert_eq!(named(config), config.traffic_policies.keys().cloned().collect::<BTreeSet<_>>());
             prop_assert_eq!(guards(config), config.access_policies.keys().cloned().collect::<BTreeSet<_>>());
+            prop_assert_eq!(limits(config), config.rate_limit_policies.keys().cloned().collect::<BTreeSet<_>>());
+            prop_assert!(config.listener_limits.keys().all(|name| config.listeners.contains_key(name)));
+            prop_assert!(config.route_limits.keys().all(|name| config.routes.contains_key(name)));
+            let keys = config.rate_limit_policies.values().flat_map(|it| &it.limits).map(|it| it.max_keys);
+            prop_assert!(keys.sum::<u32>() <= 1 << 22, "all policies are in one namespace");
             prop_assert!(super::of_listeners(config).all(|key| config.backends.contains_key(key)));
             prop_assert!(config.listener_policies.keys().all(|name| config.listeners.contains_key(name)));
             prop_assert!(config.route_policies.keys().all(|name| config.routes.contains_key(name)));
             for (name, origin) in config.listeners.keys().filter_map(|it| Some((it, it.split_once(':')?.0))) {
                 prop_assert_eq!(config.listener_policies.get(name), config.listener_policies.get(origin));
+                prop_assert_eq!(config.listener_limits.get(name), config.listener_limits.get(origin));
                 prop_assert_eq!(&config.listeners[name].guards, &config.listeners[origin].guards);
             }
         }
@@ -153,8 +159,9 @@ fn served(objects: &[Value]) -> Snapshot {
 
 /// Returns what data planes say of a translation now and then: that they have it, that they refuse a policy, or nothing.
 fn reported(translation: &Translation, choice: u8) -> Option<Observed> {
-    let refused =
-        ["traffic-policy/left/p0", "backend-settings/left/s0:80"].into_iter().filter(|_| choice == 3);
+    let refused = ["traffic-policy/left/p0", "listener-limits/http", "backend-settings/left/s0:80"]
+        .into_iter()
+        .filter(|_| choice == 3);
     let refused = refused.map(|key| (key.parse().expect("a key"), "it is new".to_owned()));
     let gateways = translation.policy_generations.iter().map(|(key, policies)| {
         let (acknowledged_policies, refused) = (Some(policies.clone()), refused.clone().collect());
@@ -173,6 +180,13 @@ pub(super) fn guards(config: &Config) -> BTreeSet<PolicyName> {
     let layer4 = config.layer4_routes.values().map(|route| &route.guards);
     let all = config.listeners.values().map(|listener| &listener.guards).chain(rules).chain(layer4);
     all.flat_map(|guards| &guards.levels).flatten().cloned().collect()
+}
+
+/// Returns the RateLimitPolicies that listeners and routes name.
+pub(super) fn limits(config: &Config) -> BTreeSet<PolicyName> {
+    let of_listeners = config.listener_limits.values().map(|it| &**it);
+    let of_routes = config.route_limits.values().flat_map(|it| it.rules.values().chain([&it.route]));
+    of_listeners.chain(of_routes).flatten().map(|it| it.policy.clone()).collect()
 }
 
 fn mistakes() -> impl Strategy<Value = Value> {
@@ -195,7 +209,9 @@ fn any_object() -> impl Strategy<Value = Value> {
     let traffic =
         (0..5, traffic_policies::policy(TARGETS)).prop_map(|(number, it)| (format!("p{number}"), it));
     let access = (0..4, access_policies::policy(TARGETS)).prop_map(|(number, it)| (format!("a{number}"), it));
-    let own = prop_oneof![6 => traffic, 5 => access, 2 => backend_policy(), 5 => route(), 3 => parent(), 3 => support()];
+    let limits = (0..4, rate_limit_policies::policy(TARGETS, &[64, 1 << 21, 1 << 22]));
+    let limits = limits.prop_map(|(number, it)| (format!("l{number}"), it));
+    let own = prop_oneof![6 => traffic, 5 => access, 5 => limits, 2 => backend_policy(), 5 => route(), 3 => parent(), 3 => support()];
     let own = (own, prop::option::of(select(&["gold", "tin"][..])), 1..3).prop_map(
         |((name, mut object), tier, generation)| {
             let labels = tier.map(|tier| json!({ "tier": tier }));

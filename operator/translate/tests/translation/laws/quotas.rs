@@ -24,7 +24,7 @@ proptest! {
         let mut rest = limited(&objects, quotas);
         // A policy tells its author which of its targets do not exist, and a route beyond a quota does exist.
         for policy in objects.iter().filter(|it| it["spec"].to_string().contains("Route")) {
-            let Some(own) = ["AccessPolicy", "TrafficPolicy"].into_iter().find(|it| *it == kind(policy)) else { continue };
+            let Some(own) = ["AccessPolicy", "RateLimitPolicy", "TrafficPolicy"].into_iter().find(|it| *it == kind(policy)) else { continue };
             let name = (own, key(policy));
             if beyond.iter().any(|route| route.key.namespace == name.1.namespace) {
                 all.statuses.descendants.remove(&name);

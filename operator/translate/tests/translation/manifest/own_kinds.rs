@@ -7,7 +7,7 @@ use postern_translate_support::object;
 use postern_translate_support::own_kinds::{Mistake, refused, valid};
 use serde_json::{Value, json};
 
-const KINDS: [&str; 4] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy"];
+const KINDS: [&str; 5] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy", "RateLimitPolicy"];
 
 #[test]
 fn valid_objects_are_accepted_and_lose_no_field() {

@@ -24,6 +24,7 @@ specs! {
     access_policy = "AccessPolicy";
     backend_policy = "BackendPolicy";
     http_filter = "HTTPFilter";
+    rate_limit_policy = "RateLimitPolicy";
     traffic_policy = "TrafficPolicy";
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::durations;
-use crate::manifest::schema::rules::{WithinField, violated, violating_items, violating_keys};
+use crate::manifest::schema::rules::{WithinField, duplicates, violated, violating_items, violating_keys};
 use crate::manifest::schema::{RelativePath, Rule, Step};
 use crate::manifest::tree::Node;
 use crate::pattern::LABEL_KEY;
@@ -59,6 +59,10 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::BODY_OF_FORWARD_AUTH, |external| {
         violated(external.has("forwardBody") && external.has("forwardAuth")).within("forwardBody")
     }),
+    (cel::UNIQUE_LIMITS, |limits| duplicates(limits, |a, b| a.text("name") == b.text("name"))),
+    (cel::ONE_QUOTA, |limit| violated(limit.has("requests") == limit.has("concurrent"))),
+    (cel::PERIOD_OF_REQUESTS, |limit| violated(limit.has("requests") != limit.has("per")).within("per")),
+    (cel::BURST_OF_REQUESTS, |limit| violated(limit.has("burst") && !limit.has("requests")).within("burst")),
     (cel::BACKEND_REQUEST_FITS, |timeouts| {
         let [request, backend] =
             ["request", "backendRequest"].map(|it| timeouts.field(it).and_then(duration));

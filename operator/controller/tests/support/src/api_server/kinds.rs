@@ -40,6 +40,7 @@ const OTHERS: [(&str, &str, &str); 21] = [
     ("postern.dev/v1alpha1", "BackendPolicy", "backendpolicies"),
     ("postern.dev/v1alpha1", "HTTPFilter", "httpfilters"),
     ("postern.dev/v1alpha1", "PosternParameters", "posternparameters"),
+    ("postern.dev/v1alpha1", "RateLimitPolicy", "ratelimitpolicies"),
     ("postern.dev/v1alpha1", "TrafficPolicy", "trafficpolicies"),
     ("gateway.networking.x-k8s.io/v1alpha1", "XBackendTrafficPolicy", "xbackendtrafficpolicies"),
     ("gateway.networking.x-k8s.io/v1alpha1", "XTelemetryPolicy", "xtelemetrypolicies"),

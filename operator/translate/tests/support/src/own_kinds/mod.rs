@@ -29,7 +29,7 @@ pub fn refused() -> Vec<Mistake> {
         kinds.into_iter().flat_map(|(kind, cases)| cases.into_iter().map(move |it| (kind.clone(), it)));
     let mistakes = cases.map(|(kind, (path, message, mut spec))| {
         let target = match kind.as_str() {
-            "AccessPolicy" | "TrafficPolicy" => {
+            "AccessPolicy" | "RateLimitPolicy" | "TrafficPolicy" => {
                 Some(json!({ "group": "gateway.networking.k8s.io", "kind": "Gateway", "name": "a" }))
             }
             "BackendPolicy" => Some(json!({ "group": "", "kind": "Service", "name": "a" })),

@@ -22,6 +22,20 @@ AccessPolicy:
 - [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}, http: {}, grpc: {}}}]
 - [spec.external.forwardBody, forwardBody cannot be set,
    {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /}, forwardBody: {maxSize: 1}}}]
+RateLimitPolicy:
+- [spec, at least one entry, {targetRefs: [], limits: [{name: a, concurrent: 1}]}]
+- ["spec.targetSelectors[0]", a target must be a Gateway, {targetSelectors: [{kind: TCPRoute}], limits: [{name: a, concurrent: 1}]}]
+- [spec.limits, at least 1 item, {limits: []}]
+- ["spec.limits[1]", must be unique, {limits: [{name: a, concurrent: 1}, {name: a, concurrent: 2}]}]
+- ["spec.limits[0]", exactly one of requests, {limits: [{name: a}]}]
+- ["spec.limits[0]", exactly one of requests, {limits: [{name: a, requests: 1, per: 1s, concurrent: 1}]}]
+- ["spec.limits[0].per", per must be set, {limits: [{name: a, requests: 1}]}]
+- ["spec.limits[0].per", per must be set, {limits: [{name: a, concurrent: 1, per: 1s}]}]
+- ["spec.limits[0].per", longer than 0s, {limits: [{name: a, requests: 1, per: 0s}]}]
+- ["spec.limits[0].burst", burst can only be set, {limits: [{name: a, concurrent: 1, burst: 2}]}]
+- ["spec.limits[0].match[0]", at least one of path, {limits: [{name: a, concurrent: 1, match: [{}]}]}]
+- ["spec.limits[0].cost", unknown field, {limits: [{name: a, concurrent: 1, cost: 2}]}]
+- [spec.scope, unsupported value, {scope: Cluster, limits: [{name: a, concurrent: 1}]}]
 TrafficPolicy:
 - [spec, at least one entry, {targetRefs: [], targetSelectors: []}]
 - ["spec.targetRefs[0]", a target must be a Gateway, {targetRefs: [{group: "", kind: Service, name: a}]}]

@@ -179,3 +179,29 @@ spec:
   targetRefs: [{group: gateway.networking.k8s.io, kind: TCPRoute, name: db}]
   targetSelectors: [{kind: TLSRoute}, {kind: UDPRoute}]
   addresses: {allow: []}
+---
+apiVersion: postern.dev/v1alpha1
+kind: RateLimitPolicy
+metadata: {name: api, namespace: shop}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: api, sectionName: orders}]
+  targetSelectors: [{kind: GRPCRoute, matchLabels: {tier: gold}}]
+  mode: Audit
+  scope: Replica
+  headers: None
+  limits:
+  - name: per-client
+    match: [{method: POST, path: {type: Exact, value: /orders}, headers: [{name: x-a, value: b}], queryParams: [{name: c, value: d}]}]
+    exemptAddresses: [10.0.0.0/8]
+    key: [client.address, claim.tenant]
+    addressPrefix: {ipv4: 24, ipv6: 56}
+    requests: 100
+    per: 1m
+    burst: 20
+    maxKeys: 1024
+  - {name: uploads, key: [client.id], concurrent: 4}
+  service:
+    backendRef: {group: "", kind: Service, namespace: limits, name: counter, port: 8081}
+    domain: shop
+    timeout: 20ms
+    onFailure: Deny

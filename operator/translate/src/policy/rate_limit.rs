@@ -1,0 +1,192 @@
+//! RateLimitPolicy: what each one asks for, wherever it is attached.
+//!
+//! A limit with a mistake is left out, and the other limits of its policy hold. Unlike a check of access, a limit that fails closed
+//! would cause the outage that it is there to prevent.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use postern_api::types::{
+    GuardMode, Kind, LimitFailureMode, LimitHeaders, LimitServiceSettings, LimitSettings, ObjectReference,
+    Part, RateLimitPolicy, RateLimitPolicySpec, RateLimitScope, TrafficPolicy,
+};
+use postern_config::{self as config, Limit, LimitService, ObjectKey, OnFailure, Quota};
+
+use super::access::{each, network, request_match};
+use super::backend::values::positive_duration;
+use super::{Merge, Policy};
+use crate::backend;
+use crate::inputs::grants::{Referrer, SERVICE};
+use crate::inputs::targets::ObjectKind;
+use crate::inputs::{Changes, Inputs, Memo, Refreshed};
+use crate::refusal::{Reason, Refusal, joined};
+use crate::stage::{Context, Stage};
+
+/// The default of `maxKeys`.
+const DEFAULT_KEYS: u32 = 65_536;
+/// The default of `service.timeout`.
+const DEFAULT_WAIT: Duration = Duration::from_millis(100);
+
+impl Policy for RateLimitPolicy {
+    type Object = Self;
+    const TARGETS: &[ObjectKind] = TrafficPolicy::TARGETS;
+    const MERGE: Merge = Merge::Guards;
+}
+
+/// What all RateLimitPolicies ask for.
+pub(crate) type RateLimitPolicies = Memo<ObjectKey, TranslatedLimits>;
+
+impl Stage for RateLimitPolicies {
+    type Changed = Refreshed<ObjectKey, TranslatedLimits>;
+
+    fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
+        let Context { inputs, changes, .. } = &*context;
+        self.refresh(inputs, changes, changes.objects::<RateLimitPolicy>(), |key| {
+            inputs.object::<RateLimitPolicy>(key).map(|policy| translate(inputs, &key.namespace, policy))
+        })
+    }
+
+    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
+        self.is_outdated(inputs, changes)
+    }
+}
+
+/// What a RateLimitPolicy asks for.
+#[derive(Debug)]
+pub(crate) struct TranslatedLimits {
+    /// Its valid limits.
+    pub(crate) settings: Arc<config::RateLimitPolicy>,
+    /// When it was created, in seconds since 1970. One from a file counts as the oldest.
+    pub(crate) created: i64,
+    /// Why other limits or fields are left out.
+    pub(crate) invalid: Option<Refusal>,
+    /// Why the reference to its service cannot be followed.
+    pub(crate) unresolved: Option<Refusal>,
+}
+
+fn translate(inputs: &Inputs<'_>, namespace: &str, policy: &RateLimitPolicy) -> TranslatedLimits {
+    let (spec, mut mistakes, mut limits) = (&policy.spec, Vec::new(), Vec::new());
+    for (index, wanted) in spec.limits.iter().enumerate() {
+        let field = format!("limits[{index}]");
+        match read(wanted).and_then(|wanted| limit(inputs, &field, wanted, &limits)) {
+            Ok(limit) => limits.push(limit),
+            Err(why) => mistakes.push(format!("`{field}` is not in force. {why}")),
+        }
+    }
+    let found =
+        spec.service.as_ref().map(|wanted| read(wanted).and_then(|it| service(inputs, namespace, it)));
+    let (service, unresolved) = found
+        .transpose()
+        .unwrap_or_else(|why| {
+            mistakes.push(format!("`service` is ignored, so the data planes count the requests. {why}"));
+            None
+        })
+        .unzip();
+    let unknown = spec.unknown.keys();
+    mistakes
+        .extend(unknown.map(|name| format!("the field `{name}` is not known and has no effect: remove it")));
+    let settings = config::RateLimitPolicy {
+        limits,
+        audits: spec.mode == Some(GuardMode::Audit),
+        is_per_replica: spec.scope == Some(RateLimitScope::Replica),
+        omits_headers: spec.headers == Some(LimitHeaders::None),
+        service,
+    };
+    TranslatedLimits {
+        settings: Arc::new(settings),
+        created: policy.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second()),
+        invalid: joined(&Vec::from_iter(mistakes.into_iter().map(|it| Reason::Invalid.because(it)))),
+        unresolved: unresolved.flatten(),
+    }
+}
+
+fn read<T>(part: &Part<T>) -> Result<&T, String> {
+    part.read().map_err(|why| format!("This release of Postern cannot read it: {why}"))
+}
+
+/// Translates a limit. `earlier` are the valid limits before it in its policy.
+fn limit(
+    inputs: &Inputs<'_>,
+    field: &str,
+    wanted: &LimitSettings,
+    earlier: &[Limit],
+) -> Result<Limit, String> {
+    let name = wanted.name.clone();
+    let is_legal = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+    if name.is_empty() || !name.bytes().all(is_legal) {
+        return Err(format!("`{field}.name` is `{name}`: use lower-case letters, digits and `-`"));
+    }
+    if earlier.iter().any(|it| it.name == name) {
+        return Err(format!("`{field}.name` repeats `{name}`: give each limit its own name"));
+    }
+    let prefix = |family: &str, bits: Option<u8>, default: u8, max: u8| match bits.unwrap_or(default) {
+        bits if bits > max => Err(format!("`{field}.addressPrefix.{family}` is {bits}: use at most {max}")),
+        bits => Ok(bits),
+    };
+    Ok(Limit {
+        name,
+        matches: each(&format!("{field}.match"), &wanted.r#match, |at, it| {
+            request_match(inputs, at, it, "count")
+        })?,
+        exempt_addresses: each(&format!("{field}.exemptAddresses"), &wanted.exempt_addresses, |at, it| {
+            network(at, it)
+        })?,
+        key: each(&format!("{field}.key"), &wanted.key, |at, it| {
+            it.parse().map_err(|why| format!("`{at}` is invalid: {why}"))
+        })?,
+        ipv4_prefix: prefix("ipv4", wanted.address_prefix.and_then(|it| it.ipv4), 32, 32)?,
+        ipv6_prefix: prefix("ipv6", wanted.address_prefix.and_then(|it| it.ipv6), 64, 128)?,
+        quota: quota(field, wanted)?,
+        max_keys: wanted.max_keys.unwrap_or(DEFAULT_KEYS),
+    })
+}
+
+fn quota(field: &str, wanted: &LimitSettings) -> Result<Quota, String> {
+    let LimitSettings { requests, burst, concurrent, max_keys, .. } = *wanted;
+    let numbers =
+        [("requests", requests), ("burst", burst), ("concurrent", concurrent), ("maxKeys", max_keys)];
+    if let Some((name, _)) = numbers.iter().find(|(_, number)| *number == Some(0)) {
+        return Err(format!("`{field}.{name}` is 0: use 1 or more"));
+    }
+    match (requests, positive_duration(&format!("{field}.per"), wanted.per.as_deref())?, burst, concurrent) {
+        (Some(requests), Some(per), _, None) => {
+            Ok(Quota::Rate { requests, per, burst: burst.unwrap_or(requests) })
+        }
+        (None, None, None, Some(requests)) => Ok(Quota::Concurrent(requests)),
+        _ => Err(format!(
+            "`{field}` needs either `requests` and `per` with an optional `burst`, or only `concurrent`"
+        )),
+    }
+}
+
+/// Returns the service, and why its reference cannot be followed. Data planes speak gRPC to it, whatever its Service says.
+fn service(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    LimitServiceSettings { backend_ref, domain, timeout, on_failure }: &LimitServiceSettings,
+) -> Result<(LimitService, Option<Refusal>), String> {
+    let timeout = positive_duration("service.timeout", timeout.as_deref())?.unwrap_or(DEFAULT_WAIT);
+    let on_failure = match on_failure {
+        None | Some(LimitFailureMode::Local) => OnFailure::Local,
+        Some(LimitFailureMode::Allow) => OnFailure::Allow,
+        Some(LimitFailureMode::Deny) => OnFailure::Deny,
+    };
+    let reference = ObjectReference {
+        group: backend_ref.group.clone().unwrap_or_default(),
+        kind: backend_ref.kind.as_deref().unwrap_or(SERVICE.kind).into(),
+        name: backend_ref.name.clone(),
+        namespace: backend_ref.namespace.clone(),
+        port: backend_ref.port,
+    };
+    let found = backend::resolve(inputs, Referrer { kind: RateLimitPolicySpec::KIND, namespace }, &reference);
+    let unresolved = found.as_ref().err().map(|Refusal { reason, message }| {
+        let reason = if reason.is_of_a_reference() { *reason } else { Reason::BackendNotFound };
+        let effect = match on_failure {
+            OnFailure::Deny => "the requests that the service would count get 500",
+            OnFailure::Local | OnFailure::Allow => "the data planes count the requests",
+        };
+        reason.because(format!("`service.backendRef` cannot be used, so {effect}. {message}"))
+    });
+    let backend = found.ok().map(|(key, _)| key);
+    Ok((LimitService { backend, domain: domain.clone(), timeout, on_failure }, unresolved))
+}

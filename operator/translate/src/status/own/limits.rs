@@ -1,0 +1,114 @@
+//! Finds out what becomes of RateLimitPolicies: where they are attached, and which of their limits are in force.
+
+use std::collections::BTreeSet;
+
+use postern_api::types::RateLimitPolicy;
+use postern_config::{ObjectKey, Quota, ResourceKey, RouteName};
+
+use super::OwnPolicy;
+use super::findings::{Finding, Findings, places, without_http};
+use crate::inputs::targets::{ObjectKind, Target};
+use crate::plan::{LimitPlans, MAX_NAMESPACE_KEYS};
+use crate::policy::rate_limit::{RateLimitPolicies, TranslatedLimits};
+use crate::policy::{Attached, effective};
+use crate::refusal::{Reason, joined, quoted};
+use crate::stage::Context;
+use crate::status::policies::Problems;
+
+impl OwnPolicy for RateLimitPolicy {
+    fn findings(context: &Context<'_>, target: &Target) -> Option<Findings> {
+        let inputs = &context.inputs;
+        let attached = Attached::<Self>::new(inputs, target);
+        attached.iter().next()?;
+        let (mut findings, missing) = (Findings::default(), attached.missing_sections(inputs));
+        for (gateway, scopes) in places::<Self>(context, target) {
+            let covering = scopes.iter().flat_map(|scope| effective::<Self>(inputs, scope));
+            let served =
+                BTreeSet::from_iter(covering.filter(|it| it.target == target).map(|it| (it.key, it.section)));
+            for (key, section) in served.iter().copied() {
+                findings.all.insert((key.clone(), gateway.clone(), Finding::Decides));
+                if translated(context, key).is_some_and(|it| in_force(context, key, it, Some(gateway)) > 0) {
+                    findings.affecting.insert((gateway.clone(), section.map(Into::into), key.clone()));
+                }
+            }
+            for policy in attached.iter().filter(|it| !served.contains(&(it.key, it.section))) {
+                let widened = policy.section.and_then(|name| missing.get(name));
+                let widened = widened.map(|it| {
+                    format!("{}. The policy covers all of the {}", it.message, target.kind.as_str())
+                });
+                let finding =
+                    widened.or_else(|| without_http(target, policy.section)).map(Finding::NoSection);
+                findings.all.extend(finding.map(|it| (policy.key.clone(), gateway.clone(), it)));
+            }
+        }
+        Some(findings)
+    }
+
+    fn problems(context: &Context<'_>, key: &ObjectKey, gateway: Option<&ObjectKey>) -> Problems {
+        let Some(policy) = translated(context, key) else { return Problems::default() };
+        let count = in_force(context, key, policy, gateway);
+        let (held, beyond) = policy.settings.limits.split_at_checked(count).unwrap_or_default();
+        let mut refusals = Vec::from_iter(policy.invalid.clone());
+        if !beyond.is_empty() {
+            refusals.push(Reason::QuotaExceeded.because(format!(
+                "there is no room for {}, because the `maxKeys` of the limits that namespace `{}` has at this Gateway add up to \
+                 more than {MAX_NAMESPACE_KEYS}, and the oldest come first: lower `maxKeys`, or remove limits",
+                quoted(beyond.iter().map(|it| &it.name)),
+                key.namespace
+            )));
+        }
+        if !refusals.is_empty() && gateway.is_some() {
+            refusals.push(Reason::Invalid.because(match held {
+                [] => "no limit of the policy is in force".into(),
+                [one] => format!("the limit `{}` is in force", one.name),
+                _ => format!("the limits {} are in force", quoted(held.iter().map(|it| &it.name))),
+            }));
+        }
+        Problems { refusal: joined(&refusals), unresolved: policy.unresolved.clone() }
+    }
+
+    fn applied(context: &Context<'_>, key: &ObjectKey) -> String {
+        let policy = translated(context, key).map(|it| it.settings.clone()).unwrap_or_default();
+        let has_rates = policy.limits.iter().any(|it| matches!(it.quota, Quota::Rate { .. }));
+        let over = match (has_rates && policy.backend().is_some(), policy.is_per_replica) {
+            (true, _) => "and the service counts the rates",
+            (false, true) => "in each replica of the Gateway",
+            (false, false) => "which all replicas of the Gateway share",
+        };
+        let verb =
+            if policy.audits { "audits the policy, and refuses no request" } else { "applies the policy" };
+        format!("the data plane {verb}. Each target has its own counters, {over}")
+    }
+
+    fn carriers(
+        context: &Context<'_>,
+        policy: &ObjectKey,
+        gateway: &ObjectKey,
+        targets: &[&Target],
+    ) -> Vec<ResourceKey> {
+        context.inputs.depend_on_serving(&Target { kind: ObjectKind::Gateway, key: gateway.clone() });
+        let name = policy.to_string();
+        let listeners = context.results::<LimitPlans>().listeners_of(gateway, &name);
+        let routes = targets.iter().filter_map(|Target { kind, key }| {
+            let ObjectKind::Route(kind) = *kind else { return None };
+            Some(ResourceKey::RouteLimits(RouteName { key: key.clone(), kind }))
+        });
+        let listeners = listeners.into_iter().cloned().map(ResourceKey::ListenerLimits);
+        [ResourceKey::RateLimitPolicy(name)].into_iter().chain(listeners).chain(routes).collect()
+    }
+}
+
+fn translated<'c>(context: &Context<'c>, key: &ObjectKey) -> Option<&'c TranslatedLimits> {
+    context.results::<RateLimitPolicies>().get(&context.inputs, key)
+}
+
+/// Returns how many of the valid limits of a policy are in force at a Gateway. They are the first ones.
+fn in_force(
+    context: &Context<'_>,
+    key: &ObjectKey,
+    policy: &TranslatedLimits,
+    gateway: Option<&ObjectKey>,
+) -> usize {
+    let room = gateway.and_then(|it| context.results::<LimitPlans>().room(&context.inputs, it, key));
+    room.unwrap_or(policy.settings.limits.len())
+}
