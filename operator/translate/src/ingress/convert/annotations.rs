@@ -22,8 +22,9 @@ enum Treatment {
 }
 use Treatment::{Changed, Read, Tuning, Unsupported};
 
-const AUTH: &str = "add an ExternalAuth filter (experimental channel) with a service that checks passwords";
+const AUTH: &str = "create an AccessPolicy with the method basic for the HTTPRoute";
 const BACKEND_TLS: &str = "create a BackendTLSPolicy for the Service";
+const BANDWIDTH: &str = "limit the bandwidth in front of the Gateway, or in the backend";
 const CLIENT_TLS: &str = "configure client certificate validation in spec.tls.frontend of the Gateway";
 const COOKIE: &str = "session affinity is lost: add sessionPersistence (experimental channel) to the rules";
 const ERRORS: &str = "error responses from backends reach clients unchanged";
@@ -31,7 +32,7 @@ const EXTERNAL_AUTH: &str = "add an ExternalAuth filter (experimental channel) t
 const EXTERNAL_AUTH_HEADERS: &str =
     "list the headers in http.allowedResponseHeaders of an ExternalAuth filter (experimental channel)";
 const FIREWALL: &str = "put a web application firewall in front of the Service";
-const LIMIT: &str = "apply rate limits in front of the Gateway, or in the backend";
+const LIMIT: &str = "create a RateLimitPolicy with the key client.address for the HTTPRoute";
 const MIRROR: &str = "requests are not mirrored: add a RequestMirror filter to the rules";
 const RETRY: &str = "requests are retried only when that is safe: set retry in the rules for more retries";
 const SNIPPET: &str = "replace the nginx snippet with route filters";
@@ -114,8 +115,8 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("limit-allowlist", Unsupported(LIMIT)),
     ("limit-burst-multiplier", Unsupported(LIMIT)),
     ("limit-connections", Unsupported(LIMIT)),
-    ("limit-rate", Unsupported(LIMIT)),
-    ("limit-rate-after", Unsupported(LIMIT)),
+    ("limit-rate", Unsupported(BANDWIDTH)),
+    ("limit-rate-after", Unsupported(BANDWIDTH)),
     ("limit-rpm", Unsupported(LIMIT)),
     ("limit-rps", Unsupported(LIMIT)),
     ("limit-whitelist", Unsupported(LIMIT)),
