@@ -37,7 +37,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, passwords, API keys, client certificates and external authorization."
+        description: "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, logins, tokens, passwords, API keys, client certificates and external authorization."
         properties:
           spec:
             description: "Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request."
@@ -176,10 +176,396 @@ spec:
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                           type: object
+                        jwt:
+                          description: "A JSON Web Token. Of several such methods, the first one that has the token's issuer decides. Default: none."
+                          properties:
+                            algorithms:
+                              description: "The accepted signature algorithms. Default: those that fit the keys."
+                              items:
+                                description: A signature algorithm of JSON Web Tokens.
+                                enum:
+                                - RS256
+                                - RS384
+                                - RS512
+                                - PS256
+                                - PS384
+                                - PS512
+                                - ES256
+                                - ES384
+                                - EdDSA
+                                - HS256
+                                - HS384
+                                - HS512
+                                type: string
+                              maxItems: 16
+                              type: array
+                            audiences:
+                              description: "The audiences, one of which the claim `aud` must name. Default: any, so tokens for the issuer's other applications pass too."
+                              items:
+                                maxLength: 1024
+                                minLength: 1
+                                type: string
+                              maxItems: 32
+                              type: array
+                            claimsToHeaders:
+                              description: "Claims that the backend gets as headers. Headers of those names from the client are always removed. Default: none."
+                              items:
+                                description: A claim that the backend gets as a header.
+                                properties:
+                                  claim:
+                                    description: >-
+                                      The name of the claim. Dots lead into nested objects, as in
+                                      `realm_access.roles`. A list is joined with commas.
+                                    maxLength: 256
+                                    minLength: 1
+                                    type: string
+                                  header:
+                                    description: The name of the header.
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                required:
+                                - claim
+                                - header
+                                type: object
+                              maxItems: 32
+                              type: array
+                            clockSkew:
+                              description: "The tolerance for clocks that differ, when `exp` and `nbf` are checked. Default: `60s`."
+                              maxLength: 28
+                              pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                              type: string
+                            forwardCredential:
+                              description: "Whether the backend also gets the token. Default: `false`."
+                              type: boolean
+                            from:
+                              description: "Where requests carry the token. Default: the header `Authorization`, after `Bearer `."
+                              items:
+                                description: >-
+                                  A place for a credential in a request. Exactly one of `header` and `cookie`
+                                  must be set.
+                                properties:
+                                  cookie:
+                                    description: "The name of a cookie. Default: none."
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                  header:
+                                    description: "The name of a header. Default: none."
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                  prefix:
+                                    description: "Text in front of the credential in that header, such as `Bearer ` with its space. Its case does not matter. Default: none."
+                                    maxLength: 64
+                                    minLength: 1
+                                    type: string
+                                type: object
+                                x-kubernetes-validations:
+                                - message: exactly one of header and cookie must be set
+                                  rule: has(self.header) != has(self.cookie)
+                                - message: prefix cannot be set together with cookie
+                                  rule: "!(has(self.prefix) && has(self.cookie))"
+                              maxItems: 8
+                              type: array
+                            issuer:
+                              description: >-
+                                The value that the claim `iss` must have. Without `keys`, it is also the URL at
+                                which the keys are discovered.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            keys:
+                              description: "Where the keys are. Default: at the `jwks_uri` of the issuer's OpenID configuration."
+                              properties:
+                                secretRef:
+                                  description: "The Secret that holds it, by default under the key `jwks`. Default: none."
+                                  properties:
+                                    key:
+                                      description: "The key in its data. Default: the key that the enclosing field names."
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                      type: string
+                                    name:
+                                      description: The name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                                url:
+                                  description: "The URL from which data planes fetch it. Default: none."
+                                  maxLength: 2048
+                                  minLength: 1
+                                  type: string
+                              type: object
+                              x-kubernetes-validations:
+                              - message: exactly one of url and secretRef must be set
+                                rule: has(self.url) != has(self.secretRef)
+                            provider:
+                              description: "How data planes reach the issuer. Default: by the hostnames of its URLs, trusting the public CAs."
+                              properties:
+                                backendRef:
+                                  description: "The backend that gets all requests of data planes to the provider, whatever host their URLs name. A BackendTLSPolicy turns on TLS. Default: none."
+                                  properties:
+                                    group:
+                                      description: "The API group. Default: the empty group of Services."
+                                      maxLength: 253
+                                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                      type: string
+                                    kind:
+                                      description: "The kind. Default: `Service`."
+                                      maxLength: 63
+                                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                                      type: string
+                                    name:
+                                      description: The name.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                    namespace:
+                                      description: "The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      type: string
+                                    port:
+                                      description: "The port, which a Service needs. Default: none."
+                                      format: int32
+                                      maximum: 65535
+                                      minimum: 1
+                                      type: integer
+                                  required:
+                                  - name
+                                  type: object
+                                caCertificateRef:
+                                  description: "The ConfigMap with the CAs that are trusted instead of the public ones, by default under the key `ca.crt`. Default: none."
+                                  properties:
+                                    key:
+                                      description: "The key in its data. Default: the key that the enclosing field names."
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                      type: string
+                                    name:
+                                      description: The name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                              type: object
+                              x-kubernetes-validations:
+                              - message: "caCertificateRef cannot be set together with backendRef: give the backend a BackendTLSPolicy"
+                                rule: "!(has(self.backendRef) && has(self.caCertificateRef))"
+                          required:
+                          - issuer
+                          type: object
+                        oidc:
+                          description: "A login with OpenID Connect. Browsers that carry no credential are sent to the provider. A policy can have one such method. Default: none."
+                          properties:
+                            claimsToHeaders:
+                              description: "Claims of the ID token that the backend gets as headers. Headers of those names from the client are always removed. Default: none."
+                              items:
+                                description: A claim that the backend gets as a header.
+                                properties:
+                                  claim:
+                                    description: >-
+                                      The name of the claim. Dots lead into nested objects, as in
+                                      `realm_access.roles`. A list is joined with commas.
+                                    maxLength: 256
+                                    minLength: 1
+                                    type: string
+                                  header:
+                                    description: The name of the header.
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                required:
+                                - claim
+                                - header
+                                type: object
+                              maxItems: 32
+                              type: array
+                            clientID:
+                              description: The ID of the client that is registered with the provider.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            clientSecretRef:
+                              description: "The Secret with the client's secret, by default under the key `client-secret`. Default: none, for a public client."
+                              properties:
+                                key:
+                                  description: "The key in its data. Default: the key that the enclosing field names."
+                                  maxLength: 253
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  type: string
+                                name:
+                                  description: The name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            forward:
+                              description: "The token that the backend gets in `Authorization: Bearer`: `None`, `IDToken` or `AccessToken`. Default: `None`."
+                              enum:
+                              - None
+                              - IDToken
+                              - AccessToken
+                              type: string
+                            issuer:
+                              description: The URL of the issuer, exactly as its OpenID configuration states it.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            parameters:
+                              description: "Further parameters of the authorization request, such as `prompt` or `audience`. Default: none."
+                              items:
+                                description: A query parameter of the authorization request.
+                                properties:
+                                  name:
+                                    description: Its name.
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                                    type: string
+                                  value:
+                                    description: Its value.
+                                    maxLength: 1024
+                                    type: string
+                                required:
+                                - name
+                                - value
+                                type: object
+                              maxItems: 16
+                              type: array
+                            paths:
+                              description: "The paths that the login answers itself. They must match a rule that the policy covers. Default: those of each field."
+                              properties:
+                                afterLogout:
+                                  description: "The URL or path to which browsers go after the logout. It must be registered with the provider. Default: the provider's own page, or a short text."
+                                  maxLength: 4096
+                                  pattern: ^(/|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$
+                                  type: string
+                                callback:
+                                  description: "The path of the redirect URI, on the host that the browser has asked for. Default: `/oauth2/callback`."
+                                  maxLength: 1024
+                                  pattern: ^/[!-~]*$
+                                  type: string
+                                logout:
+                                  description: "The path that ends the session, also at the provider if that supports it. Default: `/oauth2/logout`."
+                                  maxLength: 1024
+                                  pattern: ^/[!-~]*$
+                                  type: string
+                              type: object
+                            provider:
+                              description: "How data planes reach the provider. Default: by the hostnames of its URLs, trusting the public CAs."
+                              properties:
+                                backendRef:
+                                  description: "The backend that gets all requests of data planes to the provider, whatever host their URLs name. A BackendTLSPolicy turns on TLS. Default: none."
+                                  properties:
+                                    group:
+                                      description: "The API group. Default: the empty group of Services."
+                                      maxLength: 253
+                                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                      type: string
+                                    kind:
+                                      description: "The kind. Default: `Service`."
+                                      maxLength: 63
+                                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                                      type: string
+                                    name:
+                                      description: The name.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                    namespace:
+                                      description: "The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      type: string
+                                    port:
+                                      description: "The port, which a Service needs. Default: none."
+                                      format: int32
+                                      maximum: 65535
+                                      minimum: 1
+                                      type: integer
+                                  required:
+                                  - name
+                                  type: object
+                                caCertificateRef:
+                                  description: "The ConfigMap with the CAs that are trusted instead of the public ones, by default under the key `ca.crt`. Default: none."
+                                  properties:
+                                    key:
+                                      description: "The key in its data. Default: the key that the enclosing field names."
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                      type: string
+                                    name:
+                                      description: The name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                              type: object
+                              x-kubernetes-validations:
+                              - message: "caCertificateRef cannot be set together with backendRef: give the backend a BackendTLSPolicy"
+                                rule: "!(has(self.backendRef) && has(self.caCertificateRef))"
+                            scopes:
+                              description: "The scopes that are requested. `openid` is always added. Default: `profile` and `email`."
+                              items:
+                                maxLength: 256
+                                minLength: 1
+                                type: string
+                              maxItems: 32
+                              type: array
+                            session:
+                              description: "The lifetime and the cookies of sessions. Default: those of each field."
+                              properties:
+                                cookieDomain:
+                                  description: "The domain of the cookies, so that its subdomains share one session. Default: only the requested host."
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  type: string
+                                idle:
+                                  description: "The time without a request after which a session ends. Default: none."
+                                  maxLength: 28
+                                  pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: this duration must be longer than 0s
+                                    rule: self.matches('[1-9]')
+                                secretRef:
+                                  description: "A Secret with the keys of the cookies, of at least 32 bytes each. Its entry `current` encrypts, and all entries decrypt. Default: keys that the operator creates and rotates. `postern serve` creates a new key at each start."
+                                  properties:
+                                    name:
+                                      description: The name of the Secret.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                                ttl:
+                                  description: "The time after the login at which a session ends, however often its tokens were refreshed. Default: `24h`."
+                                  maxLength: 28
+                                  pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: this duration must be longer than 0s
+                                    rule: self.matches('[1-9]')
+                              type: object
+                          required:
+                          - clientID
+                          - issuer
+                          type: object
                       type: object
                       x-kubernetes-validations:
-                      - message: exactly one of basic, apiKey and clientCertificate must be set
-                        rule: "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) == 1"
+                      - message: exactly one of basic, apiKey, clientCertificate, jwt and oidc must be set
+                        rule: "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) + (has(self.jwt) ? 1 : 0) + (has(self.oidc) ? 1 : 0) == 1"
                     maxItems: 8
                     minItems: 1
                     type: array
@@ -200,7 +586,9 @@ spec:
                             description: A condition on one claim of an identity.
                             properties:
                               anyOf:
-                                description: The values, one of which the claim must have.
+                                description: >-
+                                  The values, one of which the claim must have. A list must contain one, and so
+                                  must the words of `scope` and `scp`.
                                 items:
                                   maxLength: 1024
                                   type: string
@@ -208,9 +596,7 @@ spec:
                                 minItems: 1
                                 type: array
                               name:
-                                description: >-
-                                  The name of the claim. `sub` is the user's name, the API key's name or the
-                                  certificate's principal.
+                                description: "The name of the claim. Dots lead into nested objects, as in `realm_access.roles`. Without a token, the only claim is `sub`: the user's name, the API key's name or the certificate's principal."
                                 maxLength: 256
                                 minLength: 1
                                 type: string
@@ -264,7 +650,9 @@ spec:
                             description: A condition on one claim of an identity.
                             properties:
                               anyOf:
-                                description: The values, one of which the claim must have.
+                                description: >-
+                                  The values, one of which the claim must have. A list must contain one, and so
+                                  must the words of `scope` and `scp`.
                                 items:
                                   maxLength: 1024
                                   type: string
@@ -272,9 +660,7 @@ spec:
                                 minItems: 1
                                 type: array
                               name:
-                                description: >-
-                                  The name of the claim. `sub` is the user's name, the API key's name or the
-                                  certificate's principal.
+                                description: "The name of the claim. Dots lead into nested objects, as in `realm_access.roles`. Without a token, the only claim is `sub`: the user's name, the API key's name or the certificate's principal."
                                 maxLength: 256
                                 minLength: 1
                                 type: string

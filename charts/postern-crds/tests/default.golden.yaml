@@ -39,7 +39,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, passwords, API keys, client certificates and external authorization."
+        description: "Who may use Gateways, listeners, ListenerSets, routes and rules: client networks, logins, tokens, passwords, API keys, client certificates and external authorization."
         properties:
           spec:
             description: "Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request."
@@ -178,10 +178,396 @@ spec:
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                           type: object
+                        jwt:
+                          description: "A JSON Web Token. Of several such methods, the first one that has the token's issuer decides. Default: none."
+                          properties:
+                            algorithms:
+                              description: "The accepted signature algorithms. Default: those that fit the keys."
+                              items:
+                                description: A signature algorithm of JSON Web Tokens.
+                                enum:
+                                - RS256
+                                - RS384
+                                - RS512
+                                - PS256
+                                - PS384
+                                - PS512
+                                - ES256
+                                - ES384
+                                - EdDSA
+                                - HS256
+                                - HS384
+                                - HS512
+                                type: string
+                              maxItems: 16
+                              type: array
+                            audiences:
+                              description: "The audiences, one of which the claim `aud` must name. Default: any, so tokens for the issuer's other applications pass too."
+                              items:
+                                maxLength: 1024
+                                minLength: 1
+                                type: string
+                              maxItems: 32
+                              type: array
+                            claimsToHeaders:
+                              description: "Claims that the backend gets as headers. Headers of those names from the client are always removed. Default: none."
+                              items:
+                                description: A claim that the backend gets as a header.
+                                properties:
+                                  claim:
+                                    description: >-
+                                      The name of the claim. Dots lead into nested objects, as in
+                                      `realm_access.roles`. A list is joined with commas.
+                                    maxLength: 256
+                                    minLength: 1
+                                    type: string
+                                  header:
+                                    description: The name of the header.
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                required:
+                                - claim
+                                - header
+                                type: object
+                              maxItems: 32
+                              type: array
+                            clockSkew:
+                              description: "The tolerance for clocks that differ, when `exp` and `nbf` are checked. Default: `60s`."
+                              maxLength: 28
+                              pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                              type: string
+                            forwardCredential:
+                              description: "Whether the backend also gets the token. Default: `false`."
+                              type: boolean
+                            from:
+                              description: "Where requests carry the token. Default: the header `Authorization`, after `Bearer `."
+                              items:
+                                description: >-
+                                  A place for a credential in a request. Exactly one of `header` and `cookie`
+                                  must be set.
+                                properties:
+                                  cookie:
+                                    description: "The name of a cookie. Default: none."
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                  header:
+                                    description: "The name of a header. Default: none."
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                  prefix:
+                                    description: "Text in front of the credential in that header, such as `Bearer ` with its space. Its case does not matter. Default: none."
+                                    maxLength: 64
+                                    minLength: 1
+                                    type: string
+                                type: object
+                                x-kubernetes-validations:
+                                - message: exactly one of header and cookie must be set
+                                  rule: has(self.header) != has(self.cookie)
+                                - message: prefix cannot be set together with cookie
+                                  rule: "!(has(self.prefix) && has(self.cookie))"
+                              maxItems: 8
+                              type: array
+                            issuer:
+                              description: >-
+                                The value that the claim `iss` must have. Without `keys`, it is also the URL at
+                                which the keys are discovered.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            keys:
+                              description: "Where the keys are. Default: at the `jwks_uri` of the issuer's OpenID configuration."
+                              properties:
+                                secretRef:
+                                  description: "The Secret that holds it, by default under the key `jwks`. Default: none."
+                                  properties:
+                                    key:
+                                      description: "The key in its data. Default: the key that the enclosing field names."
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                      type: string
+                                    name:
+                                      description: The name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                                url:
+                                  description: "The URL from which data planes fetch it. Default: none."
+                                  maxLength: 2048
+                                  minLength: 1
+                                  type: string
+                              type: object
+                              x-kubernetes-validations:
+                              - message: exactly one of url and secretRef must be set
+                                rule: has(self.url) != has(self.secretRef)
+                            provider:
+                              description: "How data planes reach the issuer. Default: by the hostnames of its URLs, trusting the public CAs."
+                              properties:
+                                backendRef:
+                                  description: "The backend that gets all requests of data planes to the provider, whatever host their URLs name. A BackendTLSPolicy turns on TLS. Default: none."
+                                  properties:
+                                    group:
+                                      description: "The API group. Default: the empty group of Services."
+                                      maxLength: 253
+                                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                      type: string
+                                    kind:
+                                      description: "The kind. Default: `Service`."
+                                      maxLength: 63
+                                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                                      type: string
+                                    name:
+                                      description: The name.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                    namespace:
+                                      description: "The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      type: string
+                                    port:
+                                      description: "The port, which a Service needs. Default: none."
+                                      format: int32
+                                      maximum: 65535
+                                      minimum: 1
+                                      type: integer
+                                  required:
+                                  - name
+                                  type: object
+                                caCertificateRef:
+                                  description: "The ConfigMap with the CAs that are trusted instead of the public ones, by default under the key `ca.crt`. Default: none."
+                                  properties:
+                                    key:
+                                      description: "The key in its data. Default: the key that the enclosing field names."
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                      type: string
+                                    name:
+                                      description: The name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                              type: object
+                              x-kubernetes-validations:
+                              - message: "caCertificateRef cannot be set together with backendRef: give the backend a BackendTLSPolicy"
+                                rule: "!(has(self.backendRef) && has(self.caCertificateRef))"
+                          required:
+                          - issuer
+                          type: object
+                        oidc:
+                          description: "A login with OpenID Connect. Browsers that carry no credential are sent to the provider. A policy can have one such method. Default: none."
+                          properties:
+                            claimsToHeaders:
+                              description: "Claims of the ID token that the backend gets as headers. Headers of those names from the client are always removed. Default: none."
+                              items:
+                                description: A claim that the backend gets as a header.
+                                properties:
+                                  claim:
+                                    description: >-
+                                      The name of the claim. Dots lead into nested objects, as in
+                                      `realm_access.roles`. A list is joined with commas.
+                                    maxLength: 256
+                                    minLength: 1
+                                    type: string
+                                  header:
+                                    description: The name of the header.
+                                    maxLength: 256
+                                    pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                    type: string
+                                required:
+                                - claim
+                                - header
+                                type: object
+                              maxItems: 32
+                              type: array
+                            clientID:
+                              description: The ID of the client that is registered with the provider.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            clientSecretRef:
+                              description: "The Secret with the client's secret, by default under the key `client-secret`. Default: none, for a public client."
+                              properties:
+                                key:
+                                  description: "The key in its data. Default: the key that the enclosing field names."
+                                  maxLength: 253
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  type: string
+                                name:
+                                  description: The name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            forward:
+                              description: "The token that the backend gets in `Authorization: Bearer`: `None`, `IDToken` or `AccessToken`. Default: `None`."
+                              enum:
+                              - None
+                              - IDToken
+                              - AccessToken
+                              type: string
+                            issuer:
+                              description: The URL of the issuer, exactly as its OpenID configuration states it.
+                              maxLength: 1024
+                              minLength: 1
+                              type: string
+                            parameters:
+                              description: "Further parameters of the authorization request, such as `prompt` or `audience`. Default: none."
+                              items:
+                                description: A query parameter of the authorization request.
+                                properties:
+                                  name:
+                                    description: Its name.
+                                    maxLength: 253
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                                    type: string
+                                  value:
+                                    description: Its value.
+                                    maxLength: 1024
+                                    type: string
+                                required:
+                                - name
+                                - value
+                                type: object
+                              maxItems: 16
+                              type: array
+                            paths:
+                              description: "The paths that the login answers itself. They must match a rule that the policy covers. Default: those of each field."
+                              properties:
+                                afterLogout:
+                                  description: "The URL or path to which browsers go after the logout. It must be registered with the provider. Default: the provider's own page, or a short text."
+                                  maxLength: 4096
+                                  pattern: ^(/|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$
+                                  type: string
+                                callback:
+                                  description: "The path of the redirect URI, on the host that the browser has asked for. Default: `/oauth2/callback`."
+                                  maxLength: 1024
+                                  pattern: ^/[!-~]*$
+                                  type: string
+                                logout:
+                                  description: "The path that ends the session, also at the provider if that supports it. Default: `/oauth2/logout`."
+                                  maxLength: 1024
+                                  pattern: ^/[!-~]*$
+                                  type: string
+                              type: object
+                            provider:
+                              description: "How data planes reach the provider. Default: by the hostnames of its URLs, trusting the public CAs."
+                              properties:
+                                backendRef:
+                                  description: "The backend that gets all requests of data planes to the provider, whatever host their URLs name. A BackendTLSPolicy turns on TLS. Default: none."
+                                  properties:
+                                    group:
+                                      description: "The API group. Default: the empty group of Services."
+                                      maxLength: 253
+                                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                      type: string
+                                    kind:
+                                      description: "The kind. Default: `Service`."
+                                      maxLength: 63
+                                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                                      type: string
+                                    name:
+                                      description: The name.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                    namespace:
+                                      description: "The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      type: string
+                                    port:
+                                      description: "The port, which a Service needs. Default: none."
+                                      format: int32
+                                      maximum: 65535
+                                      minimum: 1
+                                      type: integer
+                                  required:
+                                  - name
+                                  type: object
+                                caCertificateRef:
+                                  description: "The ConfigMap with the CAs that are trusted instead of the public ones, by default under the key `ca.crt`. Default: none."
+                                  properties:
+                                    key:
+                                      description: "The key in its data. Default: the key that the enclosing field names."
+                                      maxLength: 253
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                      type: string
+                                    name:
+                                      description: The name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                              type: object
+                              x-kubernetes-validations:
+                              - message: "caCertificateRef cannot be set together with backendRef: give the backend a BackendTLSPolicy"
+                                rule: "!(has(self.backendRef) && has(self.caCertificateRef))"
+                            scopes:
+                              description: "The scopes that are requested. `openid` is always added. Default: `profile` and `email`."
+                              items:
+                                maxLength: 256
+                                minLength: 1
+                                type: string
+                              maxItems: 32
+                              type: array
+                            session:
+                              description: "The lifetime and the cookies of sessions. Default: those of each field."
+                              properties:
+                                cookieDomain:
+                                  description: "The domain of the cookies, so that its subdomains share one session. Default: only the requested host."
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  type: string
+                                idle:
+                                  description: "The time without a request after which a session ends. Default: none."
+                                  maxLength: 28
+                                  pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: this duration must be longer than 0s
+                                    rule: self.matches('[1-9]')
+                                secretRef:
+                                  description: "A Secret with the keys of the cookies, of at least 32 bytes each. Its entry `current` encrypts, and all entries decrypt. Default: keys that the operator creates and rotates. `postern serve` creates a new key at each start."
+                                  properties:
+                                    name:
+                                      description: The name of the Secret.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - name
+                                  type: object
+                                ttl:
+                                  description: "The time after the login at which a session ends, however often its tokens were refreshed. Default: `24h`."
+                                  maxLength: 28
+                                  pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: this duration must be longer than 0s
+                                    rule: self.matches('[1-9]')
+                              type: object
+                          required:
+                          - clientID
+                          - issuer
+                          type: object
                       type: object
                       x-kubernetes-validations:
-                      - message: exactly one of basic, apiKey and clientCertificate must be set
-                        rule: "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) == 1"
+                      - message: exactly one of basic, apiKey, clientCertificate, jwt and oidc must be set
+                        rule: "(has(self.basic) ? 1 : 0) + (has(self.apiKey) ? 1 : 0) + (has(self.clientCertificate) ? 1 : 0) + (has(self.jwt) ? 1 : 0) + (has(self.oidc) ? 1 : 0) == 1"
                     maxItems: 8
                     minItems: 1
                     type: array
@@ -202,7 +588,9 @@ spec:
                             description: A condition on one claim of an identity.
                             properties:
                               anyOf:
-                                description: The values, one of which the claim must have.
+                                description: >-
+                                  The values, one of which the claim must have. A list must contain one, and so
+                                  must the words of `scope` and `scp`.
                                 items:
                                   maxLength: 1024
                                   type: string
@@ -210,9 +598,7 @@ spec:
                                 minItems: 1
                                 type: array
                               name:
-                                description: >-
-                                  The name of the claim. `sub` is the user's name, the API key's name or the
-                                  certificate's principal.
+                                description: "The name of the claim. Dots lead into nested objects, as in `realm_access.roles`. Without a token, the only claim is `sub`: the user's name, the API key's name or the certificate's principal."
                                 maxLength: 256
                                 minLength: 1
                                 type: string
@@ -266,7 +652,9 @@ spec:
                             description: A condition on one claim of an identity.
                             properties:
                               anyOf:
-                                description: The values, one of which the claim must have.
+                                description: >-
+                                  The values, one of which the claim must have. A list must contain one, and so
+                                  must the words of `scope` and `scp`.
                                 items:
                                   maxLength: 1024
                                   type: string
@@ -274,9 +662,7 @@ spec:
                                 minItems: 1
                                 type: array
                               name:
-                                description: >-
-                                  The name of the claim. `sub` is the user's name, the API key's name or the
-                                  certificate's principal.
+                                description: "The name of the claim. Dots lead into nested objects, as in `realm_access.roles`. Without a token, the only claim is `sub`: the user's name, the API key's name or the certificate's principal."
                                 maxLength: 256
                                 minLength: 1
                                 type: string
@@ -2867,6 +3253,543 @@ spec:
     served: true
     storage: true
 ---
+# Source: postern-crds/templates/ratelimitpolicies.yaml
+# Made of operator/api/src/types/own: change it there, and run `UPDATE=1 cargo t --test translation crds`.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  labels:
+    gateway.networking.k8s.io/policy: Inherited
+  name: ratelimitpolicies.postern.dev
+spec:
+  group: postern.dev
+  names:
+    categories:
+    - gateway-api
+    - postern
+    kind: RateLimitPolicy
+    plural: ratelimitpolicies
+    singular: ratelimitpolicy
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.targetRefs[*].name
+      name: Target
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Accepted")].status
+      name: Accepted
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.type=="Programmed")].status
+      name: Programmed
+      type: string
+    - jsonPath: .status.ancestors[*].conditions[?(@.status=="False")].reason
+      name: Reason
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: >-
+          How many requests clients may send to Gateways, listeners, ListenerSets, routes
+          and rules, per period and at the same time.
+        properties:
+          spec:
+            description: "Limits on requests. Policies add up: every limit from the Gateway down to the rule must admit a request."
+            properties:
+              headers:
+                description: "`Standard` adds `RateLimit` and `RateLimit-Policy` to responses, and `Retry-After` to refusals. `None` adds none of them. Default: `Standard`."
+                enum:
+                - Standard
+                - None
+                type: string
+              limits:
+                description: The limits. A request that one of them refuses uses up none of the others.
+                items:
+                  description: One limit. It has either `requests` and `per`, or `concurrent`.
+                  properties:
+                    addressPrefix:
+                      description: "How much of `client.address` is part of the key. Default: that of each field."
+                      properties:
+                        ipv4:
+                          description: "The length for IPv4, in bits. Default: `32`."
+                          format: uint8
+                          maximum: 32
+                          minimum: 0
+                          type: integer
+                        ipv6:
+                          description: "The length for IPv6, in bits. Default: `64`."
+                          format: uint8
+                          maximum: 128
+                          minimum: 0
+                          type: integer
+                      type: object
+                    burst:
+                      description: "The number of requests that a key may send at once after a pause. Default: `requests`."
+                      format: int32
+                      maximum: 1000000000
+                      minimum: 1
+                      type: integer
+                    concurrent:
+                      description: "The number of requests that each key may have in progress. Default: none."
+                      format: int32
+                      maximum: 1000000000
+                      minimum: 1
+                      type: integer
+                    exemptAddresses:
+                      description: "Networks such as `10.0.0.0/8`, or single addresses, whose requests it does not count. Default: none."
+                      items:
+                        maxLength: 49
+                        minLength: 2
+                        type: string
+                      maxItems: 1024
+                      type: array
+                    key:
+                      description: "What requests are counted by: request attributes such as `client.address` or `http.request.header.NAME`, `client.id` for the name that an AccessPolicy has verified, or `claim.NAME`. Requests that lack a value share one counter. Default: one counter for all requests."
+                      items:
+                        maxLength: 512
+                        minLength: 1
+                        type: string
+                      maxItems: 8
+                      type: array
+                    match:
+                      description: "The requests that it counts, which match one of these entries. Default: all requests."
+                      items:
+                        description: Conditions on a request, as in the `matches` of an HTTPRoute. All must hold.
+                        properties:
+                          headers:
+                            description: "Headers that the request must have. Any client can send any header. Default: none."
+                            items:
+                              description: A condition on a header or a query parameter.
+                              properties:
+                                name:
+                                  description: The name.
+                                  maxLength: 256
+                                  pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                  type: string
+                                type:
+                                  description: "`Exact` or `RegularExpression`, as in an HTTPRoute. Default: `Exact`."
+                                  enum:
+                                  - Exact
+                                  - RegularExpression
+                                  type: string
+                                value:
+                                  description: The value or regular expression.
+                                  maxLength: 4096
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              - value
+                              type: object
+                            maxItems: 16
+                            type: array
+                          method:
+                            description: "The method, such as `GET`. Default: any method."
+                            maxLength: 32
+                            minLength: 1
+                            type: string
+                          path:
+                            description: "The path. Default: any path."
+                            properties:
+                              type:
+                                description: "`Exact`, `PathPrefix` or `RegularExpression`, as in an HTTPRoute. Default: `PathPrefix`."
+                                enum:
+                                - Exact
+                                - PathPrefix
+                                - RegularExpression
+                                type: string
+                              value:
+                                description: The path, prefix or regular expression.
+                                maxLength: 1024
+                                minLength: 1
+                                type: string
+                            required:
+                            - value
+                            type: object
+                          queryParams:
+                            description: "Query parameters that the request must have. Default: none."
+                            items:
+                              description: A condition on a header or a query parameter.
+                              properties:
+                                name:
+                                  description: The name.
+                                  maxLength: 256
+                                  pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                  type: string
+                                type:
+                                  description: "`Exact` or `RegularExpression`, as in an HTTPRoute. Default: `Exact`."
+                                  enum:
+                                  - Exact
+                                  - RegularExpression
+                                  type: string
+                                value:
+                                  description: The value or regular expression.
+                                  maxLength: 4096
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              - value
+                              type: object
+                            maxItems: 16
+                            type: array
+                        type: object
+                        x-kubernetes-validations:
+                        - message: at least one of path, method, headers and queryParams must be set
+                          rule: >-
+                            has(self.path) || has(self.method) || (has(self.headers) && size(self.headers)
+                            > 0) || (has(self.queryParams) && size(self.queryParams) > 0)
+                      maxItems: 16
+                      type: array
+                    maxKeys:
+                      description: "The number of keys that each data plane remembers, at 16 bytes each. Beyond it, the keys that are furthest from the limit are forgotten. The limits of one namespace may have 4194304 keys in total at each Gateway. Default: `65536`."
+                      format: int32
+                      maximum: 4194304
+                      minimum: 64
+                      type: integer
+                    name:
+                      description: Its name in headers, logs and metrics. It must be unique in the policy.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    per:
+                      description: "The period of `requests`, such as `1s` or `24h`. Default: none."
+                      maxLength: 28
+                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: this duration must be longer than 0s
+                        rule: self.matches('[1-9]')
+                    requests:
+                      description: "The number of requests that each key may send in the period `per`. Default: none."
+                      format: int32
+                      maximum: 1000000000
+                      minimum: 1
+                      type: integer
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: exactly one of requests and concurrent must be set
+                    rule: has(self.requests) != has(self.concurrent)
+                  - message: per must be set if requests is set, and only then
+                    rule: has(self.requests) == has(self.per)
+                  - message: burst can only be set together with requests
+                    rule: "!has(self.burst) || has(self.requests)"
+                maxItems: 16
+                minItems: 1
+                type: array
+                x-kubernetes-validations:
+                - message: the names of the limits must be unique
+                  rule: self.all(a, self.exists_one(b, a.name == b.name))
+              mode:
+                description: "`Enforce` refuses requests that fail a check. `Audit` counts and logs them, and lets them pass. Default: `Enforce`."
+                enum:
+                - Enforce
+                - Audit
+                type: string
+              scope:
+                description: "`Gateway` applies a limit to all replicas of a Gateway together, and `Replica` to each of them. Default: `Gateway`."
+                enum:
+                - Gateway
+                - Replica
+                type: string
+              service:
+                description: "A service with Envoy's rate limit protocol, which counts the limits with `requests` instead of the data planes. Default: none."
+                properties:
+                  backendRef:
+                    description: The service, which speaks gRPC.
+                    properties:
+                      group:
+                        description: "The API group. Default: the empty group of Services."
+                        maxLength: 253
+                        pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      kind:
+                        description: "The kind. Default: `Service`."
+                        maxLength: 63
+                        pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                        type: string
+                      name:
+                        description: The name.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      namespace:
+                        description: "The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      port:
+                        description: "The port, which a Service needs. Default: none."
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                    required:
+                    - name
+                    type: object
+                  domain:
+                    description: The domain in the service's configuration.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  onFailure:
+                    description: "`Local` lets the data planes count the request, `Allow` admits it, and `Deny` responds with 503. Default: `Local`."
+                    enum:
+                    - Local
+                    - Allow
+                    - Deny
+                    type: string
+                  timeout:
+                    description: "The time that a request waits for the service. Default: `100ms`."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: this duration must be longer than 0s
+                      rule: self.matches('[1-9]')
+                required:
+                - backendRef
+                - domain
+                type: object
+              targetRefs:
+                description: "The Gateways, ListenerSets and routes that the policy limits. Each target has its own counters, which all of its rules share. `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target. Default: none."
+                items:
+                  properties:
+                    group:
+                      description: The API group of the target. It is empty for a Service.
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the target.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    name:
+                      description: The name of the target, in the policy's own namespace.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    sectionName:
+                      description: "The name of a listener, rule or port of the target. Default: the whole target."
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                  required:
+                  - group
+                  - kind
+                  - name
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group
+                    gateway.networking.k8s.io
+                  rule: >-
+                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] &&
+                    (!has(t.group) || t.group == 'gateway.networking.k8s.io'))
+              targetSelectors:
+                description: "Further targets, selected by their labels in the policy's own namespace. A selector with only `kind` selects all objects of that kind. A policy needs `targetRefs`, `targetSelectors` or both. Default: none."
+                items:
+                  description: >-
+                    Selects targets of one kind by their labels, in the policy's own namespace.
+                    Without `matchLabels` and `matchExpressions`, it selects all objects of that kind.
+                  properties:
+                    group:
+                      description: "The API group of the targets. Default: the group that has `kind`."
+                      maxLength: 253
+                      pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      type: string
+                    kind:
+                      description: The kind of the targets.
+                      maxLength: 63
+                      pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                      type: string
+                    matchExpressions:
+                      description: "Conditions on the labels of a target, all of which must hold. Default: none."
+                      items:
+                        description: A condition on a label.
+                        properties:
+                          key:
+                            description: The name of the label.
+                            maxLength: 317
+                            pattern: >-
+                              ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$
+                            type: string
+                          operator:
+                            description: How the label is compared with `values`.
+                            enum:
+                            - In
+                            - NotIn
+                            - Exists
+                            - DoesNotExist
+                            type: string
+                          values:
+                            description: "The values for `In` and `NotIn`. Default: none."
+                            items:
+                              maxLength: 63
+                              pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                              type: string
+                            maxItems: 64
+                            type: array
+                        required:
+                        - key
+                        - operator
+                        type: object
+                        x-kubernetes-validations:
+                        - message: values must be set if operator is In or NotIn, and only then
+                          rule: >-
+                            (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) >
+                            0)
+                      maxItems: 16
+                      type: array
+                    matchLabels:
+                      additionalProperties:
+                        maxLength: 63
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        type: string
+                      description: "Labels that a target must have. Default: any labels."
+                      maxProperties: 64
+                      type: object
+                      x-kubernetes-validations:
+                      - message: >-
+                          a key must be at most 63 letters, digits, '-', '_' and '.', with an optional
+                          domain and '/' in front
+                        rule: >-
+                          self.all(key,
+                          key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
+                  required:
+                  - kind
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-validations:
+                - message: >-
+                    a target must be a Gateway, ListenerSet, HTTPRoute or GRPCRoute of the group
+                    gateway.networking.k8s.io
+                  rule: >-
+                    self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'] &&
+                    (!has(t.group) || t.group == 'gateway.networking.k8s.io'))
+            required:
+            - limits
+            type: object
+            x-kubernetes-validations:
+            - message: a policy must have at least one entry in targetRefs or targetSelectors
+              rule: >-
+                (has(self.targetRefs) && size(self.targetRefs) > 0) ||
+                (has(self.targetSelectors) && size(self.targetSelectors) > 0)
+          status:
+            description: The state of the object, as controllers report it.
+            properties:
+              ancestors:
+                description: One entry for each Gateway that the object affects, and for each controller.
+                items:
+                  properties:
+                    ancestorRef:
+                      description: The object that this entry is about, usually a Gateway.
+                      properties:
+                        group:
+                          description: Its API group.
+                          maxLength: 253
+                          type: string
+                        kind:
+                          description: Its kind.
+                          maxLength: 63
+                          type: string
+                        name:
+                          description: Its name.
+                          maxLength: 253
+                          type: string
+                        namespace:
+                          description: Its namespace.
+                          maxLength: 63
+                          type: string
+                        port:
+                          description: One of its ports.
+                          format: int32
+                          type: integer
+                        sectionName:
+                          description: The name of one of its listeners.
+                          maxLength: 253
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    conditions:
+                      description: The conditions Accepted, ResolvedRefs and Programmed.
+                      items:
+                        properties:
+                          lastTransitionTime:
+                            description: When its status last changed.
+                            format: date-time
+                            type: string
+                          message:
+                            description: The reason as a sentence, for people.
+                            maxLength: 32768
+                            type: string
+                          observedGeneration:
+                            description: The generation of the object that the condition is about.
+                            format: int64
+                            minimum: 0
+                            type: integer
+                          reason:
+                            description: The reason as one word, for programs.
+                            maxLength: 1024
+                            type: string
+                          status:
+                            description: Whether it holds.
+                            enum:
+                            - "True"
+                            - "False"
+                            - Unknown
+                            type: string
+                          type:
+                            description: The name of the condition.
+                            maxLength: 316
+                            type: string
+                        required:
+                        - lastTransitionTime
+                        - message
+                        - reason
+                        - status
+                        - type
+                        type: object
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - type
+                      x-kubernetes-list-type: map
+                    controllerName:
+                      description: The controller that wrote this entry.
+                      maxLength: 253
+                      type: string
+                  required:
+                  - ancestorRef
+                  - conditions
+                  - controllerName
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+            required:
+            - ancestors
+            type: object
+        required:
+        - spec
+        title: RateLimitPolicyResource
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
 # Source: postern-crds/templates/trafficpolicies.yaml
 # Made of operator/api/src/types/own: change it there, and run `UPDATE=1 cargo t --test translation crds`.
 apiVersion: apiextensions.k8s.io/v1
@@ -3472,7 +4395,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [postern.dev]
-    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, trafficpolicies]
+    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
     verbs: [get, list, watch]
 ---
 # Source: postern-crds/templates/rbac.yaml
@@ -3486,5 +4409,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [postern.dev]
-    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, trafficpolicies]
+    resources: [accesspolicies, backendpolicies, httpfilters, posternparameters, ratelimitpolicies, trafficpolicies]
     verbs: [create, update, patch, delete, deletecollection]

@@ -23,7 +23,7 @@
   resources: [serviceimports]
   verbs: [list, watch]
 - apiGroups: [postern.dev]
-  resources: [accesspolicies, backendpolicies, httpfilters, trafficpolicies]
+  resources: [accesspolicies, backendpolicies, httpfilters, ratelimitpolicies, trafficpolicies]
   verbs: [get, list, watch]
 - apiGroups: [postern.dev]
   resources: [posternparameters]

@@ -5,5 +5,5 @@
   resources: [xbackends/status, xbackendtrafficpolicies/status, xtelemetrypolicies/status]
   verbs: [patch]
 - apiGroups: [postern.dev]
-  resources: [accesspolicies/status, backendpolicies/status, httpfilters/status, trafficpolicies/status]
+  resources: [accesspolicies/status, backendpolicies/status, httpfilters/status, ratelimitpolicies/status, trafficpolicies/status]
   verbs: [patch]

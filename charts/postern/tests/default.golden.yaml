@@ -129,7 +129,7 @@ rules:
     resources: [serviceimports]
     verbs: [list, watch]
   - apiGroups: [postern.dev]
-    resources: [accesspolicies, backendpolicies, httpfilters, trafficpolicies]
+    resources: [accesspolicies, backendpolicies, httpfilters, ratelimitpolicies, trafficpolicies]
     verbs: [get, list, watch]
   - apiGroups: [postern.dev]
     resources: [posternparameters]
@@ -160,7 +160,7 @@ rules:
   # A CRD says whether its kind is installed, and its annotations name the release and the channel of the Gateway API.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
-    resourceNames: [accesspolicies.postern.dev, backendpolicies.postern.dev, backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httpfilters.postern.dev, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, posternparameters.postern.dev, referencegrants.gateway.networking.k8s.io, serviceimports.multicluster.x-k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, trafficpolicies.postern.dev, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
+    resourceNames: [accesspolicies.postern.dev, backendpolicies.postern.dev, backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httpfilters.postern.dev, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, posternparameters.postern.dev, ratelimitpolicies.postern.dev, referencegrants.gateway.networking.k8s.io, serviceimports.multicluster.x-k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, trafficpolicies.postern.dev, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
     verbs: [get]
 ---
 # Source: postern/templates/rbac/status.yaml
@@ -186,7 +186,7 @@ rules:
     resources: [xbackends/status, xbackendtrafficpolicies/status, xtelemetrypolicies/status]
     verbs: [patch]
   - apiGroups: [postern.dev]
-    resources: [accesspolicies/status, backendpolicies/status, httpfilters/status, trafficpolicies/status]
+    resources: [accesspolicies/status, backendpolicies/status, httpfilters/status, ratelimitpolicies/status, trafficpolicies/status]
     verbs: [patch]
   - apiGroups: [gateway.networking.k8s.io]
     resources: [gatewayclasses]
