@@ -2,31 +2,10 @@
 
 use std::fmt;
 
+use super::Claims;
 use crate::routing::Request;
 use crate::routing::guarded::{Evaluation, Paths, may_be_method};
 use crate::{Authorization, AuthorizationRule, ClaimCondition, PathMatch};
-
-/// What authentication has verified about a client.
-#[derive(Clone, Debug, Eq, PartialEq)]
-pub struct Claims {
-    subject: smol_str::SmolStr,
-}
-
-impl Claims {
-    /// Returns an identity whose only claim is `sub`.
-    pub fn of_subject(subject: &str) -> Self {
-        Self { subject: subject.into() }
-    }
-
-    /// Returns the claim `sub`.
-    pub fn subject(&self) -> &str {
-        &self.subject
-    }
-
-    fn meet(&self, condition: &ClaimCondition) -> bool {
-        condition.name == "sub" && condition.any_of.iter().any(|it| it == self.subject())
-    }
-}
 
 /// Why the authorization rules refuse a request.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]

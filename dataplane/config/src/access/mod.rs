@@ -2,14 +2,17 @@
 
 mod addresses;
 mod authorization;
+mod claims;
 mod csrf;
 pub mod limits;
+pub mod key_set;
 
 use std::net::IpAddr;
 
 use self::addresses::Addresses;
+pub use self::authorization::Denied;
 use self::authorization::Rules;
-pub use self::authorization::{Claims, Denied};
+pub use self::claims::Claims;
 use crate::AccessPolicy;
 use crate::routing::Request;
 use crate::routing::guarded::{Evaluation, Match};

@@ -73,7 +73,7 @@ impl Users {
         Some(Attempt::Pending(Box::pin(async move {
             let is_right =
                 pool.verify(file, key, move || hashes::verify(&hash, &password) & is_known).await?;
-            Ok(is_right.then_some(Verified { subject, method }))
+            Ok(is_right.then(|| Verified::named(subject, method)))
         })))
     }
 

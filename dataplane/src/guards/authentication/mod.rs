@@ -8,10 +8,12 @@ pub(crate) mod source;
 #[cfg(test)]
 mod tests;
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::{HeaderMap, HeaderName, HeaderValue, header};
+use postern_config::access::Claims;
 use postern_config::{Authentication, Method};
 
 use self::api_key::Keys;
@@ -30,6 +32,8 @@ pub(crate) struct Authenticator {
 struct Accepted {
     kind: Kind,
     header: Option<HeaderName>,
+    /// The names of claims, each with the header in which the backend gets it.
+    claim_headers: Vec<(String, HeaderName)>,
     forwards_credential: bool,
 }
 
@@ -53,14 +57,35 @@ pub(crate) enum Attempt {
 #[derive(Clone, Debug)]
 pub(crate) struct Verified {
     /// The name of the user or of the key, or the principal of the certificate. It is valid as the value of a header.
+    /// For a token it is the claim `sub`, and empty if that is absent or not valid there.
     pub(crate) subject: Arc<str>,
+    /// The claims of its token.
+    token: Option<Arc<Claims>>,
     /// The index of the method that has accepted it.
     method: usize,
 }
 
+impl Verified {
+    /// Returns a client that is known by a name alone.
+    fn named(subject: Arc<str>, method: usize) -> Self {
+        Self { subject, token: None, method }
+    }
+
+    /// Returns the client of a token that the method with this index has accepted.
+    pub(crate) fn of_token(claims: Arc<Claims>, method: usize) -> Self {
+        let subject = Some(claims.subject()).filter(|it| is_subject(it)).unwrap_or_default().into();
+        Self { subject, token: Some(claims), method }
+    }
+
+    /// Returns its claims. Without a token, the only one is `sub`.
+    pub(crate) fn claims(&self) -> Cow<'_, Claims> {
+        self.token.as_deref().map_or_else(|| Cow::Owned(Claims::of_subject(&self.subject)), Cow::Borrowed)
+    }
+}
+
 impl Attempt {
     fn of(subject: Option<Arc<str>>, method: usize) -> Self {
-        subject.map_or(Self::Refused, |subject| Self::Verified(Verified { subject, method }))
+        subject.map_or(Self::Refused, |subject| Self::Verified(Verified::named(subject, method)))
     }
 }
 
@@ -81,7 +106,16 @@ impl Authenticator {
             let challenge = challenge.map_err(|_| "the realm must be printable ASCII")?;
             challenges.extend(challenge.filter(|it| !challenges.contains(it)));
             let header = method.header.as_deref().map(header_name).transpose()?;
-            methods.push(Accepted { kind, header, forwards_credential: method.forwards_credential });
+            let claim_headers = method.claim_headers.iter();
+            let claim_headers =
+                claim_headers.map(|it| header_name(&it.header).map(|name| (it.claim.clone(), name)));
+            let claim_headers = claim_headers.collect::<Result<_, _>>()?;
+            methods.push(Accepted {
+                kind,
+                header,
+                claim_headers,
+                forwards_credential: method.forwards_credential,
+            });
         }
         Ok(Self { methods, challenges })
     }
@@ -121,12 +155,20 @@ impl Authenticator {
         }
     }
 
-    /// Writes the subject into the header of the method that has accepted it, if that has one.
+    /// Writes the subject and the claims into the headers that the method that has accepted them names.
     pub(crate) fn write_identity(&self, verified: &Verified, request: &mut RequestHeader) {
-        if let Some(name) = self.methods.get(verified.method).and_then(|method| method.header.as_ref())
+        let Some(method) = self.methods.get(verified.method) else { return };
+        if let Some(name) = method.header.as_ref().filter(|_| !verified.subject.is_empty())
             && let Ok(value) = HeaderValue::from_str(&verified.subject)
         {
             set_header(request, name, value);
+        }
+        for (claim, name) in &method.claim_headers {
+            if let Some(Ok(value)) =
+                verified.claims().header_text(claim).as_deref().map(HeaderValue::from_str)
+            {
+                set_header(request, name, value);
+            }
         }
     }
 }

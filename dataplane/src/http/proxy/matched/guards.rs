@@ -6,7 +6,6 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use http::StatusCode;
-use postern_config::access::Claims;
 use postern_config::{Scheme, routing};
 use tokio::time::Instant;
 
@@ -185,12 +184,14 @@ impl<'f> Guarded<'_, 'f> {
         }
         let verified = self.authenticate(policy).await?;
         if policy.settings.authorization.is_some() {
-            let claims = verified.as_ref().map(|it| Claims::of_subject(&it.subject));
+            let claims = verified.as_ref().map(Verified::claims);
             let head = self.downstream.request();
-            routed(head, rewrites, |it| policy.checks.authorize(it, claims.as_ref())).map_err(|denied| {
-                tracing::debug!(policy = &*policy.name, cause = %denied, "request is not authorized");
-                Stop::Fault(Fault::Forbidden)
-            })?;
+            routed(head, rewrites, |it| policy.checks.authorize(it, claims.as_deref())).map_err(
+                |denied| {
+                    tracing::debug!(policy = &*policy.name, cause = %denied, "request is not authorized");
+                    Stop::Fault(Fault::Forbidden)
+                },
+            )?;
         }
         if let Some(service) = &policy.external {
             // Boxed: few policies need it, and its future would enlarge that of every connection.

@@ -1,0 +1,115 @@
+//! The claims of an identity, as conditions, headers and the keys of limits read them.
+
+use std::borrow::Cow;
+
+use serde_json::{Map, Value};
+use smol_str::SmolStr;
+
+use crate::ClaimCondition;
+
+/// What authentication has verified about a client.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Claims(Kind);
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+enum Kind {
+    Subject(SmolStr),
+    Token(Map<String, Value>),
+}
+
+impl Claims {
+    /// Returns an identity without a token, whose only claim is `sub`.
+    pub fn of_subject(subject: &str) -> Self {
+        Self(Kind::Subject(subject.into()))
+    }
+
+    /// Returns the identity in the payload of a token.
+    pub fn of_token(claims: Map<String, Value>) -> Self {
+        Self(Kind::Token(claims))
+    }
+
+    /// Returns the claim `sub`, which is empty if a token has none.
+    pub fn subject(&self) -> &str {
+        match &self.0 {
+            Kind::Subject(subject) => subject,
+            Kind::Token(claims) => claims.get("sub").and_then(Value::as_str).unwrap_or_default(),
+        }
+    }
+
+    /// Returns the claim `iss`.
+    pub fn issuer(&self) -> Option<&str> {
+        self.all()?.get("iss")?.as_str()
+    }
+
+    /// Returns the payload of the token; `None` for an identity without one.
+    pub fn all(&self) -> Option<&Map<String, Value>> {
+        match &self.0 {
+            Kind::Subject(_) => None,
+            Kind::Token(claims) => Some(claims),
+        }
+    }
+
+    /// Returns a claim of a token: the one with exactly this name, or else the one that the dots in the name lead to.
+    ///
+    /// An identity without a token has none. [`Claims::text`] also knows its `sub`.
+    pub fn get(&self, name: &str) -> Option<&Value> {
+        find(self.all()?, name)
+    }
+
+    /// Returns a claim as text; `None` if it is absent or null.
+    ///
+    /// The items of a list are joined with commas. So that no item reads as another, a comma in an item becomes `%2C`, and an item
+    /// that begins or ends with white space is left out. An object is JSON, and so is a list that has more than simple values.
+    pub fn text(&self, name: &str) -> Option<Cow<'_, str>> {
+        if let Kind::Subject(subject) = &self.0 {
+            return (name == "sub").then(|| subject.as_str().into());
+        }
+        let value = self.get(name).filter(|it| !it.is_null())?;
+        let joined = || {
+            let items = value.as_array()?.iter().map(simple).collect::<Option<Vec<_>>>()?;
+            let items =
+                items.iter().filter(|it| it.trim().len() == it.len()).map(|it| it.replace(',', "%2C"));
+            Some(Vec::from_iter(items).join(",").into())
+        };
+        simple(value).or_else(joined).or_else(|| Some(value.to_string().into()))
+    }
+
+    /// Returns a claim as the value of a header, in UTF-8. Returns `None` as well if a backend would not read exactly its text,
+    /// because that has a control character, or begins or ends with white space.
+    pub fn header_text(&self, name: &str) -> Option<Cow<'_, str>> {
+        self.text(name).filter(|it| it.trim().len() == it.len() && !it.contains(char::is_control))
+    }
+
+    /// Returns whether the claim is one of the values, or is a list that contains one. `scope` and `scp` are lists of words.
+    pub(super) fn meet(&self, condition: &ClaimCondition) -> bool {
+        let is_wanted = |text: &str| condition.any_of.iter().any(|it| it == text);
+        if let Kind::Subject(subject) = &self.0 {
+            return condition.name == "sub" && is_wanted(subject);
+        }
+        let meets = |value: &Value| simple(value).is_some_and(|it| is_wanted(&it));
+        match self.get(&condition.name) {
+            Some(Value::Array(items)) => items.iter().any(meets),
+            Some(Value::String(words)) if matches!(&*condition.name, "scope" | "scp") => {
+                is_wanted(words) || words.split(' ').any(is_wanted)
+            }
+            value => value.is_some_and(meets),
+        }
+    }
+}
+
+/// The name of an object may have dots as well, as in `https://example.com/app.roles`. The longest name is tried first.
+fn find<'a>(object: &'a Map<String, Value>, name: &str) -> Option<&'a Value> {
+    object.get(name).or_else(|| {
+        let inside = |(at, _)| find(object.get(&name[..at])?.as_object()?, &name[at + 1..]);
+        name.rmatch_indices('.').find_map(inside)
+    })
+}
+
+/// Returns the text of a string, a number or a boolean.
+fn simple(value: &Value) -> Option<Cow<'_, str>> {
+    match value {
+        Value::String(text) => Some(text.into()),
+        Value::Number(_) | Value::Bool(_) => Some(value.to_string().into()),
+        Value::Null | Value::Array(_) | Value::Object(_) => None,
+    }
+}
