@@ -38,7 +38,7 @@ impl ConnectionLimit {
     }
 
     /// Reserves a slot for a connection. If there is none, those that nobody uses have to make room.
-    pub(super) async fn admit(&self) -> Result<Permit, DialError> {
+    pub(crate) async fn admit(&self) -> Result<Permit, DialError> {
         if let Ok(permit) = self.open.admit_any() {
             return Ok(permit);
         }

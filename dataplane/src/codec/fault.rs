@@ -41,6 +41,8 @@ pub(crate) enum Fault {
     CsrfDenied,
     /// 401: the credential that an AccessPolicy asks for is absent or wrong.
     Unauthenticated,
+    /// 503: the keys or the configuration of an identity provider cannot be fetched.
+    ProviderUnavailable,
     /// 403: the authorization rules of an AccessPolicy refuse the request.
     Forbidden,
     /// 500: an AccessPolicy is invalid or missing, or a required one is not in force.
@@ -104,7 +106,7 @@ impl Fault {
                 StatusCode::INTERNAL_SERVER_ERROR
             }
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
-            Self::BufferFull => StatusCode::SERVICE_UNAVAILABLE,
+            Self::BufferFull | Self::ProviderUnavailable => StatusCode::SERVICE_UNAVAILABLE,
             // BackendTrafficPolicySpec.retryConstraint: "After the retry budget has been exceeded, additional retries to the
             // backend MUST return a 503 response to the client."
             Self::NoEndpoint | Self::RetryBudget | Self::Authorization(_) => StatusCode::SERVICE_UNAVAILABLE,
@@ -141,7 +143,7 @@ impl Fault {
             // otherwise been routed to an invalid backend."
             Self::InvalidBackend | Self::NoEndpoint | Self::Misdirected | Self::RetryBudget => UNAVAILABLE,
             Self::Overload | Self::ConnectionLimit | Self::Authorization(_) => UNAVAILABLE,
-            Self::BufferFull | Self::BackendLimit => UNAVAILABLE,
+            Self::BufferFull | Self::BackendLimit | Self::ProviderUnavailable => UNAVAILABLE,
             Self::Connect(_) | Self::Tls(_) => UNAVAILABLE,
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => UNAVAILABLE,
             // "gRPC over HTTP2", section "Errors".
@@ -171,6 +173,7 @@ impl Fault {
             Self::AddressDenied => "address_denied",
             Self::CsrfDenied => "csrf_denied",
             Self::Unauthenticated => "unauthenticated",
+            Self::ProviderUnavailable => "provider_unavailable",
             Self::Forbidden => "forbidden",
             Self::InvalidPolicy => "invalid_policy",
             Self::InvalidListener => "listener_not_served",
@@ -237,6 +240,7 @@ impl fmt::Display for Fault {
             Self::AddressDenied | Self::Forbidden => "access is denied",
             Self::CsrfDenied => "requests from other origins are not allowed",
             Self::Unauthenticated => "authentication is required",
+            Self::ProviderUnavailable => "the identity provider is not available",
             Self::InvalidPolicy => "the access policy for this request is not valid",
             Self::InvalidListener => "the listener for this request is not valid",
             Self::InvalidRule | Self::InvalidBackend => "the route for this request is not valid",

@@ -72,6 +72,10 @@ impl LocalReply {
             // RFC 9110 section 15.5.6: "The origin server MUST generate an Allow header field in a 405 response"
             headers.insert(header::ALLOW, ALLOWED_METHODS);
         }
+        if matches!(fault, Fault::ProviderUnavailable) {
+            // The provider is asked again within this time.
+            headers.insert(header::RETRY_AFTER, HeaderValue::from_static("10"));
+        }
         headers.insert(header::CONTENT_TYPE, TEXT);
         let body = Bytes::from(format!("{fault}\n"));
         let reply = Self {

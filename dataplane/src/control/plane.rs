@@ -14,6 +14,7 @@ use super::compile::Compiler;
 use super::exporters::Exporters;
 use super::retire::Reclaimer;
 use crate::backend::resolver::{self, HostAddresses, HostResolver};
+use crate::guards::provider::Providers;
 use crate::listen::{ConnectionTask, Ports, Workers};
 use crate::settings::{self, Binds, Settings};
 use crate::state::Shared;
@@ -62,6 +63,7 @@ impl Plane {
         let shared = Shared::start(settings)?;
         let mut compiler = Compiler::new()?;
         compiler.location = shared.settings.location.clone();
+        compiler.providers = Providers::new(Arc::<Shared>::downgrade(&shared));
         let reclaimer = Reclaimer::start()?;
 
         let workers = Workers::start(shared.settings.workers, &shared)?;
@@ -97,6 +99,9 @@ impl Plane {
         // Connections still queued on a port that closes are accepted under the routes they were made for.
         ports.close_unwanted(&wanted, workers, self.shared.settings.drain).await;
         reclaimer.retire(self.shared.state.swap(Arc::new(state)));
+        if let Some(runtime) = workers.runtime() {
+            compiler.providers.start(runtime);
+        }
         // New ports open after the swap, so that their first connection finds its routes.
         let (open, failed) = ports.open_wanted(&wanted, binds, workers);
         workers.sweep();

@@ -1,4 +1,4 @@
-//! Callouts: requests of the gateway's own, which filters send to other services to learn what to do.
+//! Callouts: requests of the gateway's own, which filters and guards send to other services to learn what to do.
 
 use std::net::SocketAddr;
 use std::pin::pin;
@@ -20,26 +20,26 @@ use crate::telemetry::traces::TraceHeaders;
 use crate::telemetry::traces::request::RequestTrace;
 
 /// A whole request.
-pub(super) struct Callout {
+pub(crate) struct Callout {
     /// Method and headers.
-    pub(super) head: RequestHeader,
-    pub(super) host: String,
-    pub(super) path_and_query: String,
-    pub(super) body: Bytes,
+    pub(crate) head: RequestHeader,
+    pub(crate) host: String,
+    pub(crate) path_and_query: String,
+    pub(crate) body: Bytes,
     /// The error status that the service is asked to respond with, which is therefore no failure of its endpoint.
-    pub(super) asks_for: Option<StatusCode>,
+    pub(crate) asks_for: Option<StatusCode>,
 }
 
 /// The whole response.
-pub(super) struct CalloutResponse {
-    pub(super) status: StatusCode,
-    pub(super) headers: HeaderMap,
-    pub(super) body: Bytes,
-    pub(super) trailers: Option<HeaderMap>,
+pub(crate) struct CalloutResponse {
+    pub(crate) status: StatusCode,
+    pub(crate) headers: HeaderMap,
+    pub(crate) body: Bytes,
+    pub(crate) trailers: Option<HeaderMap>,
 }
 
 /// The largest body of a response, in bytes.
-const MAX_RESPONSE: usize = 256 * 1024;
+pub(crate) const MAX_RESPONSE: usize = 256 * 1024;
 
 impl CalloutResponse {
     fn grpc_status(&self) -> Option<u8> {
@@ -49,7 +49,7 @@ impl CalloutResponse {
 
 impl Callout {
     /// Sends the request and returns the response. Fails if there is none within `Limits::callout`.
-    pub(super) async fn send(
+    pub(crate) async fn send(
         self,
         backend: &Backend,
         protocol: AppProtocol,

@@ -2,7 +2,7 @@
 //!
 //! A filter is a file in this folder and an arm of [`compile`].
 
-mod callout;
+pub(crate) mod callout;
 pub(crate) mod compression;
 mod cors;
 mod external_auth;

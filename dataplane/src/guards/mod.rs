@@ -4,6 +4,7 @@ pub(crate) mod authentication;
 mod chain;
 pub(crate) mod counters;
 mod policy;
+pub(crate) mod provider;
 mod table;
 
 pub(crate) use self::chain::{Chain, Refusal};

@@ -8,6 +8,7 @@ use postern_config::access::Checks;
 use postern_config::{AccessPolicy, BackendKey, ExternalCheck, Method};
 
 use super::authentication::Authenticator;
+use super::provider::Providers;
 use crate::backend::BackendIndex;
 use crate::codec::fault::Fault;
 use crate::filters::Filters;
@@ -33,12 +34,15 @@ impl Policy {
         name: &str,
         settings: &Arc<AccessPolicy>,
         previous: Option<&Self>,
+        providers: &Providers,
         backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
     ) -> Self {
         let methods = &settings.authentication;
         let kept = previous.filter(|it| it.settings.authentication == *methods);
         let authenticator = match kept.and_then(|it| it.authenticator.clone()) {
-            None if !methods.is_empty() => Authenticator::new(methods).map(|it| Some(Arc::new(it))),
+            None if !methods.is_empty() => {
+                Authenticator::new(methods, providers).map(|it| Some(Arc::new(it)))
+            }
             kept => Ok(kept),
         };
         let checks = Checks::new(settings);
@@ -81,7 +85,11 @@ impl Policy {
     /// Returns whether a request may have to wait for it.
     pub(super) fn may_wait(&self) -> bool {
         self.external.is_some()
-            || self.settings.authentication.iter().any(|it| matches!(it.method, Method::Basic(_)))
+            || self
+                .settings
+                .authentication
+                .iter()
+                .any(|it| matches!(it.method, Method::Basic(_)) || it.method.provider().is_some())
     }
 
     /// Applies what needs no more than the address of the client.

@@ -7,6 +7,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use foldhash::HashMap;
 use postern_config::{BackendKey, Config, Guards, PolicyName, SharedMap};
 
+use super::provider::Providers;
 use super::{Chain, Policy};
 use crate::backend::BackendIndex;
 
@@ -27,6 +28,7 @@ impl GuardTable {
         &self,
         config: &Arc<Config>,
         are_renumbered: bool,
+        providers: &Providers,
         backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
     ) -> Self {
         let (mut before, mut policies) = (self.config.access_policies.clone(), self.policies.clone());
@@ -35,7 +37,8 @@ impl GuardTable {
         }
         for change in before.changes(&config.access_policies) {
             let previous = self.policies.get(change.key).map(Arc::as_ref);
-            let compiled = change.new.map(|it| Arc::new(Policy::compile(change.key, it, previous, backend)));
+            let compiled =
+                change.new.map(|it| Arc::new(Policy::compile(change.key, it, previous, providers, backend)));
             match compiled {
                 Some(policy) => policies.insert(change.key.clone(), policy),
                 None => policies.remove(change.key),

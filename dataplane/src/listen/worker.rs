@@ -29,6 +29,8 @@ pub(crate) struct Workers {
     threads: Vec<JoinHandle<()>>,
     /// The worker that gets the first socket of the next port.
     next: AtomicUsize,
+    /// That of the last worker.
+    runtime: Option<runtime::Handle>,
 }
 
 /// The shared side of a worker: its command channel, its load and its connections.
@@ -95,9 +97,11 @@ impl Workers {
                 (WorkerHandle::new(sender), receiver)
             })
             .unzip();
-        let mut workers = Self { handles: handles.into(), threads: Vec::new(), next: AtomicUsize::new(0) };
+        let mut workers =
+            Self { handles: handles.into(), threads: Vec::new(), next: AtomicUsize::new(0), runtime: None };
         for (index, commands) in receivers.into_iter().enumerate() {
             let runtime = runtime::Builder::new_current_thread().enable_io().enable_time().build()?;
+            workers.runtime = Some(runtime.handle().clone());
             let context =
                 WorkerContext { shared: Arc::clone(shared), handles: Arc::clone(&workers.handles), index };
             let thread = std::thread::Builder::new().name(format!("postern-worker-{index}"));
@@ -111,6 +115,11 @@ impl Workers {
     /// Returns the number of workers.
     pub(crate) fn count(&self) -> usize {
         self.handles.len()
+    }
+
+    /// Returns the runtime of a worker, for tasks that send requests to backends and belong to no connection.
+    pub(crate) fn runtime(&self) -> Option<&runtime::Handle> {
+        self.runtime.as_ref()
     }
 
     /// Returns the open connections of clients.

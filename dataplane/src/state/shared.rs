@@ -1,14 +1,16 @@
 //! What the tasks of all workers share: the settings, the current state, the limits and the telemetry.
 
 use std::io;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwap;
 use tokio::sync::watch;
 
 use super::State;
-use crate::backend::{ConnectionLimit, Dialer};
+use crate::backend::resolver::Lookup;
+use crate::backend::{Backend, ConnectionLimit, Dialer};
+use crate::guards::provider::Host;
 use crate::net::{BodyBudget, Connections, Overload, memory_limit};
 use crate::settings::Settings;
 use crate::telemetry::access_log::AccessLog;
@@ -32,6 +34,8 @@ pub(crate) struct Shared {
     pub(crate) bodies: Arc<BodyBudget>,
     /// Whether clients are told to reconnect, because the plane is about to shut down.
     pub(crate) is_leaving: AtomicBool,
+    /// Resolves the hosts of identity providers. Made when the first one is asked for.
+    lookup: OnceLock<Lookup>,
 }
 
 impl Shared {
@@ -64,6 +68,7 @@ impl Shared {
             overload,
             bodies,
             is_leaving,
+            lookup: OnceLock::new(),
         }))
     }
 
@@ -78,5 +83,19 @@ impl Shared {
     pub(crate) fn report_connection(&self, report: &ConnectionReport<'_>) {
         self.metrics.record_connection(report);
         self.access_log.write_connection(report);
+    }
+}
+
+impl Host for Shared {
+    fn dialer(&self) -> &Dialer {
+        &self.dialer
+    }
+
+    fn backend(&self, name: &str) -> Option<Arc<Backend>> {
+        self.state.load().backends.iter().find(|it| *it.name == *name).cloned()
+    }
+
+    fn lookup(&self) -> &Lookup {
+        self.lookup.get_or_init(|| Lookup::new(&self.settings.dns))
     }
 }

@@ -180,7 +180,7 @@ fn authority_roots(authority: &Authority) -> Trust {
 
 /// Reads the certificate store of the system. Where there is none, as in an image without files, the authorities of
 /// Mozilla's root program stand in, unless somebody has named another place for the store.
-fn system_roots() -> Trust {
+pub(super) fn system_roots() -> Trust {
     let found = rustls_native_certs::load_native_certs();
     for error in &found.errors {
         tracing::warn!(%error, "cannot read the system's CA certificates");

@@ -4,8 +4,8 @@ mod addresses;
 mod authorization;
 mod claims;
 mod csrf;
-pub mod limits;
 pub mod key_set;
+pub mod limits;
 
 use std::net::IpAddr;
 

@@ -5,6 +5,7 @@
 //! are kept (RFC 8767). IPv4 and IPv6 each have their own addresses and TTL.
 
 mod address;
+mod lookup;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -29,6 +30,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 pub(super) use self::address::has_route;
 use self::address::is_allowed;
+pub(crate) use self::lookup::{Lookup, is_local};
 use crate::settings::Dns;
 
 /// The addresses of external hostnames. One that was never resolved has none.

@@ -25,6 +25,7 @@ use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
 use crate::guards::GuardTable;
 use crate::guards::counters::Counters;
+use crate::guards::provider::Providers;
 use crate::settings::Location;
 use crate::state::{
     Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
@@ -39,6 +40,8 @@ pub(crate) struct Compiler {
     pub(crate) config: Arc<Config>,
     /// Where this data plane runs.
     pub(crate) location: Location,
+    /// The identity providers that policies and filters rely on.
+    pub(crate) providers: Providers,
     /// The counts of rate limits.
     pub(crate) counters: Arc<Counters>,
     table: Arc<RouteTable<Arc<Action>>>,
@@ -64,6 +67,7 @@ impl Compiler {
         Ok(Self {
             config: Arc::default(),
             location: Location::default(),
+            providers: Providers::default(),
             counters: Arc::default(),
             table: Arc::default(),
             listener_filters: Arc::default(),
@@ -180,7 +184,9 @@ impl Compiler {
         let previous = self.traffic.take().filter(|_| !renumber);
         self.traffic =
             TrafficTable::new(config, previous.as_deref(), &mut |key| self.backends.index(key)).map(Arc::new);
-        self.guards = Arc::new(self.guards.updated(config, renumber, &mut |key| self.backends.index(key)));
+        self.guards = Arc::new(
+            self.guards.updated(config, renumber, &self.providers, &mut |key| self.backends.index(key)),
+        );
         if renumber || before.layer4_routes != config.layer4_routes {
             self.layer4 =
                 Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));

@@ -1,8 +1,9 @@
-//! Finds out who sent a request, by a password, an API key or a client certificate.
+//! Finds out who sent a request, by a password, an API key, a token or a client certificate.
 
 mod api_key;
 pub(crate) mod basic;
 pub(crate) mod hashes;
+mod jwt;
 mod pool;
 pub(crate) mod source;
 #[cfg(test)]
@@ -18,6 +19,9 @@ use postern_config::{Authentication, Method};
 
 use self::api_key::Keys;
 use self::basic::Users;
+use self::jwt::Tokens;
+use self::source::Source;
+use super::provider::Providers;
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 use crate::codec::sanitize::set_header;
@@ -27,6 +31,8 @@ use crate::net::VerifiedCertificate;
 pub(crate) struct Authenticator {
     methods: Vec<Accepted>,
     challenges: Vec<HeaderValue>,
+    /// Whether any of them is `jwt`.
+    accepts_tokens: bool,
 }
 
 struct Accepted {
@@ -40,6 +46,7 @@ struct Accepted {
 enum Kind {
     Basic(Users),
     ApiKey(Keys),
+    Jwt(Tokens),
     ClientCertificate,
 }
 
@@ -49,7 +56,7 @@ pub(crate) enum Attempt {
     Verified(Verified),
     /// It is absent or wrong.
     Refused,
-    /// A slow hash decides; `None` means wrong. Dropping the future withdraws the work.
+    /// A slow hash decides, or keys that are being fetched; `None` means wrong. Dropping the future withdraws the work.
     Pending(BoxFuture<'static, Result<Option<Verified>, Fault>>),
 }
 
@@ -63,23 +70,45 @@ pub(crate) struct Verified {
     token: Option<Arc<Claims>>,
     /// The index of the method that has accepted it.
     method: usize,
+    /// The index of the source of that method which had the credential. Only a policy that accepts tokens needs it.
+    source: Option<usize>,
 }
 
 impl Verified {
     /// Returns a client that is known by a name alone.
     fn named(subject: Arc<str>, method: usize) -> Self {
-        Self { subject, token: None, method }
+        Self { subject, token: None, method, source: None }
     }
 
     /// Returns the client of a token that the method with this index has accepted.
     pub(crate) fn of_token(claims: Arc<Claims>, method: usize) -> Self {
         let subject = Some(claims.subject()).filter(|it| is_subject(it)).unwrap_or_default().into();
-        Self { subject, token: Some(claims), method }
+        Self { subject, token: Some(claims), method, source: None }
+    }
+
+    fn found_at(self, source: usize) -> Self {
+        Self { source: Some(source), ..self }
     }
 
     /// Returns its claims. Without a token, the only one is `sub`.
     pub(crate) fn claims(&self) -> Cow<'_, Claims> {
         self.token.as_deref().map_or_else(|| Cow::Owned(Claims::of_subject(&self.subject)), Cow::Borrowed)
+    }
+}
+
+impl Accepted {
+    /// Returns the places in a request's headers that it reads.
+    fn sources(&self) -> &[Source] {
+        match &self.kind {
+            Kind::Basic(_) => std::slice::from_ref(&basic::SOURCE),
+            Kind::ApiKey(keys) => &keys.sources,
+            Kind::Jwt(tokens) => &tokens.sources,
+            Kind::ClientCertificate => &[],
+        }
+    }
+
+    fn is_jwt(&self) -> bool {
+        matches!(self.kind, Kind::Jwt(_))
     }
 }
 
@@ -91,7 +120,7 @@ impl Attempt {
 
 impl Authenticator {
     /// Prepares the methods. An error quotes no secret.
-    pub(crate) fn new(settings: &[Authentication]) -> Result<Self, String> {
+    pub(crate) fn new(settings: &[Authentication], providers: &Providers) -> Result<Self, String> {
         let (mut methods, mut challenges) = (Vec::new(), Vec::new());
         for method in settings {
             let (kind, challenge) = match &method.method {
@@ -100,7 +129,8 @@ impl Authenticator {
                 }
                 Method::ApiKey(keys) => (Kind::ApiKey(Keys::new(keys)?), Some(api_key::challenge(keys))),
                 Method::ClientCertificate => (Kind::ClientCertificate, None),
-                Method::Jwt(_) | Method::Oidc(_) => return Err("this method is not supported".into()),
+                Method::Jwt(jwt) => (Kind::Jwt(Tokens::new(jwt, providers)?), Some(jwt::CHALLENGE.into())),
+                Method::Oidc(_) => return Err("this method is not supported".into()),
             };
             let challenge = challenge.map(HeaderValue::try_from).transpose();
             let challenge = challenge.map_err(|_| "the realm must be printable ASCII")?;
@@ -117,7 +147,7 @@ impl Authenticator {
                 forwards_credential: method.forwards_credential,
             });
         }
-        Ok(Self { methods, challenges })
+        Ok(Self { accepts_tokens: methods.iter().any(Accepted::is_jwt), methods, challenges })
     }
 
     /// Checks the credential of the first method for which the request has one.
@@ -127,8 +157,11 @@ impl Authenticator {
         certificate: Option<&VerifiedCertificate>,
     ) -> Attempt {
         let decided = self.methods.iter().enumerate().find_map(|(index, method)| match &method.kind {
-            Kind::Basic(users) => users.attempt(&request.headers, index),
-            Kind::ApiKey(keys) => keys.attempt(&request.headers, index),
+            Kind::Basic(users) if !self.accepts_tokens => users.attempt(&request.headers, index),
+            Kind::ApiKey(keys) if !self.accepts_tokens => keys.attempt(&request.headers, index),
+            Kind::Basic(_) | Kind::ApiKey(_) | Kind::Jwt(_) => {
+                jwt::attempt(&self.methods, index, &request.headers)
+            }
             Kind::ClientCertificate => {
                 let principal = certificate?.principal();
                 Some(Attempt::of(is_subject(principal).then(|| principal.into()), index))
@@ -137,20 +170,36 @@ impl Authenticator {
         decided.unwrap_or(Attempt::Refused)
     }
 
-    /// Adds the `WWW-Authenticate` headers of a 401 response.
-    pub(crate) fn challenges(&self, headers: &mut HeaderMap) {
+    /// Adds the `WWW-Authenticate` headers of the 401 response to a request.
+    pub(crate) fn challenges(&self, request: &HeaderMap, headers: &mut HeaderMap) {
         for challenge in &self.challenges {
-            headers.append(header::WWW_AUTHENTICATE, challenge.clone());
+            let challenge = match challenge == jwt::CHALLENGE && jwt::is_offered(&self.methods, request) {
+                true => HeaderValue::from_static(jwt::INVALID_TOKEN),
+                false => challenge.clone(),
+            };
+            headers.append(header::WWW_AUTHENTICATE, challenge);
         }
     }
 
+    /// Returns the `WWW-Authenticate` header of a 403 response to a client, if that has sent a token.
+    pub(crate) fn forbidden_challenge(&self, verified: &Verified) -> Option<&'static HeaderValue> {
+        self.methods.get(verified.method)?.is_jwt().then_some(&jwt::INSUFFICIENT_SCOPE)
+    }
+
     /// Removes the credentials of all methods that do not forward them, whichever method has decided.
-    pub(crate) fn remove_credentials(&self, request: &mut RequestHeader) {
-        for method in self.methods.iter().filter(|method| !method.forwards_credential) {
-            match &method.kind {
-                Kind::Basic(_) => basic::SOURCE.remove(request),
-                Kind::ApiKey(keys) => keys.sources.iter().for_each(|source| source.remove(request)),
-                Kind::ClientCertificate => {}
+    ///
+    /// Once the client is `verified`, a token is forwarded only if it is the one that was accepted, since a backend may believe it.
+    /// That one stays even if a method that forwards nothing reads the same place.
+    pub(crate) fn remove_credentials(&self, request: &mut RequestHeader, verified: Option<&Verified>) {
+        let kept = verified.and_then(|it| {
+            let (source, method) = (it.source?, self.methods.get(it.method)?);
+            method.sources().get(source).filter(|_| method.forwards_credential)
+        });
+        let removes =
+            |method: &&Accepted| !method.forwards_credential || method.is_jwt() && verified.is_some();
+        for source in self.methods.iter().filter(removes).flat_map(Accepted::sources) {
+            if !kept.is_some_and(|it| it.is_same_place(source)) {
+                source.remove(request);
             }
         }
     }

@@ -65,6 +65,14 @@ impl Source {
         }
     }
 
+    /// Returns whether both are the same header, whatever their prefixes are, or the same cookie.
+    pub(super) fn is_same_place(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Cookie(name), Self::Cookie(other)) => name == other,
+            _ => self.header() == other.header(),
+        }
+    }
+
     fn header(&self) -> &HeaderName {
         static AUTHORIZATION: HeaderName = header::AUTHORIZATION;
         static COOKIE: HeaderName = header::COOKIE;

@@ -44,7 +44,8 @@ fn accepting(methods: impl IntoIterator<Item = Method>) -> Authenticator {
         claim_headers: Vec::new(),
         forwards_credential: false,
     };
-    Authenticator::new(&Vec::from_iter(methods.into_iter().enumerate().map(settings))).unwrap()
+    Authenticator::new(&Vec::from_iter(methods.into_iter().enumerate().map(settings)), &Providers::default())
+        .unwrap()
 }
 
 fn request(lines: &str) -> RequestHeader {
@@ -147,7 +148,7 @@ fn only_credentials_are_removed() {
         ("cookie: a=1; key=1; b=2\ncookie: key=2\ncookie: c=3", "cookie: a=1; b=2\ncookie: c=3"),
     ] {
         let mut request = request(before);
-        authenticator.remove_credentials(&mut request);
+        authenticator.remove_credentials(&mut request, None);
         assert_eq!(lines(&request.headers), after);
     }
 }
@@ -177,7 +178,8 @@ fn principal_is_the_identity_if_a_header_can_carry_it() {
 #[test]
 fn each_challenge_is_sent_once_with_its_realm_quoted() {
     let mut headers = HeaderMap::new();
-    accepting([only("sha1"), keys(), keys(), Method::ClientCertificate]).challenges(&mut headers);
+    accepting([only("sha1"), keys(), keys(), Method::ClientCertificate])
+        .challenges(&HeaderMap::new(), &mut headers);
     assert_eq!(
         Vec::from_iter(headers.get_all(header::WWW_AUTHENTICATE)),
         [r#"Basic realm="a \"b\" \\", charset="UTF-8""#, r#"Bearer realm="Restricted""#]

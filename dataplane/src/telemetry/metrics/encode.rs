@@ -97,6 +97,7 @@ impl Metrics {
         total.tally.encode_refusals(&mut out);
         drop(total);
         self.encode_plain(&mut out);
+        self.encode_key_fetches(&mut out);
         self.encode_bodies(&mut out);
         self.encode_process(&mut out);
         out.finish()

@@ -10,6 +10,7 @@ mod exposition;
 mod histogram;
 mod layer4;
 mod protobuf;
+mod providers;
 mod tally;
 
 use std::cell::RefCell;
@@ -55,6 +56,7 @@ struct Counts {
     refused: Mutex<BTreeMap<&'static str, u64>>,
     malformed: Mutex<BTreeMap<&'static str, u64>>,
     datagrams_dropped: Mutex<BTreeMap<&'static str, u64>>,
+    key_fetches: providers::Issuers,
 }
 
 /// What a configuration has that series are labeled with.
@@ -159,6 +161,7 @@ impl Metrics {
             refused: Mutex::default(),
             malformed: Mutex::default(),
             datagrams_dropped: Mutex::default(),
+            key_fetches: Mutex::default(),
         }))
     }
 

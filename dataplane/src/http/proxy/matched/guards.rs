@@ -5,7 +5,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use http::StatusCode;
+use http::{StatusCode, header};
 use postern_config::{Scheme, routing};
 use tokio::time::Instant;
 
@@ -163,7 +163,7 @@ impl<'f> Guarded<'_, 'f> {
         };
         all()
             .filter(|(policy, ..)| !policy.settings.audits)
-            .for_each(|(_, methods, _)| methods.remove_credentials(head));
+            .for_each(|(_, methods, verified)| methods.remove_credentials(head, Some(verified)));
         all().for_each(|(_, methods, verified)| methods.write_identity(verified, head));
         Ok(ControlFlow::Continue(rewrites))
     }
@@ -189,7 +189,15 @@ impl<'f> Guarded<'_, 'f> {
             routed(head, rewrites, |it| policy.checks.authorize(it, claims.as_deref())).map_err(
                 |denied| {
                     tracing::debug!(policy = &*policy.name, cause = %denied, "request is not authorized");
-                    Stop::Fault(Fault::Forbidden)
+                    let identity = policy.authenticator.as_ref().zip(verified.as_ref());
+                    let Some(challenge) = identity.and_then(|(methods, it)| methods.forbidden_challenge(it))
+                    else {
+                        return Stop::Fault(Fault::Forbidden);
+                    };
+                    let mut reply =
+                        LocalReply::fault(&Fault::Forbidden, StatusCode::FORBIDDEN, &head.headers);
+                    reply.headers.insert(header::WWW_AUTHENTICATE, challenge.clone());
+                    Stop::Reply(Box::new(reply))
                 },
             )?;
         }
@@ -219,7 +227,7 @@ impl<'f> Guarded<'_, 'f> {
         verified.map(Some).ok_or_else(|| {
             let headers = &self.downstream.request().headers;
             let mut reply = LocalReply::fault(&Fault::Unauthenticated, StatusCode::UNAUTHORIZED, headers);
-            authenticator.challenges(&mut reply.headers);
+            authenticator.challenges(headers, &mut reply.headers);
             Stop::Reply(Box::new(reply))
         })
     }
@@ -241,7 +249,7 @@ impl<'f> Guarded<'_, 'f> {
         let is_in_force =
             |it: &&Arc<Policy>| !it.settings.audits && !is_exempt(it, self.downstream.request(), original);
         for methods in earlier.iter().filter(is_in_force).filter_map(|it| it.authenticator.as_ref()) {
-            methods.remove_credentials(&mut head);
+            methods.remove_credentials(&mut head, None);
         }
         let extensions = &mut self.filters.extensions;
         let mut request = FilteredRequest::new(&mut head, rewrites, None, &self.context.inbound, extensions);

@@ -1,0 +1,151 @@
+//! Requests to one identity provider, through its backend or directly.
+
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::{Arc, Weak};
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use bytes::Bytes;
+use http::{HeaderMap, HeaderValue, Method, header};
+use postern_config::{self as config, BackendKey};
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+
+use super::url::Url;
+use super::{Host, direct};
+use crate::backend::{Caller, Logins, OwnConnections};
+use crate::codec::RequestHeader;
+use crate::filters::callout::{Callout, CalloutResponse};
+use crate::net::Inbound;
+use crate::telemetry::traces::request::RequestTrace;
+use crate::tls::HostTls;
+
+/// Sends requests to a provider. Each takes at most the timeout of callouts, and its response has at most their size.
+///
+/// Errors are for the log. They quote no query, body or credential.
+pub(crate) struct Client {
+    pub(super) settings: config::Provider,
+    way: Way,
+    host: Option<Weak<dyn Host>>,
+    posts: Semaphore,
+}
+
+enum Way {
+    Backend(BackendKey),
+    Direct(HostTls),
+}
+
+/// How many forms are on their way to one provider at the same time. Any client can cause one.
+const MAX_POSTS: usize = 64;
+/// How many redirects a GET follows.
+const MAX_REDIRECTS: usize = 3;
+
+impl Client {
+    /// Fails if none of the CAs can be used.
+    pub(super) fn new(settings: &config::Provider, host: Option<Weak<dyn Host>>) -> Result<Self, String> {
+        let way = match &settings.backend {
+            Some(backend) => Way::Backend(backend.clone()),
+            None => Way::Direct(HostTls::new(settings.authorities.as_deref())?),
+        };
+        Ok(Self { settings: settings.clone(), way, host, posts: Semaphore::new(MAX_POSTS) })
+    }
+
+    /// Posts a form, and returns the response whatever its status is. `basic` has the ID and the secret of a client, which are
+    /// encoded as RFC 6749 section 2.3.1 says.
+    pub(crate) async fn post(
+        &self,
+        url: &str,
+        form: &[(&str, &str)],
+        basic: Option<(&str, &str)>,
+    ) -> Result<CalloutResponse, String> {
+        let url = Url::parse(url)?;
+        let mut headers = HeaderMap::new();
+        headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded"));
+        if let Some((id, secret)) = basic {
+            let encoded = |text: &str| String::from_iter(form_urlencoded::byte_serialize(text.as_bytes()));
+            let pair = BASE64_STANDARD.encode(format!("{}:{}", encoded(id), encoded(secret)));
+            let mut value = HeaderValue::try_from(format!("Basic {pair}")).map_err(|it| it.to_string())?;
+            value.set_sensitive(true);
+            headers.insert(header::AUTHORIZATION, value);
+        }
+        let body = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
+        self.in_time(&url, async {
+            let _permit = self.posts.acquire().await.map_err(|it| it.to_string())?;
+            self.send(Method::POST, &url, headers, body.into()).await
+        })
+        .await
+    }
+
+    /// Gets a document. Follows redirects within the same scheme, and fails unless the last status is 200.
+    pub(super) async fn get(&self, url: &Url) -> Result<CalloutResponse, String> {
+        self.in_time(url, async {
+            let mut url = url.clone();
+            for _ in 0..=MAX_REDIRECTS {
+                let response = self.send(Method::GET, &url, HeaderMap::new(), Bytes::new()).await?;
+                let location = response.headers.get(header::LOCATION).and_then(|it| it.to_str().ok());
+                url = match (response.status.as_u16(), location) {
+                    (200, _) => return Ok(response),
+                    (301..=303 | 307 | 308, Some(location)) => url.follow(location)?,
+                    (status, _) => return Err(format!("the response has the status {status}")),
+                };
+            }
+            Err(format!("it redirects more than {MAX_REDIRECTS} times"))
+        })
+        .await
+    }
+
+    pub(super) fn host(&self) -> Result<Arc<dyn Host>, &'static str> {
+        self.host.as_ref().and_then(Weak::upgrade).ok_or("the data plane is not running")
+    }
+
+    async fn in_time(
+        &self,
+        url: &Url,
+        request: impl Future<Output = Result<CalloutResponse, String>>,
+    ) -> Result<CalloutResponse, String> {
+        let limit = self.host()?.dialer().limits.callout;
+        let responded = timeout(limit, Box::pin(request)).await;
+        let responded = responded.unwrap_or_else(|_| Err(format!("there is no response within {limit:?}")));
+        responded.map_err(|error| format!("{url}: {error}"))
+    }
+
+    async fn send(
+        &self,
+        method: Method,
+        url: &Url,
+        mut headers: HeaderMap,
+        body: Bytes,
+    ) -> Result<CalloutResponse, String> {
+        let host = self.host()?;
+        headers.insert(header::ACCEPT, HeaderValue::from_static("application/json, */*;q=0.1"));
+        headers.insert(header::USER_AGENT, HeaderValue::from_static("postern"));
+        let key = match &self.way {
+            Way::Direct(tls) => return direct::send(&*host, tls, method, url, headers, body).await,
+            Way::Backend(key) => key,
+        };
+        let backend =
+            host.backend(&key.to_string()).ok_or_else(|| format!("the backend {key} is missing"))?;
+        // Some providers build the URLs in their documents from the request.
+        headers.insert("x-forwarded-proto", HeaderValue::from_static(url.scheme()));
+        let mut head = RequestHeader::build(method, b"/", None).map_err(|it| it.to_string())?;
+        for (name, value) in &headers {
+            // Appending fails only for invalid names.
+            let _ = head.append_header(name.clone(), value.clone());
+        }
+        // The request is the gateway's own, so it takes no connection or login of a client.
+        let nobody = SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0));
+        let caller = Caller {
+            dialer: host.dialer(),
+            inbound: &Inbound { port: 0, client: nobody, local: nobody, is_trusted_proxy: false, tls: None },
+            own_connections: &OwnConnections::default(),
+            logins: &Logins::new(false),
+            login: None,
+            is_tentative: false,
+            admission: None,
+        };
+        let (host, path_and_query) = (url.authority.clone(), url.path_and_query.clone());
+        let callout = Callout { head, host, path_and_query, body, asks_for: None };
+        let responded =
+            callout.send(&backend, self.settings.protocol, caller, &RequestTrace::default()).await;
+        responded.map_err(|fault| fault.cause().map_or_else(|| fault.to_string(), Into::into))
+    }
+}

@@ -1,0 +1,68 @@
+//! The OpenID configuration of a provider (OpenID Connect Discovery 1.0).
+
+use serde_json::Value;
+
+use super::url::Url;
+
+/// What a provider publishes about itself. Every URL is absolute and has no fragment, and uses https if the issuer does.
+#[derive(Debug)]
+pub(crate) struct Configuration {
+    /// An issuer that offers no login, such as a Kubernetes API server, has none.
+    pub(crate) authorization_endpoint: Option<String>,
+    pub(crate) token_endpoint: Option<String>,
+    pub(crate) end_session_endpoint: Option<String>,
+    pub(crate) revocation_endpoint: Option<String>,
+    /// `token_endpoint_auth_methods_supported`; empty if it is not stated, which means `client_secret_basic`.
+    pub(crate) token_endpoint_auth_methods: Vec<String>,
+    /// `authorization_response_iss_parameter_supported` (RFC 9207).
+    pub(crate) names_issuer_in_response: bool,
+    pub(super) jwks_uri: Url,
+}
+
+/// Returns the URL of an issuer's configuration.
+pub(super) fn url(issuer: &str) -> Result<Url, String> {
+    let url = Url::parse(&format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/')));
+    let url = url.ok().filter(|_| !issuer.contains('?'));
+    url.ok_or_else(|| {
+        format!(
+            "the issuer {issuer:?} is not an http or https URL without a query, so it cannot be discovered"
+        )
+    })
+}
+
+impl Configuration {
+    /// Reads the configuration of an issuer. Fails if it is that of another one, or names a URL that cannot be used.
+    pub(crate) fn parse(json: &[u8], issuer: &str) -> Result<Self, String> {
+        let document: Value =
+            serde_json::from_slice(json).map_err(|_| "the OpenID configuration is not JSON")?;
+        let stated = document["issuer"].as_str().unwrap_or_default();
+        if stated != issuer {
+            let stated = String::from_iter(stated.chars().take(200));
+            return Err(format!(
+                "the OpenID configuration is that of the issuer {stated:?}; `issuer` must be exactly that"
+            ));
+        }
+        let needs_https = url(issuer)?.is_https;
+        let endpoint = |name: &str| {
+            let Some(text) = document[name].as_str().filter(|it| !it.is_empty()) else { return Ok(None) };
+            match Url::parse(text) {
+                Ok(url) if needs_https && !url.is_https => {
+                    Err(format!("{name} uses http, and the issuer https"))
+                }
+                Ok(url) => Ok(Some((text.to_owned(), url))),
+                Err(error) => Err(format!("{name}: {error}")),
+            }
+        };
+        let text = |name| endpoint(name).map(|found| found.map(|(text, _)| text));
+        let methods = document["token_endpoint_auth_methods_supported"].as_array().into_iter().flatten();
+        Ok(Self {
+            authorization_endpoint: text("authorization_endpoint")?,
+            token_endpoint: text("token_endpoint")?,
+            end_session_endpoint: text("end_session_endpoint")?,
+            revocation_endpoint: text("revocation_endpoint")?,
+            token_endpoint_auth_methods: methods.filter_map(Value::as_str).map(Into::into).collect(),
+            names_issuer_in_response: document["authorization_response_iss_parameter_supported"] == true,
+            jwks_uri: endpoint("jwks_uri")?.ok_or("the OpenID configuration has no jwks_uri")?.1,
+        })
+    }
+}

@@ -1,0 +1,162 @@
+//! Identity providers: requests to them, their OpenID configurations and key sets, and the verification of their tokens.
+//!
+//! [`Providers`] belongs to the compiler, and hands out [`Verifier`]s. All that name the same provider and keys share one
+//! [`Provider`], whose documents a task keeps current for as long as any of them exists. So a new configuration loses no keys.
+
+mod cache;
+mod client;
+mod crypto;
+mod direct;
+pub(crate) mod discovery;
+mod keys;
+mod refresh;
+pub(crate) mod token;
+mod url;
+mod verifier;
+
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
+use std::time::Duration;
+
+use postern_config::{self as config, Jwt, KeySource};
+use tokio::runtime::Handle;
+use tokio::task::AbortHandle;
+
+use self::cache::TokenCache;
+pub(crate) use self::client::Client;
+pub(crate) use self::discovery::Configuration;
+use self::keys::Keys;
+use self::refresh::Documents;
+use self::token::Rules;
+use self::url::Url;
+pub(crate) use self::verifier::{Checked, Rejection, Verifier};
+use crate::backend::resolver::Lookup;
+use crate::backend::{Backend, Dialer};
+
+/// What requests to providers need of the running data plane.
+pub(crate) trait Host: Send + Sync {
+    /// Returns the limits and the metrics of connections.
+    fn dialer(&self) -> &Dialer;
+
+    /// Returns the backend of this name in the current configuration.
+    fn backend(&self, name: &str) -> Option<Arc<Backend>>;
+
+    /// Returns the resolver of external hostnames.
+    fn lookup(&self) -> &Lookup;
+}
+
+/// The providers of a data plane. Those of the default belong to none, and cannot be reached.
+#[derive(Clone, Default)]
+pub(crate) struct Providers(Arc<Registry>);
+
+#[derive(Default)]
+struct Registry {
+    host: Option<Weak<dyn Host>>,
+    known: Mutex<Vec<Weak<Provider>>>,
+    cache: OnceLock<Arc<TokenCache>>,
+}
+
+/// An identity provider whose keys are fetched.
+pub(crate) struct Provider {
+    /// Sends requests to it.
+    pub(crate) client: Arc<Client>,
+    /// The place of its keys; `None` if that is discovered.
+    keys_url: Option<Url>,
+    documents: Arc<Documents>,
+    task: OnceLock<AbortHandle>,
+}
+
+/// The tolerance for the times in ID tokens.
+const ID_TOKEN_CLOCK_SKEW: Duration = Duration::from_secs(60);
+
+impl Providers {
+    pub(crate) fn new(host: Weak<dyn Host>) -> Self {
+        Self(Arc::new(Registry { host: Some(host), ..Registry::default() }))
+    }
+
+    /// Returns the verifier for the settings of a `jwt` method. An error quotes no key.
+    pub(crate) fn verifier(&self, settings: &Jwt) -> Result<Verifier, String> {
+        let Jwt { provider, audiences, algorithms, clock_skew, .. } = settings;
+        let keys = match &settings.keys {
+            KeySource::Given(json) => verifier::Source::Given(Arc::new(Keys::given(json.expose())?)),
+            KeySource::Url(url) => verifier::Source::Fetched(self.provider(provider, Some(url))?),
+            KeySource::Discovered => verifier::Source::Fetched(self.provider(provider, None)?),
+        };
+        Ok(Verifier::new(
+            Rules::new(&provider.issuer, audiences, algorithms, *clock_skew)?,
+            keys,
+            self.cache(),
+        ))
+    }
+
+    /// Returns a provider whose endpoints are discovered, and the verifier of its ID tokens for one client. The caller has to check
+    /// `nonce`, `azp`, and that there is a `sub`.
+    pub(crate) fn for_login(
+        &self,
+        settings: &config::Provider,
+        client_id: &str,
+    ) -> Result<(Arc<Provider>, Verifier), String> {
+        let provider = self.provider(settings, None)?;
+        let rules = Rules::new(&settings.issuer, &[client_id.into()], &[], ID_TOKEN_CLOCK_SKEW)?;
+        let keys = verifier::Source::Fetched(Arc::clone(&provider));
+        Ok((provider, Verifier::new(rules, keys, self.cache())))
+    }
+
+    /// Starts to fetch the documents of new providers. The configuration with their backends has to be in force.
+    pub(crate) fn start(&self, runtime: &Handle) {
+        let mut known = self.known();
+        known.retain(|it| it.strong_count() > 0);
+        for provider in known.iter().filter_map(Weak::upgrade) {
+            provider.task.get_or_init(|| {
+                let (client, documents) = (Arc::clone(&provider.client), Arc::clone(&provider.documents));
+                runtime.spawn(refresh::follow(client, provider.keys_url.clone(), documents)).abort_handle()
+            });
+        }
+    }
+
+    fn provider(&self, settings: &config::Provider, keys_url: Option<&str>) -> Result<Arc<Provider>, String> {
+        let keys_url = match keys_url {
+            Some(url) => Some(Url::parse(url).map_err(|error| format!("keys.url: {error}"))?),
+            None => discovery::url(&settings.issuer).map(|_| None)?,
+        };
+        let mut known = self.known();
+        let is_same = |it: &Arc<Provider>| it.client.settings == *settings && it.keys_url == keys_url;
+        if let Some(provider) = known.iter().filter_map(Weak::upgrade).find(is_same) {
+            return Ok(provider);
+        }
+        let client = Arc::new(Client::new(settings, self.0.host.clone())?);
+        let provider =
+            Arc::new(Provider { client, keys_url, documents: Arc::default(), task: OnceLock::new() });
+        known.push(Arc::downgrade(&provider));
+        Ok(provider)
+    }
+
+    fn known(&self) -> MutexGuard<'_, Vec<Weak<Provider>>> {
+        self.0.known.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn cache(&self) -> Arc<TokenCache> {
+        Arc::clone(self.0.cache.get_or_init(Arc::default))
+    }
+}
+
+impl Provider {
+    /// Returns its OpenID configuration, and waits only for the first attempt to fetch that. `None` if none could be fetched in the
+    /// last 24 hours; the cause is in the log.
+    pub(crate) async fn configuration(&self) -> Option<Arc<Configuration>> {
+        self.documents.first().await?.configuration.clone()
+    }
+}
+
+impl Drop for Provider {
+    fn drop(&mut self) {
+        if let Some(task) = self.task.get() {
+            task.abort();
+        }
+    }
+}
+
+/// Returns a number that nothing else in this process gets.
+fn unique_id() -> u64 {
+    static NEXT: std::sync::atomic::AtomicU64 = std::sync::atomic::AtomicU64::new(0);
+    NEXT.fetch_add(1, std::sync::atomic::Ordering::Relaxed)
+}

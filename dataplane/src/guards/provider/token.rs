@@ -1,0 +1,150 @@
+//! Decides on one JSON Web Token (RFC 7519, RFC 8725), given the keys and the time.
+//!
+//! The claims are checked before the signature. That is cheaper, and a token that is expired or for somebody else never causes
+//! keys to be fetched.
+
+use std::ops::Range;
+use std::time::{Duration, SystemTime};
+
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
+use jsonwebtoken::{Algorithm, Validation};
+use serde::de::IgnoredAny;
+use serde_json::{Map, Value};
+
+pub(crate) use super::keys::Keys;
+
+/// The longest token, in bytes.
+const MAX_TOKEN_LENGTH: usize = 16 * 1024;
+
+/// What a token has to meet besides its signature.
+pub(crate) struct Rules {
+    issuer: String,
+    audiences: Vec<String>,
+    algorithms: Vec<Algorithm>,
+    /// In seconds.
+    clock_skew: f64,
+}
+
+/// A token that meets the rules, and whose signature is yet to be verified.
+pub(crate) struct Unverified {
+    algorithm: Algorithm,
+    algorithm_name: String,
+    key_id: Option<String>,
+    pub(super) claims: Map<String, Value>,
+    /// When it may be used, in seconds since 1970.
+    pub(super) valid: Range<f64>,
+}
+
+/// What keys say about a token.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum Signature {
+    Right,
+    Wrong,
+    /// It names none of the keys, and none has signed it. A newer set may have its key.
+    OfUnknownKey,
+}
+
+/// Returns the time in seconds since 1970.
+pub(super) fn now() -> f64 {
+    SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs_f64()
+}
+
+impl Rules {
+    /// Empty lists accept any audience or algorithm. Fails on an algorithm that is not supported.
+    pub(crate) fn new(
+        issuer: &str,
+        audiences: &[String],
+        algorithms: &[String],
+        clock_skew: Duration,
+    ) -> Result<Self, String> {
+        super::crypto::install();
+        let algorithm =
+            |name: &String| name.parse().map_err(|_| format!("the algorithm {name:?} is not supported"));
+        Ok(Self {
+            issuer: issuer.into(),
+            audiences: audiences.to_vec(),
+            algorithms: algorithms.iter().map(algorithm).collect::<Result<_, _>>()?,
+            clock_skew: clock_skew.as_secs_f64(),
+        })
+    }
+
+    /// Checks all that needs no key, at the time `now` in seconds since 1970. The error quotes nothing of the token.
+    pub(crate) fn read(&self, token: &[u8], now: f64) -> Result<Unverified, &'static str> {
+        if token.len() > MAX_TOKEN_LENGTH {
+            return Err("it is too long");
+        }
+        let mut parts = token.split(|byte| *byte == b'.');
+        let (Some(header), Some(claims), Some(_), None) =
+            (parts.next(), parts.next(), parts.next(), parts.next())
+        else {
+            return Err("it does not have three parts");
+        };
+        let (header, claims) = (object(header)?, object(claims)?);
+        if claims.get("iss").is_none_or(|it| *it != *self.issuer) {
+            return Err("it has another issuer");
+        }
+        // Each of them changes what the token means, and none is supported.
+        if ["crit", "b64", "enc", "zip"].iter().any(|name| header.contains_key(*name)) {
+            return Err("its header has crit, b64, enc or zip");
+        }
+        let name = text(&header, "alg")?.unwrap_or_default();
+        let algorithm =
+            name.parse().ok().filter(|it| self.algorithms.is_empty() || self.algorithms.contains(it));
+        let algorithm = algorithm.ok_or("its algorithm is not accepted")?;
+        let key_id = text(&header, "kid")?.map(Into::into);
+        text(&claims, "sub").and(text(&claims, "jti"))?;
+        if !self.audiences.is_empty() && !self.is_audience(claims.get("aud")) {
+            return Err("it is for another audience");
+        }
+        let valid = self.validity(&claims)?;
+        if !valid.contains(&now) {
+            return Err(if now < valid.start { "it is not valid yet" } else { "it has expired" });
+        }
+        Ok(Unverified { algorithm, algorithm_name: name.into(), key_id, claims, valid })
+    }
+
+    fn is_audience(&self, claim: Option<&Value>) -> bool {
+        let named = match claim {
+            Some(Value::Array(named)) => named.as_slice(),
+            one => one.map(std::slice::from_ref).unwrap_or_default(),
+        };
+        named.iter().all(Value::is_string)
+            && named.iter().any(|it| self.audiences.iter().any(|own| it == own))
+    }
+
+    fn validity(&self, claims: &Map<String, Value>) -> Result<Range<f64>, &'static str> {
+        let time = |name| {
+            claims.get(name).map(|it| it.as_f64().ok_or("exp, nbf or iat is not a number")).transpose()
+        };
+        let start = [time("nbf")?, time("iat")?].into_iter().flatten().fold(f64::MIN, f64::max);
+        Ok(start - self.clock_skew..time("exp")?.ok_or("it has no exp")? + self.clock_skew)
+    }
+}
+
+impl Unverified {
+    /// Verifies the signature of the token that this was read from.
+    pub(crate) fn verify(&self, token: &[u8], keys: &Keys) -> Signature {
+        // The library also checks the types of the header's fields, and that no registered field or claim is repeated.
+        let mut validation = Validation::new(self.algorithm);
+        validation.required_spec_claims.clear();
+        (validation.validate_exp, validation.validate_aud) = (false, false);
+        let id = self.key_id.as_deref();
+        let mut candidates = keys.candidates(&self.algorithm_name, id);
+        if candidates.any(|key| jsonwebtoken::decode::<IgnoredAny>(token, &key, &validation).is_ok()) {
+            Signature::Right
+        } else if id.is_some_and(|id| keys.has(id)) {
+            Signature::Wrong
+        } else {
+            Signature::OfUnknownKey
+        }
+    }
+}
+
+fn object(part: &[u8]) -> Result<Map<String, Value>, &'static str> {
+    let json = BASE64_URL_SAFE_NO_PAD.decode(part).map_err(|_| "a part is not base64url")?;
+    serde_json::from_slice(&json).map_err(|_| "a part is not a JSON object")
+}
+
+fn text<'a>(object: &'a Map<String, Value>, name: &str) -> Result<Option<&'a str>, &'static str> {
+    object.get(name).map(|it| it.as_str().ok_or("alg, kid, sub or jti is not a string")).transpose()
+}
