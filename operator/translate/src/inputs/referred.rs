@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::ObjectSet;
 use postern_api::types::{
-    AuthorityReference, ClientValidationMode, Listener, SecretObjectReference, XBackendTlsMode,
+    AuthorityReference, ClientValidationMode, JwtSettings, Listener, ProviderSettings, SecretObjectReference,
+    XBackendTlsMode,
 };
 use postern_config::ObjectKey;
 use serde_json::Value;
@@ -197,6 +198,13 @@ fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)
                 method.basic.iter().for_each(|it| found.add(SECRET, None, &it.secret_ref.name));
                 let keys = method.api_key.iter().flat_map(|it| &it.secret_refs);
                 keys.for_each(|it| found.add(SECRET, None, &it.name));
+                method.jwt.iter().for_each(|it| found.tokens(it));
+                if let Some(login) = &method.oidc {
+                    found.provider(login.provider.as_ref());
+                    login.client_secret_ref.iter().for_each(|it| found.add(SECRET, None, &it.name));
+                    let keys = login.session.iter().flat_map(|it| &it.secret_ref);
+                    keys.for_each(|it| found.add(SECRET, None, &it.name));
+                }
             }
         }
         "BackendTLSPolicy" => {
@@ -254,6 +262,17 @@ struct Found<'a> {
 impl Found<'_> {
     fn add(&mut self, kind: TargetKind, namespace: Option<&str>, name: &str) {
         self.all.push((kind, ObjectKey::new(namespace.unwrap_or(self.namespace), name)));
+    }
+
+    fn tokens(&mut self, settings: &JwtSettings) {
+        self.provider(settings.provider.as_ref());
+        settings.keys.iter().flat_map(|it| &it.secret_ref).for_each(|it| self.add(SECRET, None, &it.name));
+    }
+
+    fn provider(&mut self, settings: Option<&ProviderSettings>) {
+        if let Some(map) = settings.and_then(|it| it.ca_certificate_ref.as_ref()) {
+            self.add(CONFIG_MAP, None, &map.name);
+        }
     }
 
     fn listeners(&mut self, listeners: &[Listener]) {

@@ -162,7 +162,7 @@ fn trust_bundle(
 }
 
 /// Parses the certificates of authorities. Fails with what is wrong with the object that holds them in `field`.
-fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
+pub(crate) fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
     if pem.len() > max {
         return Err(format!(
             "holds more than {} KiB in {field}: remove the entries that are not needed",

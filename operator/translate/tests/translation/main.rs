@@ -2,6 +2,7 @@
 
 mod access_mistakes;
 mod access_secrets;
+mod access_tokens;
 mod attachment;
 mod challenges;
 mod chart;

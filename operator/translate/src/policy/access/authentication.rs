@@ -1,11 +1,14 @@
 //! Translates the `authentication` of an AccessPolicy.
 
-use postern_api::types::{
-    ApiKeySettings, AuthenticationMethod, AuthenticationSettings, BasicSettings, CredentialLocation,
-};
-use postern_config::{ApiKeys, Authentication, BasicUsers, CredentialSource, Method, Secret};
+use std::collections::BTreeSet;
 
-use super::{Draft, each, headers, secrets};
+use postern_api::types::{
+    ApiKeySettings, AuthenticationMethod, AuthenticationSettings, BasicSettings, ClaimHeaderSettings,
+    CredentialLocation,
+};
+use postern_config::{ApiKeys, Authentication, BasicUsers, ClaimHeader, CredentialSource, Method, Secret};
+
+use super::{Draft, each, headers, jwt, oidc, secrets};
 
 /// Returns the methods. One is left out only if `draft` has the reason.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettings) -> Vec<Authentication> {
@@ -17,12 +20,27 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettin
             "only the first `basic` in `authentication.anyOf` is used: put all users into one htpasswd file";
         draft.warnings.push(message.into());
     }
+    if let Some((index, _)) = wanted.any_of.iter().enumerate().filter(|(_, it)| it.oidc.is_some()).nth(1) {
+        draft.refuse(format!(
+            "`authentication.anyOf[{index}].oidc` is a second login, but a browser can be sent to only one provider: remove it"
+        ));
+    }
+    let mut issuers = BTreeSet::new();
+    for (index, method) in wanted.any_of.iter().enumerate() {
+        if let Some(jwt) = method.jwt.as_ref().filter(|it| !issuers.insert(&it.issuer)) {
+            draft.warnings.push(format!(
+                "`authentication.anyOf[{index}].jwt` repeats the issuer `{}`, and the first method that finds a token of it \
+                 decides: merge their `audiences`",
+                jwt.issuer
+            ));
+        }
+    }
     let translate = |(index, wanted)| method(draft, &format!("authentication.anyOf[{index}]"), wanted);
     wanted.any_of.iter().enumerate().filter_map(translate).collect()
 }
 
 fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod) -> Option<Authentication> {
-    let AuthenticationMethod { basic, api_key, client_certificate, .. } = wanted;
+    let AuthenticationMethod { basic, api_key, client_certificate, jwt, oidc } = wanted;
     // Headers come first: exempt requests reach the backend even if the method is invalid, and must not carry them.
     let [user, client, principal] = [
         ("basic", basic.as_ref().and_then(|it| it.header.as_deref())),
@@ -31,23 +49,55 @@ fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod)
     ]
     .map(|(kind, name)| draft.valid(identity_header(&format!("{field}.{kind}.header"), name?)));
     draft.written.extend([&user, &client, &principal].into_iter().flatten().cloned());
-    let (method, header, forwards) = match (basic, api_key, client_certificate) {
-        (Some(it), None, None) => (users(draft, &format!("{field}.basic"), it)?, user, it.forward_credential),
-        (None, Some(it), None) => {
-            (keys(draft, &format!("{field}.apiKey"), it)?, client, it.forward_credential)
+    let [of_token, of_login] = [
+        ("jwt", jwt.as_ref().map(|it| &it.claims_to_headers)),
+        ("oidc", oidc.as_ref().map(|it| &it.claims_to_headers)),
+    ]
+    .map(|(kind, all)| {
+        all.map_or_else(Vec::new, |all| claim_headers(draft, &format!("{field}.{kind}"), all))
+    });
+    let (method, header, claim_headers, forwards) = match (basic, api_key, client_certificate, jwt, oidc) {
+        (Some(it), None, None, None, None) => {
+            (users(draft, &format!("{field}.basic"), it)?, user, Vec::new(), it.forward_credential)
         }
-        (None, None, Some(_)) => (Method::ClientCertificate, principal, None),
+        (None, Some(it), None, None, None) => {
+            (keys(draft, &format!("{field}.apiKey"), it)?, client, Vec::new(), it.forward_credential)
+        }
+        (None, None, Some(_), None, None) => (Method::ClientCertificate, principal, Vec::new(), None),
+        (None, None, None, Some(it), None) => {
+            let tokens = jwt::translate(draft, &format!("{field}.jwt"), it)?;
+            (Method::Jwt(tokens.into()), None, of_token, it.forward_credential)
+        }
+        (None, None, None, None, Some(it)) => {
+            (Method::Oidc(oidc::translate(draft, &format!("{field}.oidc"), it)?.into()), None, of_login, None)
+        }
         _ => {
-            draft.refuse(format!("`{field}` needs exactly one of `basic`, `apiKey` and `clientCertificate`"));
+            draft.refuse(format!(
+                "`{field}` needs exactly one of `basic`, `apiKey`, `clientCertificate`, `jwt` and `oidc`"
+            ));
             return None;
         }
     };
-    Some(Authentication {
-        method,
-        header,
-        claim_headers: Vec::new(),
-        forwards_credential: forwards == Some(true),
-    })
+    Some(Authentication { method, header, claim_headers, forwards_credential: forwards == Some(true) })
+}
+
+/// Returns the valid entries of `claimsToHeaders` of the method in `field`, and records their headers as written.
+pub(super) fn claim_headers(
+    draft: &mut Draft<'_, '_>,
+    field: &str,
+    wanted: &[ClaimHeaderSettings],
+) -> Vec<ClaimHeader> {
+    let mut seen = BTreeSet::new();
+    let translate = |(index, ClaimHeaderSettings { claim, header }): (usize, &ClaimHeaderSettings)| {
+        let field = format!("{field}.claimsToHeaders[{index}].header");
+        let name = draft.valid(identity_header(&field, header))?;
+        if !seen.insert(headers::folded(&name)) {
+            draft.refuse(format!("`{field}` repeats `{header}`: give each claim its own header"));
+        }
+        draft.written.insert(name.clone());
+        Some(ClaimHeader { claim: claim.clone(), header: name })
+    };
+    wanted.iter().enumerate().filter_map(translate).collect()
 }
 
 fn identity_header(field: &str, wanted: &str) -> Result<String, String> {
@@ -81,7 +131,8 @@ fn keys(draft: &mut Draft<'_, '_>, field: &str, wanted: &ApiKeySettings) -> Opti
     Some(Method::ApiKey(ApiKeys { from, names: Secret::new(names) }))
 }
 
-fn source(field: &str, wanted: &CredentialLocation) -> Result<CredentialSource, String> {
+/// Translates a place where requests carry a credential.
+pub(super) fn source(field: &str, wanted: &CredentialLocation) -> Result<CredentialSource, String> {
     match (&wanted.header, &wanted.prefix, &wanted.cookie) {
         (Some(name), prefix, None) => {
             let name = headers::removable(&format!("{field}.header"), name)?;

@@ -2,8 +2,7 @@
 
 use http::uri::{PathAndQuery, Uri};
 use postern_api::types::{
-    AccessPolicySpec, ExternalAuthorization, ForwardAuthSettings, Kind, ObjectReference, ServiceReference,
-    SignInSettings,
+    ExternalAuthorization, ForwardAuthSettings, ObjectReference, ServiceReference, SignInSettings,
 };
 use postern_config::{
     AppProtocol, AuthService, BackendKey, ExternalAuth, ExternalCheck, ForwardAuth, GrpcAuthService,
@@ -22,7 +21,7 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorizatio
     let forwarded =
         forward_auth.as_ref().map(|it| (it, copied(draft, "forwardAuth", &it.allowed_response_headers)));
     let http = http.as_ref().map(|it| (it, copied(draft, "http", &it.allowed_response_headers)));
-    let found = resolve(draft, backend_ref);
+    let found = resolve(draft, "external.backendRef", backend_ref);
     let max_body = forward_body.as_ref().map(|it| u32::from(it.max_size)).filter(|size| *size > 0);
     let service = match (forwarded, http, grpc) {
         (Some(_), None, None) if forward_body.is_some() => {
@@ -64,7 +63,12 @@ fn copied(draft: &mut Draft<'_, '_>, kind: &str, wanted: &[String]) -> Vec<Strin
     names
 }
 
-fn resolve(draft: &mut Draft<'_, '_>, wanted: &ServiceReference) -> Option<(BackendKey, AppProtocol)> {
+/// Follows the reference in `field`, as far as grants allow.
+pub(super) fn resolve(
+    draft: &mut Draft<'_, '_>,
+    field: &str,
+    wanted: &ServiceReference,
+) -> Option<(BackendKey, AppProtocol)> {
     let reference = ObjectReference {
         group: wanted.group.clone().unwrap_or_default(),
         kind: wanted.kind.as_deref().unwrap_or(SERVICE.kind).into(),
@@ -72,10 +76,10 @@ fn resolve(draft: &mut Draft<'_, '_>, wanted: &ServiceReference) -> Option<(Back
         namespace: wanted.namespace.clone(),
         port: wanted.port,
     };
-    let from = Referrer { kind: AccessPolicySpec::KIND, namespace: draft.namespace };
+    let from = Referrer { kind: draft.kind, namespace: draft.namespace };
     let found = backend::resolve(draft.inputs, from, &reference);
     let record = |Refusal { reason, message }| {
-        let message = format!("`external.backendRef` cannot be used. {message}");
+        let message = format!("`{field}` cannot be used. {message}");
         match reason.is_of_a_reference() {
             true => draft.unresolved.push(reason.because(message)),
             false => draft.refuse(message),
@@ -128,10 +132,11 @@ fn sign_in(SignInSettings { url, redirect_parameter }: &SignInSettings) -> Resul
 }
 
 /// Returns whether a text is a path with an optional query. Browsers read what follows two slashes as a host.
-fn is_path(text: &str) -> bool {
+pub(super) fn is_path(text: &str) -> bool {
     text.starts_with('/') && !text.starts_with("//") && is_plain(text) && text.parse::<PathAndQuery>().is_ok()
 }
 
-fn is_plain(text: &str) -> bool {
+/// Returns whether a text has only visible ASCII characters, no fragment and no backslash.
+pub(super) fn is_plain(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_graphic() && !matches!(byte, b'#' | b'\\'))
 }

@@ -40,23 +40,33 @@ pub(super) fn is_for_credentials(name: &str) -> bool {
     ["authorization", "cookie"].contains(&name)
 }
 
-/// Refuses a policy that writes a header from which it reads API keys. The header would be removed before it is read.
+/// Refuses a policy that writes a header from which it reads credentials. The header would be removed before it is read.
 pub(super) fn check_credentials(draft: &mut Draft<'_, '_>, methods: &[Authentication]) {
     for method in methods {
-        let Method::ApiKey(keys) = &method.method else { continue };
-        for source in &keys.from {
-            if let CredentialSource::Header { name, .. } = source
-                && draft.written.iter().any(|written| folded(written) == folded(name))
-            {
-                draft.refuse(format!(
-                    "the policy writes the header `{name}`, from which it also reads API keys: use two different headers"
-                ));
-            }
+        let (from, credentials) = match &method.method {
+            Method::ApiKey(keys) => (&keys.from, "API keys"),
+            Method::Jwt(jwt) => (&jwt.from, "tokens"),
+            Method::Basic(_) | Method::ClientCertificate | Method::Oidc(_) => continue,
+        };
+        if let Some(name) = written_source(draft, from) {
+            draft.refuse(format!(
+                "the policy writes the header `{name}`, from which it also reads {credentials}: use two different headers"
+            ));
         }
     }
 }
 
+/// Returns a header that carries credentials, and is also written.
+pub(super) fn written_source<'s>(draft: &Draft<'_, '_>, from: &'s [CredentialSource]) -> Option<&'s String> {
+    from.iter().find_map(|source| match source {
+        CredentialSource::Header { name, .. } => {
+            draft.written.iter().any(|written| folded(written) == folded(name)).then_some(name)
+        }
+        CredentialSource::Cookie(_) => None,
+    })
+}
+
 /// Returns the spelling that stands for all names that a backend could take for this one.
-fn folded(name: &str) -> String {
+pub(super) fn folded(name: &str) -> String {
     name.replace(|it: char| !it.is_ascii_alphanumeric(), "-")
 }

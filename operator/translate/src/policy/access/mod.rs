@@ -7,13 +7,16 @@ mod authentication;
 mod clients;
 mod external;
 mod headers;
+mod jwt;
+mod oidc;
+mod provider;
 mod requests;
 mod secrets;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use postern_api::types::{AccessPolicy, AccessPolicySpec, GuardMode};
+use postern_api::types::{AccessPolicy, AccessPolicySpec, GuardMode, Kind};
 use postern_config::{self as config, ObjectKey, RouteKind};
 
 pub(super) use self::clients::network;
@@ -72,6 +75,8 @@ pub(crate) struct TranslatedAccess {
 /// A policy while it is translated, with what has been found out about it.
 struct Draft<'i, 'a> {
     inputs: &'i Inputs<'a>,
+    /// The kind of the object, as ReferenceGrants name it.
+    kind: &'static str,
     namespace: &'i str,
     invalid: Vec<Refusal>,
     unresolved: Vec<Refusal>,
@@ -80,7 +85,12 @@ struct Draft<'i, 'a> {
     written: BTreeSet<String>,
 }
 
-impl Draft<'_, '_> {
+impl<'i, 'a> Draft<'i, 'a> {
+    fn new(inputs: &'i Inputs<'a>, kind: &'static str, namespace: &'i str) -> Self {
+        let (invalid, unresolved, warnings, written) = Default::default();
+        Self { inputs, kind, namespace, invalid, unresolved, warnings, written }
+    }
+
     /// Returns a valid value. Otherwise it records the message, which makes the policy invalid.
     fn valid<T>(&mut self, result: Result<T, String>) -> Option<T> {
         result.map_err(|message| self.refuse(message)).ok()
@@ -102,8 +112,7 @@ pub(super) fn each<W, T>(
 }
 
 fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &AccessPolicySpec) -> TranslatedAccess {
-    let (invalid, unresolved, warnings, written) = Default::default();
-    let mut draft = Draft { inputs, namespace, invalid, unresolved, warnings, written };
+    let mut draft = Draft::new(inputs, AccessPolicySpec::KIND, namespace);
     if let Some(why) = &spec.unreadable {
         draft.refuse(format!("the policy cannot be read: {why}"));
     }
@@ -115,7 +124,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &AccessPolicySpec) -> T
         authentication: (spec.authentication.as_ref())
             .map_or_else(Vec::new, |it| authentication::translate(&mut draft, it)),
         authorization: (spec.authorization.as_ref())
-            .and_then(|it| requests::authorization(&mut draft, it, spec.authentication.is_some())),
+            .and_then(|it| requests::authorization(&mut draft, it, spec.authentication.as_ref())),
         external: spec.external.as_ref().and_then(|it| external::translate(&mut draft, it)),
         ..config::AccessPolicy::default()
     };

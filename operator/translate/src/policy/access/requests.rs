@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use postern_api::types::{
-    AuthorizationRuleSettings, AuthorizationSettings, ClaimSettings, HTTP_METHODS, PathCondition,
-    PathConditionType, RequestMatch, ValueCondition, ValueConditionType,
+    AuthenticationSettings, AuthorizationRuleSettings, AuthorizationSettings, ClaimSettings, HTTP_METHODS,
+    PathCondition, PathConditionType, RequestMatch, ValueCondition, ValueConditionType,
 };
 use postern_config::{
     Authorization, AuthorizationRule, ClaimCondition, HeaderMatch, PathMatch, RouteMatch, ValueMatch,
@@ -87,7 +87,7 @@ fn path(inputs: &Inputs<'_>, field: &str, wanted: &PathCondition) -> Result<Path
 }
 
 /// Returns the fix for a path that the CRD of HTTPRoute refuses, or that has an encoded dot segment.
-fn path_mistake(path: &str) -> Option<&'static str> {
+pub(super) fn path_mistake(path: &str) -> Option<&'static str> {
     let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"-/._~!$&'()*+,;=:@%".contains(&byte);
     let is_escape = |rest: &str| rest.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
     let plain = path.to_ascii_lowercase().replace("%2e", ".");
@@ -110,11 +110,11 @@ fn regex(inputs: &Inputs<'_>, field: &str, pattern: &str) -> Result<String, Stri
     inputs.check_regex(pattern).map(|()| pattern.into()).map_err(refuse)
 }
 
-/// Translates the rules. `has_identity` says whether the policy has `authentication`.
+/// Translates the rules. `identity` is the `authentication` of the policy.
 pub(super) fn authorization(
     draft: &mut Draft<'_, '_>,
     wanted: &AuthorizationSettings,
-    has_identity: bool,
+    identity: Option<&AuthenticationSettings>,
 ) -> Option<Authorization> {
     // The API server drops a misspelled field, which must not leave a policy that admits everyone.
     if wanted.allow.is_none() && wanted.deny.is_empty() {
@@ -130,9 +130,7 @@ pub(super) fn authorization(
     let mut rules = |field, all: &[AuthorizationRuleSettings]| {
         let rules = each(field, all, |field, wanted| {
             Ok(AuthorizationRule {
-                claims: each(&format!("{field}.claims"), &wanted.claims, |at, it| {
-                    claim(at, it, has_identity)
-                })?,
+                claims: each(&format!("{field}.claims"), &wanted.claims, |at, it| claim(at, it, identity))?,
                 methods: each(&format!("{field}.methods"), &wanted.methods, |at, it| method(draft, at, it))?,
                 paths: each(&format!("{field}.paths"), &wanted.paths, |at, it| path(draft.inputs, at, it))?,
             })
@@ -146,11 +144,13 @@ pub(super) fn authorization(
 fn claim(
     field: &str,
     ClaimSettings { name, any_of }: &ClaimSettings,
-    has_identity: bool,
+    identity: Option<&AuthenticationSettings>,
 ) -> Result<ClaimCondition, String> {
-    if !has_identity {
+    let has_token =
+        identity.is_some_and(|it| it.any_of.iter().any(|it| it.jwt.is_some() || it.oidc.is_some()));
+    if identity.is_none() {
         Err(format!("`{field}` needs a verified identity: add `authentication` to this policy"))
-    } else if name != "sub" {
+    } else if name != "sub" && !has_token {
         Err(format!("`{field}.name` is `{name}`, which no method of `authentication` provides: use `sub`"))
     } else if any_of.is_empty() {
         Err(format!("`{field}.anyOf` is empty: add a value"))

@@ -1,17 +1,20 @@
-//! Reads the password hashes and API keys of an AccessPolicy. No message quotes a value.
+//! Reads the password hashes, keys and client secrets of an AccessPolicy. No message quotes a value.
 //!
 //! Earlier contents are never used in place of a missing or broken Secret: a revoked credential must stop working.
 
 use std::collections::BTreeMap;
 
-use postern_api::types::{KeySecret, PasswordFile, Secret};
-use postern_config::{ObjectKey, htpasswd};
+use postern_api::types::{EntryReference, KeySecret, PasswordFile, Secret};
+use postern_config::{ObjectKey, SecretKey, SecretText, access, htpasswd};
 use sha2::{Digest, Sha256};
 
 use super::Draft;
 use crate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, one_of};
+
+/// The most keys of the sessions of one login. A data plane may have to try each of them on a cookie.
+const MAX_SESSION_KEYS: usize = 8;
 
 /// The data of a Secret.
 type Entries<'a> = BTreeMap<&'a str, &'a [u8]>;
@@ -68,6 +71,65 @@ fn digest(name: &str, key: &[u8]) -> Result<String, String> {
         }
         key => Ok(Sha256::digest(key).iter().map(|byte| format!("{byte:02x}")).collect()),
     }
+}
+
+/// Returns a JSON Web Key Set that has a usable key.
+pub(super) fn key_set(draft: &mut Draft<'_, '_>, field: &str, wanted: &EntryReference) -> Option<SecretText> {
+    let key = wanted.key.as_deref().unwrap_or("jwks");
+    read(draft, field, &wanted.name, |entries| {
+        let json = text(&entries, key, "a JSON Web Key Set")?;
+        access::key_set::check(json).map_err(|why| format!("cannot be used because of `{key}`: {why}"))?;
+        Ok(SecretText::new(json))
+    })
+}
+
+/// Returns the secret of an OpenID client.
+pub(super) fn client_secret(
+    draft: &mut Draft<'_, '_>,
+    field: &str,
+    wanted: &EntryReference,
+) -> Option<SecretText> {
+    let key = wanted.key.as_deref().unwrap_or("client-secret");
+    read(draft, field, &wanted.name, |entries| match text(&entries, key, "the client's secret")? {
+        secret if secret.contains(char::is_control) => {
+            Err(format!("has control characters in `{key}`: use one line of text"))
+        }
+        secret => Ok(SecretText::new(secret)),
+    })
+}
+
+/// Returns an entry without the whitespace around it, such as the newline that ends a file.
+fn text<'a>(entries: &Entries<'a>, key: &str, content: &str) -> Result<&'a str, String> {
+    let bytes = entries.get(key).filter(|it| it.len() <= MAX_CREDENTIAL).ok_or_else(|| {
+        format!(
+            "has no key `{key}` with a value of at most {} KiB: put {content} there",
+            MAX_CREDENTIAL / 1024
+        )
+    })?;
+    let text = str::from_utf8(bytes.trim_ascii()).ok().filter(|it| !it.is_empty());
+    text.ok_or_else(|| format!("has no text in `{key}`: put {content} there"))
+}
+
+/// Returns the keys of a login's cookies, with the one that encrypts first. Entries are not trimmed, because they may be binary.
+pub(super) fn session_keys(
+    draft: &mut Draft<'_, '_>,
+    field: &str,
+    wanted: &KeySecret,
+) -> Option<Vec<SecretKey>> {
+    read(draft, field, &wanted.name, |mut entries| {
+        if entries.len() > MAX_SESSION_KEYS {
+            return Err(format!(
+                "has more than {MAX_SESSION_KEYS} entries: remove the keys that are no longer needed"
+            ));
+        }
+        let current =
+            entries.remove_entry("current").ok_or("has no key `current`: put 32 random bytes there")?;
+        let key = |(name, bytes): (&str, &[u8])| match bytes.len() < 32 {
+            true => Err(format!("has fewer than 32 bytes in `{name}`: put 32 random bytes there")),
+            false => Ok(SecretKey::new(<[u8; 32]>::from(Sha256::digest(bytes)))),
+        };
+        [current].into_iter().chain(entries).map(key).collect()
+    })
 }
 
 /// Returns what `parse` makes of a Secret, or records why it is unresolved. `parse` fails with the predicate of a sentence about

@@ -5,7 +5,7 @@ use std::time::Duration;
 use postern_api::durations;
 
 /// Parses a duration, which may be zero.
-pub(super) fn duration(field: &str, text: Option<&str>) -> Result<Option<Duration>, String> {
+pub(crate) fn duration(field: &str, text: Option<&str>) -> Result<Option<Duration>, String> {
     let parse = |text| {
         durations::parse(text)
             .ok_or_else(|| format!("`{field}` is `{text}`: use a duration such as 500ms, 10s or 1m30s"))

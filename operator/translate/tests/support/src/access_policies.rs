@@ -20,6 +20,13 @@ pub fn policy(targets: &'static [&'static str]) -> impl Strategy<Value = Value> 
         json!({ "addresses": { "deny": ["somewhere"] } }),
         json!({ "csrf": {}, "mode": "Audit" }),
         json!({ "authentication": { "anyOf": [{ "apiKey": { "secretRefs": [{ "name": "token" }] } }] } }),
+        json!({ "authentication": { "anyOf": [{ "jwt": {
+            "issuer": "http://login.example", "provider": { "backendRef": { "name": "s0", "port": 80 } },
+        } }] } }),
+        json!({ "authentication": { "anyOf": [{ "oidc": {
+            "issuer": "https://login.example", "clientID": "shop", "clientSecretRef": { "name": "token", "key": "token" },
+            "claimsToHeaders": [{ "claim": "email", "header": "X-Email" }],
+        } }] } }),
         json!({ "external": { "backendRef": { "name": "s0", "port": 80 }, "grpc": {} }, "replaceable": true }),
     ]);
     let named = prop::collection::vec(select(targets), 0..3);

@@ -17,6 +17,14 @@ AccessPolicy:
    {authentication: {anyOf: [{apiKey: {secretRefs: [{name: a}], from: [{header: a, cookie: b}]}}]}}]
 - ["spec.authentication.anyOf[0].apiKey.from[0].prefix", prefix cannot be set,
    {authentication: {anyOf: [{apiKey: {secretRefs: [{name: a}], from: [{cookie: a, prefix: b}]}}]}}]
+- ["spec.authentication.anyOf[0].jwt.keys", exactly one of url, {authentication: {anyOf: [{jwt: {issuer: a, keys: {}}}]}}]
+- ["spec.authentication.anyOf[0].jwt.algorithms[0]", unsupported value,
+   {authentication: {anyOf: [{jwt: {issuer: a, algorithms: [none]}}]}}]
+- ["spec.authentication.anyOf[0].jwt.provider.caCertificateRef", caCertificateRef cannot be set,
+   {authentication: {anyOf: [{jwt: {issuer: a, provider: {backendRef: {name: a, port: 80}, caCertificateRef: {name: a}}}}]}}]
+- ["spec.authentication.anyOf[0].oidc.clientID", is required, {authentication: {anyOf: [{oidc: {issuer: a}}]}}]
+- ["spec.authentication.anyOf[0].oidc.session.ttl", longer than 0s,
+   {authentication: {anyOf: [{oidc: {issuer: a, clientID: b, session: {ttl: 0s}}}]}}]
 - ["spec.authorization.allow[0].claims[0].anyOf", at least 1 item, {authorization: {allow: [{claims: [{name: sub, anyOf: []}]}]}}]
 - [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}}}]
 - [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}, http: {}, grpc: {}}}]

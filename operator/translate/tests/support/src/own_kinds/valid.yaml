@@ -22,6 +22,28 @@ spec:
         header: X-Client
         forwardCredential: false
     - clientCertificate: {header: X-User}
+    - jwt:
+        issuer: https://login.example.com
+        audiences: [shop]
+        algorithms: [ES256, RS256]
+        keys: {url: "https://login.example.com/keys"}
+        provider: {backendRef: {group: "", kind: Service, name: login, namespace: auth, port: 443}}
+        from: [{header: X-Token, prefix: "Bearer "}, {cookie: token}]
+        clockSkew: 30s
+        claimsToHeaders: [{claim: sub, header: X-User}]
+        forwardCredential: true
+    - jwt: {issuer: batch, keys: {secretRef: {name: batch, key: keys.json}}}
+    - oidc:
+        issuer: https://login.example.com
+        clientID: shop
+        clientSecretRef: {name: client, key: secret}
+        scopes: [email, groups]
+        parameters: [{name: prompt, value: login}]
+        provider: {caCertificateRef: {name: corporate, key: root.pem}}
+        paths: {callback: /login/done, logout: /logout, afterLogout: "https://example.com/bye"}
+        session: {ttl: 8h, idle: 30m, cookieDomain: example.com, secretRef: {name: sessions}}
+        claimsToHeaders: [{claim: realm_access.roles, header: X-Roles}]
+        forward: IDToken
   authorization:
     allow: [{claims: [{name: sub, anyOf: [ada]}], methods: [GET], paths: [{type: PathPrefix, value: /orders}]}]
     deny: [{claims: [{name: sub, anyOf: [bob]}], methods: [DELETE], paths: [{type: RegularExpression, value: /a.*}]}]

@@ -1,0 +1,66 @@
+//! Translates the settings of JSON Web Tokens, for the method `jwt` and for HTTPFilters of the type Claims.
+
+use std::time::Duration;
+
+use postern_api::types::{JwtSettings, SignatureAlgorithm};
+use postern_config::{CredentialSource, Jwt, KeySource};
+
+use super::{Draft, authentication, each, provider, secrets};
+use crate::policy::backend::values::duration;
+
+const DEFAULT_CLOCK_SKEW: Duration = Duration::from_secs(60);
+
+/// Returns the tokens that are accepted; `None` only if `draft` has the reason.
+pub(super) fn translate(draft: &mut Draft<'_, '_>, field: &str, wanted: &JwtSettings) -> Option<Jwt> {
+    if wanted.issuer.is_empty() {
+        draft.refuse(format!("`{field}.issuer` is empty: use the value of the claim `iss`"));
+    }
+    let provider = provider::translate(draft, field, &wanted.issuer, wanted.provider.as_ref());
+    let keys = keys(draft, field, wanted);
+    let has_secret = wanted.keys.as_ref().is_some_and(|it| it.secret_ref.is_some());
+    let algorithms = draft.valid(each(&format!("{field}.algorithms"), &wanted.algorithms, |at, name| {
+        use SignatureAlgorithm::{HS256, HS384, HS512};
+        match matches!(name, HS256 | HS384 | HS512) && !has_secret {
+            true => Err(format!(
+                "`{at}` is {name:?}, whose key must stay secret: put the key set into `keys.secretRef`, or remove the algorithm"
+            )),
+            false => Ok(format!("{name:?}")),
+        }
+    }));
+    let clock_skew = draft.valid(duration(&format!("{field}.clockSkew"), wanted.clock_skew.as_deref()));
+    let mut from = draft.valid(each(&format!("{field}.from"), &wanted.from, authentication::source))?;
+    if from.is_empty() {
+        from.push(CredentialSource::Header { name: "authorization".into(), prefix: "Bearer ".into() });
+    }
+    Some(Jwt {
+        provider: provider?,
+        audiences: wanted.audiences.clone(),
+        algorithms: algorithms?,
+        keys: keys?,
+        from,
+        clock_skew: clock_skew?.unwrap_or(DEFAULT_CLOCK_SKEW),
+    })
+}
+
+fn keys(draft: &mut Draft<'_, '_>, field: &str, wanted: &JwtSettings) -> Option<KeySource> {
+    let way = wanted.provider.as_ref();
+    let Some(keys) = &wanted.keys else {
+        let checked = provider::check_issuer(&format!("{field}.issuer"), &wanted.issuer, way);
+        let explained =
+            checked.map_err(|why| format!("{why}. Without `keys`, the keys are discovered at this URL"));
+        return draft.valid(explained).map(|()| KeySource::Discovered);
+    };
+    match (&keys.url, &keys.secret_ref) {
+        (Some(url), None) => {
+            draft.valid(provider::check_url(&format!("{field}.keys.url"), url, way))?;
+            Some(KeySource::Url(url.clone()))
+        }
+        (None, Some(secret)) => {
+            secrets::key_set(draft, &format!("{field}.keys.secretRef"), secret).map(KeySource::Given)
+        }
+        _ => {
+            draft.refuse(format!("`{field}.keys` needs exactly one of `url` and `secretRef`"));
+            None
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! The methods `jwt` and `oidc`: each mistake closes the policy and names its field, and Secrets stay out of statuses and dumps.
+
+use postern_config::{AccessPolicy, ObjectKey, with_secrets_exposed};
+use postern_translate::{Translation, translate};
+use postern_translate_support::given;
+use serde_json::json;
+use sha2::{Digest, Sha256};
+
+/// All secret values contain `MARKED`.
+const OBJECTS: &str = r#"
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: web, namespace: shop}
+spec: {gatewayClassName: postern, listeners: [{name: http, port: 80, protocol: HTTP}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: login, namespace: auth}
+spec: {ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: ca, namespace: shop}
+data: {ca.crt: "-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n"}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: values, namespace: shop}
+stringData:
+  jwks: '{"keys": [{"kty": "oct", "k": "MARKEDMARKEDMARKEDMARKEDMARKEDMARKEDMARKEDMARKED"}]}'
+  short: '{"keys": [{"kty": "oct", "kid": "MARKED", "k": "MARKEDAA"}]}'
+  client-secret: "MARKED\r\n"
+  lines: "MARKED\nMARKED"
+  empty: " "
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: sessions, namespace: shop}
+stringData: {before: MARKED-before-with-32-bytes-or-more, current: MARKED-current-with-32-bytes-or-more}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: weak, namespace: shop}
+stringData: {before: MARKED, current: MARKED-current-with-32-bytes-or-more}
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: staff, namespace: shop}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web}]
+"#;
+
+fn accepting(methods: &str) -> Translation {
+    translate(&given::snapshot(&format!("{OBJECTS}  authentication: {{anyOf: [{methods}]}}\n")))
+}
+
+fn policy(translation: &Translation) -> &AccessPolicy {
+    let plan = translation.plans.get(&ObjectKey::new("shop", "web")).expect("a plan");
+    plan.config.access_policies.values().next().expect("a policy")
+}
+
+fn jwt(fields: &str) -> String {
+    format!("{{jwt: {{issuer: 'https://a.example', {fields}}}}}")
+}
+
+fn oidc(fields: &str) -> String {
+    format!("{{oidc: {{issuer: 'https://a.example', clientID: shop, {fields}}}}}")
+}
+
+#[test]
+fn mistakes_close_the_policy_and_name_their_field() {
+    let two_logins = [oidc("scopes: []"), oidc("scopes: []")].join(", ");
+    for (methods, expected) in [
+        ("{jwt: {issuer: batch}}".into(), "jwt.issuer` is `batch`: use an https URL"),
+        (
+            jwt("keys: {url: 'http://a.example'}"),
+            "jwt.keys.url` is `http://a.example`, which is not encrypted",
+        ),
+        (jwt("algorithms: [RS256, HS256]"), "jwt.algorithms[1]` is HS256"),
+        (
+            jwt("keys: {secretRef: {name: values, key: short}}"),
+            "Secret `shop/values` cannot be used because of `short`",
+        ),
+        (
+            jwt("keys: {secretRef: {name: values, key: lines}}"),
+            "Secret `shop/values` cannot be used because of `lines`",
+        ),
+        (jwt("keys: {secretRef: {name: weak}}"), "jwt.keys.secretRef`: Secret `shop/weak` has no key `jwks`"),
+        (
+            jwt("provider: {caCertificateRef: {name: ca}}"),
+            "caCertificateRef`: ConfigMap `shop/ca` holds malformed PEM",
+        ),
+        (
+            jwt("provider: {caCertificateRef: {name: ca, key: a}}"),
+            "ConfigMap `shop/ca` has no certificate in a",
+        ),
+        (jwt("provider: {backendRef: {name: login, namespace: auth, port: 80}}"), "ReferenceGrant"),
+        (jwt("claimsToHeaders: [{claim: a, header: Authorization}]"), "[0].header` is `Authorization`"),
+        (jwt("claimsToHeaders: [{claim: a, header: X_Forwarded_For}]"), "[0].header` is `X_Forwarded_For`"),
+        (
+            jwt("claimsToHeaders: [{claim: a, header: x-a}, {claim: b, header: X_A}]"),
+            "[1].header` repeats `X_A`",
+        ),
+        (
+            jwt("from: [{header: x-a}], claimsToHeaders: [{claim: a, header: x-a}]"),
+            "from which it also reads tokens",
+        ),
+        ("{oidc: {issuer: 'http://a.example', clientID: a}}".into(), "oidc.issuer` is `http://a.example`"),
+        (two_logins, "anyOf[1].oidc` is a second login"),
+        (oidc("clientSecretRef: {name: values, key: lines}"), "has control characters in `lines`"),
+        (oidc("clientSecretRef: {name: values, key: empty}"), "has no text in `empty`"),
+        (oidc("scopes: [email groups]"), "oidc.scopes[0]` is `email groups`"),
+        (oidc("parameters: [{name: Redirect_URI, value: a}]"), "oidc.parameters[0].name` is `Redirect_URI`"),
+        (oidc("paths: {callback: /oauth2/logout}"), "are both `/oauth2/logout`"),
+        (oidc("paths: {callback: '/a?b'}"), "oidc.paths.callback` is `/a?b`"),
+        (oidc("paths: {logout: /a/../b}"), "oidc.paths.logout` is `/a/../b`"),
+        (oidc("paths: {afterLogout: //b.example}"), "oidc.paths.afterLogout` is `//b.example`"),
+        (oidc("paths: {afterLogout: /oauth2/logout}"), "which the login answers itself"),
+        (oidc("session: {secretRef: {name: values}}"), "Secret `shop/values` has no key `current`"),
+        (oidc("session: {secretRef: {name: weak}}"), "has fewer than 32 bytes in `before`"),
+    ] {
+        let translation = accepting(&methods);
+        let AccessPolicy { fault, authentication, written_headers, .. } = policy(&translation);
+        let message = fault.as_ref().map_or("", |it| &it.message);
+        assert!(message.contains(expected), "{methods}: {message}");
+        assert_eq!(authentication, &[], "{methods}");
+        assert!(!written_headers.contains(&"authorization".into()), "{methods}");
+        assert!(!format!("{translation:?}").contains("MARKED"), "{methods}");
+    }
+}
+
+#[test]
+fn only_data_planes_get_the_values_of_secrets() {
+    let login = oidc("clientSecretRef: {name: values}, session: {secretRef: {name: sessions}}");
+    let translation = accepting(&format!("{}, {login}", jwt("keys: {secretRef: {name: values}}")));
+    let (sent, _) = with_secrets_exposed(|| json!(policy(&translation).authentication));
+    assert!(sent[0]["method"]["jwt"]["keys"]["given"].as_str().is_some_and(|it| it.contains("MARKED")));
+    assert_eq!(sent[1]["method"]["oidc"]["clientSecret"], "MARKED");
+    let digest = |name| Sha256::digest(format!("MARKED-{name}-with-32-bytes-or-more")).to_vec();
+    assert_eq!(sent[1]["method"]["oidc"]["session"]["keys"], json!([digest("current"), digest("before")]));
+    assert!(!format!("{translation:?} {}", json!(policy(&translation))).contains("MARKED"));
+}
