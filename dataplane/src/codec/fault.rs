@@ -47,6 +47,14 @@ pub(crate) enum Fault {
     Forbidden,
     /// 500: an AccessPolicy is invalid or missing, or a required one is not in force.
     InvalidPolicy,
+    /// 429: the request is over a rate of a RateLimitPolicy.
+    RateLimited,
+    /// 429: a RateLimitPolicy allows no more requests in progress.
+    ConcurrencyLimited,
+    /// 503: there is no decision of a rate limit service, and its policy denies requests then.
+    LimitService,
+    /// 500: the reference to such a service cannot be resolved.
+    InvalidLimit,
     /// 500: a filter of the listener is invalid.
     InvalidListener,
     /// 500: the rule is invalid.
@@ -106,7 +114,11 @@ impl Fault {
                 StatusCode::INTERNAL_SERVER_ERROR
             }
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
-            Self::BufferFull | Self::ProviderUnavailable => StatusCode::SERVICE_UNAVAILABLE,
+            Self::RateLimited | Self::ConcurrencyLimited => StatusCode::TOO_MANY_REQUESTS,
+            Self::InvalidLimit => StatusCode::INTERNAL_SERVER_ERROR,
+            Self::BufferFull | Self::ProviderUnavailable | Self::LimitService => {
+                StatusCode::SERVICE_UNAVAILABLE
+            }
             // BackendTrafficPolicySpec.retryConstraint: "After the retry budget has been exceeded, additional retries to the
             // backend MUST return a 503 response to the client."
             Self::NoEndpoint | Self::RetryBudget | Self::Authorization(_) => StatusCode::SERVICE_UNAVAILABLE,
@@ -135,15 +147,18 @@ impl Fault {
             Self::ClientGone => CANCELLED,
             Self::ClientTooSlow | Self::Timeout | Self::Idle => DEADLINE_EXCEEDED,
             Self::HeadTooLarge | Self::BodyTooLarge => RESOURCE_EXHAUSTED,
+            Self::RateLimited | Self::ConcurrencyLimited => RESOURCE_EXHAUSTED,
             Self::NoRoute | Self::Method | Self::TransferCoding | Self::Version => UNIMPLEMENTED,
             // Not one of those that clients retry.
             Self::Malformed(_) | Self::Loop | Self::InvalidListener | Self::InvalidRule => INTERNAL,
-            Self::InvalidPolicy => INTERNAL,
+            Self::InvalidPolicy | Self::InvalidLimit => INTERNAL,
             // GRPCRouteRule.backendRefs: "`UNAVAILABLE` statuses MUST be returned for requests that would have
             // otherwise been routed to an invalid backend."
             Self::InvalidBackend | Self::NoEndpoint | Self::Misdirected | Self::RetryBudget => UNAVAILABLE,
             Self::Overload | Self::ConnectionLimit | Self::Authorization(_) => UNAVAILABLE,
-            Self::BufferFull | Self::BackendLimit | Self::ProviderUnavailable => UNAVAILABLE,
+            Self::BufferFull | Self::BackendLimit | Self::ProviderUnavailable | Self::LimitService => {
+                UNAVAILABLE
+            }
             Self::Connect(_) | Self::Tls(_) => UNAVAILABLE,
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) => UNAVAILABLE,
             // "gRPC over HTTP2", section "Errors".
@@ -175,7 +190,10 @@ impl Fault {
             Self::Unauthenticated => "unauthenticated",
             Self::ProviderUnavailable => "provider_unavailable",
             Self::Forbidden => "forbidden",
-            Self::InvalidPolicy => "invalid_policy",
+            Self::InvalidPolicy | Self::InvalidLimit => "invalid_policy",
+            Self::RateLimited => "rate_limited",
+            Self::ConcurrencyLimited => "concurrency_limited",
+            Self::LimitService => "rate_limit_failed",
             Self::InvalidListener => "listener_not_served",
             Self::InvalidRule | Self::InvalidBackend => "rule_not_served",
             Self::NoEndpoint => "no_endpoint",
@@ -205,6 +223,11 @@ impl Fault {
         }
     }
 
+    /// Returns its message with the underlying error, for the log.
+    pub(crate) fn with_cause(&self) -> String {
+        self.cause().map_or_else(|| self.to_string(), |cause| format!("{self}: {cause}"))
+    }
+
     /// Returns whether the connection has to close, because what follows on it may not be the next request.
     pub(crate) fn closes_connection(&self) -> bool {
         matches!(
@@ -231,6 +254,10 @@ impl fmt::Display for Fault {
             Self::TransferCoding => "the transfer coding is not supported",
             Self::Version => "the HTTP version is not supported",
             Self::Overload => "the gateway is overloaded",
+            Self::RateLimited => "there are too many requests",
+            Self::ConcurrencyLimited => "too many requests are in progress",
+            Self::LimitService => "the rate limit service is unavailable",
+            Self::InvalidLimit => "a rate limit policy is invalid",
             Self::Misdirected => "this host is not served on this connection",
             Self::Loop => "the request is looping through this gateway",
             Self::NoRoute => "no route for this request",

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use bytes::BytesMut;
 use http::{Method, Version, header};
 use memchr::{memchr, memchr2, memrchr};
-use postern_config::routing::path;
+use postern_config::routing::{self, path};
 
 use super::fault::Fault;
 use super::forwarding::Forwarding;
@@ -195,6 +195,17 @@ pub(crate) fn is_authority(text: &[u8]) -> bool {
         _ => false,
     };
     !host.is_empty() && host.iter().all(name) && digits
+}
+
+/// Calls `check` with a request as routing sees it.
+pub(crate) fn routed<T>(
+    head: &RequestHeader,
+    rewrites: &Rewrites,
+    check: impl FnOnce(&routing::Request<'_>) -> T,
+) -> T {
+    let (host, target) = (routing::host(authority(head)), rewrites.path_and_query(head));
+    let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
+    check(&routing::Request { host: &host, path, query, method: &head.method, headers: &head.headers })
 }
 
 #[cfg(test)]

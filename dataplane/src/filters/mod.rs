@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http::{Extensions, HeaderMap, StatusCode, header};
+use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_config::{BackendKey, ExternalCheck, Filter, Scheme};
 
 use self::compression::Compression;
@@ -143,7 +143,8 @@ pub(crate) struct FilterContext<'a> {
 }
 
 impl FilterContext<'_> {
-    fn backend(&self, index: BackendIndex) -> &Backend {
+    /// Returns the backend at an index.
+    pub(crate) fn backend(&self, index: BackendIndex) -> &Backend {
         &self.backends[index.0]
     }
 }
@@ -190,6 +191,8 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) grpc_web: Option<Box<Call>>,
     /// The compression of the response, which comes after all filters.
     pub(crate) compression: Option<Box<Compression>>,
+    /// What RateLimitPolicies tell the client. It is added after all filters, beside the backend's own headers of these names.
+    pub(crate) limit_headers: Vec<(HeaderName, HeaderValue)>,
     /// See [`FilteredRequest::extensions`].
     pub(crate) extensions: Extensions,
 }

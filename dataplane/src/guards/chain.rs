@@ -11,6 +11,7 @@ use crate::codec::fault::Fault;
 use crate::telemetry::metrics::Metrics;
 
 /// The policies that have to admit a request or a connection, in the order in which they are checked.
+#[derive(Default)]
 pub(crate) struct Chain {
     pub(crate) policies: Box<[Arc<Policy>]>,
     /// The headers that the policies of the listener write, also those that are replaced.
@@ -85,10 +86,15 @@ impl Refusal {
         let audits = policy.settings.audits;
         metrics.access_refused(&policy.name, reason, audits);
         tracing::debug!(policy = &*policy.name, reason, audits, "check of an AccessPolicy failed");
-        if !audits || self.0.is_none() {
-            self.0 = Some(Arc::clone(&policy.name));
-        }
+        self.name(&policy.name, audits);
         !audits
+    }
+
+    /// Names a policy that refuses the request, or would if it did not only audit.
+    pub(super) fn name(&mut self, policy: &Arc<str>, audits: bool) {
+        if !audits || self.0.is_none() {
+            self.0 = Some(Arc::clone(policy));
+        }
     }
 
     /// Returns the name of the policy.

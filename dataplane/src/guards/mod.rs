@@ -1,8 +1,9 @@
-//! AccessPolicies, compiled for use on requests and connections.
+//! AccessPolicies and RateLimitPolicies, compiled for use on requests and connections.
 
 pub(crate) mod authentication;
 mod chain;
 pub(crate) mod counters;
+pub(crate) mod limits;
 mod policy;
 pub(crate) mod provider;
 mod table;

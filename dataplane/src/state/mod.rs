@@ -19,6 +19,7 @@ use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
 use crate::guards::GuardTable;
+use crate::guards::limits::LimitTable;
 use crate::net::{Inbound, VerifiedCertificate};
 use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
@@ -34,6 +35,8 @@ pub(crate) struct State {
     pub(crate) traffic: Option<Arc<TrafficTable>>,
     /// The AccessPolicies.
     pub(crate) guards: Arc<GuardTable>,
+    /// The RateLimitPolicies, if there are any.
+    pub(crate) limits: Option<Arc<LimitTable>>,
     /// The routes of connections that are forwarded as they are.
     pub(crate) layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     pub(crate) tls: Arc<HashMap<u16, TlsPort>>,
@@ -134,6 +137,7 @@ impl State {
             listener_filters: Arc::default(),
             traffic: None,
             guards: Arc::default(),
+            limits: None,
             layer4: Arc::new(Layer4Table::build(&Config::default(), |_, _| {
                 unreachable!("there is no route")
             })),

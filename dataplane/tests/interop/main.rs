@@ -4,4 +4,5 @@
 mod haproxy_failures;
 mod nginx_backend;
 mod nginx_filters;
+mod nginx_limits;
 mod tls_clients;

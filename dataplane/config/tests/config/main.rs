@@ -7,6 +7,7 @@ mod delta;
 mod htpasswd;
 mod laws;
 mod layer4;
+mod limits;
 mod precedence;
 mod refusal;
 mod rewrite;

@@ -124,6 +124,7 @@ impl Http1Upstream {
             status: head.status,
             reason: head.reason.as_deref(),
             headers: &head.headers,
+            added: &[],
             route: None,
             received: &self.received,
         }

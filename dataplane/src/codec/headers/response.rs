@@ -12,6 +12,8 @@ pub(crate) struct ResponseHead<'a> {
     pub(crate) status: StatusCode,
     pub(crate) reason: Option<&'a str>,
     pub(crate) headers: &'a HeaderMap,
+    /// Headers of the gateway that follow `headers`, which therefore need no copy.
+    pub(crate) added: &'a [(HeaderName, HeaderValue)],
     /// The value of `x-postern-route`.
     pub(crate) route: Option<&'a str>,
     /// The head as an HTTP/1 backend has sent it, for the case of its names; empty for other responses.
@@ -21,7 +23,7 @@ pub(crate) struct ResponseHead<'a> {
 impl<'a> ResponseHead<'a> {
     /// Creates the head of a local reply.
     pub(crate) fn new(status: StatusCode, headers: &'a HeaderMap) -> Self {
-        Self { status, reason: None, headers, route: None, received: &[] }
+        Self { status, reason: None, headers, added: &[], route: None, received: &[] }
     }
 
     /// Returns how the body is framed for HTTP/1.
@@ -61,6 +63,9 @@ impl<'a> ResponseHead<'a> {
             {
                 put(name, value);
             }
+        }
+        for (name, value) in self.added {
+            put(name, value);
         }
     }
 

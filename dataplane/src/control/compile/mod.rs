@@ -25,6 +25,7 @@ use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
 use crate::guards::GuardTable;
 use crate::guards::counters::Counters;
+use crate::guards::limits::LimitTable;
 use crate::guards::provider::Providers;
 use crate::settings::Location;
 use crate::state::{
@@ -48,6 +49,7 @@ pub(crate) struct Compiler {
     listener_filters: Arc<ListenerFilters>,
     traffic: Option<Arc<TrafficTable>>,
     guards: Arc<GuardTable>,
+    limits: Option<Arc<LimitTable>>,
     layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     tls: Arc<HashMap<u16, TlsPort>>,
     tcp: Arc<HashMap<u16, Arc<str>>>,
@@ -73,6 +75,7 @@ impl Compiler {
             listener_filters: Arc::default(),
             traffic: None,
             guards: Arc::default(),
+            limits: None,
             layer4: State::empty().layer4,
             tls: Arc::default(),
             tcp: Arc::default(),
@@ -139,6 +142,7 @@ impl Compiler {
             listener_filters: Arc::clone(&self.listener_filters),
             traffic: self.traffic.clone(),
             guards: Arc::clone(&self.guards),
+            limits: self.limits.clone(),
             layer4: Arc::clone(&self.layer4),
             tls: Arc::clone(&self.tls),
             tcp: Arc::clone(&self.tcp),
@@ -158,6 +162,7 @@ impl Compiler {
             rules: self.rules.ids.clone(),
             backends: self.backends.names.clone(),
             policies: self.config.access_policies.clone(),
+            limits: self.config.rate_limit_policies.clone(),
         }
     }
 
@@ -187,6 +192,8 @@ impl Compiler {
         self.guards = Arc::new(
             self.guards.updated(config, renumber, &self.providers, &mut |key| self.backends.index(key)),
         );
+        let index = &mut |key: &BackendKey| self.backends.index(key);
+        self.limits = LimitTable::updated(self.limits.as_ref(), config, renumber, &self.counters, index);
         if renumber || before.layer4_routes != config.layer4_routes {
             self.layer4 =
                 Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));

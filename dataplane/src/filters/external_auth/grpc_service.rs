@@ -4,10 +4,9 @@ use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::time::SystemTime;
 
-use bytes::{BufMut as _, Bytes, BytesMut};
-use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header};
+use bytes::Bytes;
+use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
 use postern_config::{BackendKey, GrpcAuthService};
-use prost::Message as _;
 
 use self::messages::check_response::HttpResponse;
 use self::messages::{
@@ -39,8 +38,6 @@ pub(super) struct GrpcService {
 }
 
 const PATH: &str = "/envoy.service.auth.v3.Authorization/Check";
-/// The length of what precedes a message of gRPC: a flag for compression, and the size in four bytes.
-const PREFIX: usize = 5;
 /// The header by which Envoy tells a service whether the body that it gets is cut short.
 const PARTIAL_BODY: HeaderName = HeaderName::from_static("x-envoy-auth-partial-body");
 
@@ -60,24 +57,11 @@ impl GrpcService {
                 .map(|tls| TlsSession { sni: tls.server_name.as_deref().unwrap_or_default().to_owned() }),
         };
         let message = CheckRequest { attributes: Some(attributes) };
-        let length = message.encoded_len();
-        let mut body = BytesMut::with_capacity(PREFIX + length);
-        body.put_u8(0);
-        body.put_u32(u32::try_from(length).expect("heads and bodies are limited"));
-        message.encode(&mut body).expect("the buffer grows");
-        let mut head = RequestHeader::build(Method::POST, b"/", None).expect("a valid target");
-        for (name, value) in [(header::CONTENT_TYPE, "application/grpc"), (header::TE, "trailers")] {
-            let _ = head.insert_header(name, value);
-        }
-        // The service may be behind this gateway itself.
-        for value in request.head.headers.get_all(header::VIA) {
-            let _ = head.append_header(header::VIA, value);
-        }
+        let mut callout = Callout::grpc(self.authority.clone(), PATH, &message, &request.head.headers);
         if let Some((name, id)) = request.identity().and_then(|identity| identity.id.clone()) {
-            let _ = head.insert_header(name, id);
+            let _ = callout.head.insert_header(name, id);
         }
-        let (host, body) = (self.authority.clone(), body.freeze());
-        Callout { head, host, path_and_query: PATH.into(), body, asks_for: None }
+        callout
     }
 
     fn http_request(&self, request: &FilteredRequest<'_>, body: Bytes) -> HttpRequest {
@@ -180,7 +164,7 @@ pub(super) fn decide(
     response: CalloutResponse,
     request: &mut FilteredRequest<'_>,
 ) -> Result<Option<LocalReply>, String> {
-    let CheckResponse { status, http_response } = message(&response)?;
+    let CheckResponse { status, http_response } = response.grpc_message()?;
     let code = status.map(|status| status.code);
     match (code, http_response) {
         (_, Some(HttpResponse::ErrorResponse(_))) => {
@@ -195,23 +179,6 @@ pub(super) fn decide(
         (Some(_), Some(HttpResponse::DeniedResponse(denied))) => deny(denied, request).map(Some),
         (Some(_), _) => deny(DeniedHttpResponse::default(), request).map(Some),
     }
-}
-
-/// Returns the message of a successful call.
-fn message(response: &CalloutResponse) -> Result<CheckResponse, String> {
-    let status = response.trailers.as_ref().and_then(|trailers| trailers.get("grpc-status"));
-    match status.or_else(|| response.headers.get("grpc-status")) {
-        Some(status) if status == "0" => {}
-        Some(status) => return Err(format!("the gRPC status is {status:?}")),
-        None => return Err(format!("the response has HTTP status {} and no grpc-status", response.status)),
-    }
-    let message = response.body.get(PREFIX..).filter(|message| {
-        let length = u32::try_from(message.len()).unwrap_or(u32::MAX).to_be_bytes();
-        // The request allows no compression.
-        response.body[0] == 0 && response.body[1..PREFIX] == length
-    });
-    let message = message.ok_or("the response is not a single gRPC message")?;
-    CheckResponse::decode(message).map_err(|error| error.to_string())
 }
 
 fn allow(id: usize, allowed: OkHttpResponse, request: &mut FilteredRequest<'_>) -> Result<(), String> {

@@ -113,10 +113,7 @@ impl ExternalAuth {
             Service::Forward(service) => service.request(request, backend)?,
         };
         let response = callout.send(backend, self.protocol, context.caller, context.trace).await;
-        let response = response.map_err(|fault| match fault.cause() {
-            Some(cause) => format!("{fault}: {cause}"),
-            None => fault.to_string(),
-        })?;
+        let response = response.map_err(|fault| fault.with_cause())?;
         match &self.service {
             Service::Http(service) => service.decide(self.id(), response, request),
             Service::Grpc(_) => grpc_service::decide(self.id(), response, request),

@@ -1,5 +1,7 @@
 //! Ends a request that no backend's response is passed on for: with a local reply, or by aborting it.
 
+use http::header::RETRY_AFTER;
+
 use super::error_page;
 use super::record::RequestRecord;
 use crate::codec::downstream::Downstream;
@@ -75,6 +77,13 @@ pub(super) async fn conclude(
     reply.body = transforms.whole(reply.body).unwrap_or_default();
     if let Some(compression) = &filters.compression {
         compression.of_reply(&mut reply);
+    }
+    for (name, value) in &filters.limit_headers {
+        // The other headers are lists. This one may also come from a filter or with an error page.
+        if name == RETRY_AFTER {
+            reply.headers.remove(name);
+        }
+        reply.headers.append(name, value.clone());
     }
     record.status = reply.status.as_u16();
     record.progress.bytes = reply.send(downstream, label).await;

@@ -209,7 +209,8 @@ fn write_head(
     // A transform may make something of an empty body.
     let ended = ended && transforms.is_empty();
     let headers = changed.as_ref().unwrap_or(head.headers);
-    downstream.respond(&ResponseHead { route: options.route, headers, ..*head }, ended, closing)
+    let added = &options.filters.limit_headers;
+    downstream.respond(&ResponseHead { route: options.route, headers, added, ..*head }, ended, closing)
 }
 
 /// Copies the response body to the client. Data is flushed when the endpoint pauses or the buffer is full.

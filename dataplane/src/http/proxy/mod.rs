@@ -36,7 +36,7 @@ use tokio::time::{Instant, Sleep};
 use self::conclude::conclude;
 use self::exchange::ResponseOptions;
 use self::matched::guards::{self, Guarded};
-use self::matched::{MatchedRoute, select};
+use self::matched::{MatchedRoute, limits, select};
 use self::record::RequestRecord;
 use self::upload::Upload;
 use self::upstream_call::UpstreamCall;
@@ -188,8 +188,11 @@ async fn route(
             ControlFlow::Break(reply) => return Ok(ControlFlow::Break(reply)),
         }
     }
-    match (select(downstream.request(), context, &state, &mut rewrites, filters, record), guarded.flatten()) {
-        (Err(Fault::NoRoute), Some((listener, chain))) => {
+    match select(downstream.request(), context, &state, &mut rewrites, filters, record) {
+        Err(Fault::NoRoute) => {
+            let guarded =
+                guarded.flatten().or_else(|| limits::of_listener(downstream.request(), context, &state));
+            let (listener, chain) = guarded.ok_or(Fault::NoRoute)?;
             record.listener = Some(listener);
             let state = &without_slot(state);
             let request = Guarded { downstream, context, state, deadlines, filters, record };
@@ -199,7 +202,7 @@ async fn route(
                 expired = deadlines.expired(timer) => Err(overdue(expired, downstream, record)),
             }
         }
-        (matched, _) => Ok(ControlFlow::Continue((matched?, state))),
+        matched => Ok(ControlFlow::Continue((matched?, state))),
     }
 }
 
@@ -223,7 +226,8 @@ async fn forward<'a>(
     let rewrites = match &matched.guards {
         None => matched.rewrites.clone(),
         Some(chain) => {
-            state = if chain.may_wait { without_slot(state) } else { state };
+            let may_wait = chain.may_wait || state.limits.as_ref().is_some_and(|it| it.may_wait);
+            state = if may_wait { without_slot(state) } else { state };
             let request = Guarded { downstream, context, state: &state, deadlines, filters, record };
             match request.of_rule(chain, matched).await? {
                 ControlFlow::Continue(rewrites) => rewrites,

@@ -15,6 +15,7 @@ use crate::backend::User;
 use crate::codec::downstream::Downstream;
 use crate::codec::target;
 use crate::guards::Refusal;
+use crate::guards::counters::Permit;
 use crate::http::context::ConnectionContext;
 use crate::telemetry::grpc::status_name;
 use crate::telemetry::report::{Report, Sender, Times};
@@ -26,6 +27,8 @@ pub(super) struct RequestRecord {
     pub(super) status: u16,
     pub(super) reason: Option<&'static str>,
     pub(super) refusal: Refusal,
+    /// Its places in limits on concurrent requests, which it keeps until its response or its tunnel has ended.
+    pub(super) permits: Vec<Permit>,
     /// See [`Ended::is_abandoned`].
     pub(super) is_abandoned: bool,
     /// See [`Ended::is_body_refused`].

@@ -52,6 +52,7 @@ pub(super) async fn run(
     }
     let ahead = downstream.switch_protocols(&ResponseHead {
         headers: changed.as_ref().unwrap_or(head.headers),
+        added: &options.filters.limit_headers,
         route: options.route,
         ..head
     });

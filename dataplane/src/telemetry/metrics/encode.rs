@@ -95,6 +95,7 @@ impl Metrics {
         total.tally.encode_backends(&mut out);
         total.tally.encode_connections(&mut out);
         total.tally.encode_refusals(&mut out);
+        total.tally.encode_limits(&mut out);
         drop(total);
         self.encode_plain(&mut out);
         self.encode_key_fetches(&mut out);

@@ -9,6 +9,7 @@ mod encode;
 mod exposition;
 mod histogram;
 mod layer4;
+mod limits;
 mod protobuf;
 mod providers;
 mod tally;
@@ -20,7 +21,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use http::{Method, Version};
-use postern_config::{AccessPolicy, MetricsSettings, PolicyName, SharedMap};
+use postern_config::{AccessPolicy, MetricsSettings, PolicyName, RateLimitPolicy, SharedMap};
 use tokio::runtime::{Handle, RuntimeMetrics};
 
 pub(crate) use self::exposition::Format;
@@ -67,6 +68,7 @@ pub(crate) struct Served {
     /// The names of backends.
     pub(crate) backends: SharedMap<Arc<str>, ()>,
     pub(crate) policies: SharedMap<PolicyName, Arc<AccessPolicy>>,
+    pub(crate) limits: SharedMap<PolicyName, Arc<RateLimitPolicy>>,
 }
 
 /// The counts of one worker.

@@ -7,6 +7,7 @@ use postern_config::MetricsSettings;
 
 use super::access::RefusalKey;
 use super::layer4::{ConnectionKey, ConnectionSeries};
+use super::limits::LimitKey;
 use super::{
     BackendSeries, Key, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME, Series, Served, method, version,
 };
@@ -22,6 +23,7 @@ pub(super) struct Tally {
     pub(super) backends: HashMap<Box<str>, BackendSeries, RandomState>,
     pub(super) connections: HashMap<ConnectionKey, ConnectionSeries, RandomState>,
     pub(super) refusals: HashMap<RefusalKey, u64, RandomState>,
+    pub(super) limits: HashMap<LimitKey, u64, RandomState>,
 }
 
 impl Tally {
@@ -82,12 +84,16 @@ impl Tally {
         for (key, count) in drain_overflow_last(&mut other.refusals, RefusalKey::is_overflow) {
             self.add_refusals(key, count);
         }
+        for (key, count) in drain_overflow_last(&mut other.limits, LimitKey::is_overflow) {
+            self.add_limits(key, count);
+        }
     }
 
     /// Removes the series of rules, backends and policies that are not served.
     pub(super) fn prune(&mut self, served: &Served) {
         let Served { rules, backends, .. } = served;
         self.refusals.retain(|key, _| key.is_kept(served));
+        self.limits.retain(|key, _| key.is_kept(served));
         let keep = |rule: u32| rule == NO_RULE || rule == OVERFLOW || rules.contains_key(&rule);
         self.requests.retain(|key, _| keep(key.rule));
         self.calls.retain(|key, _| keep(key.rule));

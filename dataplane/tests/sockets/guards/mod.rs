@@ -1,9 +1,10 @@
-//! AccessPolicies: which requests and connections they admit, and what backends and clients get.
+//! AccessPolicies and RateLimitPolicies: which requests and connections they admit, and what backends and clients get.
 
 mod authentication;
 mod combining;
 mod external;
 mod layer4;
+mod limits;
 mod refusals;
 
 use postern_dataplane::AccessLogOutput;

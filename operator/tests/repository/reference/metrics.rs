@@ -74,7 +74,13 @@ fn of_data_plane() -> Metrics {
     let (_, address) = server.said.split_once("admin: http://").expect("said");
     let admin = address.lines().next().and_then(|line| line.parse().ok()).expect("an address");
 
-    send(http, "POST / HTTP/1.1\r\nhost: a\r\ncontent-type: application/grpc\r\nconnection: close\r\n\r\n");
+    // The second call is over a rate limit.
+    for _ in 0..2 {
+        send(
+            http,
+            "POST / HTTP/1.1\r\nhost: a\r\ncontent-type: application/grpc\r\nconnection: close\r\n\r\n",
+        );
+    }
     for address in [http, proxied, tcp, tls] {
         send(address, "no request\r\n\r\n");
     }

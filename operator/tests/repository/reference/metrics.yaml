@@ -64,3 +64,12 @@ spec:
   targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: web}]
   mode: Audit
   addresses: {allow: [192.0.2.0/24]}
+---
+apiVersion: postern.dev/v1alpha1
+kind: RateLimitPolicy
+metadata: {name: audit}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: web}]
+  mode: Audit
+  limits: [{name: hourly, requests: 1, per: 1h}]
+  service: {backendRef: {name: empty, port: 80}, domain: web}

@@ -16,9 +16,10 @@ use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::remove_header;
-use crate::codec::target::{self, Rewrites};
+use crate::codec::target::{self, Rewrites, routed};
 use crate::filters::{FilteredRequest, Filters, PassedFilters};
 use crate::guards::authentication::{Attempt, Verified};
+use crate::guards::limits::{Phase, Principal, Usage};
 use crate::guards::{Chain, Policy};
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::grpc_web;
@@ -57,18 +58,11 @@ pub(in crate::http::proxy) fn enter_listener(
     Some((Arc::clone(listener), chain))
 }
 
-/// Calls `check` with a request as routing sees it.
-fn routed<T>(head: &RequestHeader, rewrites: &Rewrites, check: impl FnOnce(&routing::Request<'_>) -> T) -> T {
-    let (host, target) = (routing::host(target::authority(head)), rewrites.path_and_query(head));
-    let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
-    check(&routing::Request { host: &host, path, query, method: &head.method, headers: &head.headers })
-}
-
 fn is_exempt(policy: &Policy, head: &RequestHeader, rewrites: &Rewrites) -> bool {
     !policy.settings.exempt.is_empty() && routed(head, rewrites, |it| policy.checks.is_exempt(it))
 }
 
-impl<'f> Guarded<'_, 'f> {
+impl<'r, 'f> Guarded<'r, 'f> {
     /// Checks a request that a rule takes. Returns what replaces parts of its head from here on, or the response that ends it.
     pub(in crate::http::proxy) async fn of_rule(
         mut self,
@@ -93,10 +87,14 @@ impl<'f> Guarded<'_, 'f> {
         if let Some(reply) = preflight {
             return Ok(ControlFlow::Break(reply));
         }
+        let mut usage = self.usage(Some((&matched.listener, &matched.action.rule)));
+        if let Some(usage) = &mut usage {
+            self.limit(usage, Phase::Anonymous, &matched.rewrites, None).await?;
+        }
         if matched.action.only_redirects_to_https && self.context.inbound.scheme() == Scheme::Http {
             return Ok(ControlFlow::Continue(matched.rewrites.clone()));
         }
-        self.check_all(chain, &matched.rewrites).await
+        self.check_all(chain, usage.as_mut(), &matched.rewrites).await
     }
 
     /// Checks a request that matches no rule. Returns the response that it gets in place of 404.
@@ -106,7 +104,11 @@ impl<'f> Guarded<'_, 'f> {
         rewrites: &Rewrites,
     ) -> Result<LocalReply, Fault> {
         self.screen(chain, rewrites)?;
-        self.check_all(chain, rewrites).await?.break_value().ok_or(Fault::NoRoute)
+        let mut usage = self.usage(None);
+        if let Some(usage) = &mut usage {
+            self.limit(usage, Phase::Anonymous, rewrites, None).await?;
+        }
+        self.check_all(chain, usage.as_mut(), rewrites).await?.break_value().ok_or(Fault::NoRoute)
     }
 
     fn client(&self) -> std::net::IpAddr {
@@ -121,6 +123,7 @@ impl<'f> Guarded<'_, 'f> {
     async fn check_all(
         &mut self,
         chain: &Chain,
+        usage: Option<&mut Usage<'r>>,
         rewrites: &Rewrites,
     ) -> Result<ControlFlow<LocalReply, Rewrites>, Fault> {
         // The latest identity is kept apart, so that a single one needs no allocation.
@@ -146,6 +149,12 @@ impl<'f> Guarded<'_, 'f> {
             if self.record.refusal.record(policy, reason, &self.context.shared.metrics) {
                 return outcome;
             }
+        }
+        if let Some(usage) = usage.filter(|it| it.has(Phase::Identified)) {
+            // The highest policy decides, or a tenant could choose the counter in a limit of the Gateway's owner.
+            let highest = earlier.iter().chain(&latest).find(|(policy, _)| !policy.settings.audits);
+            let principal = highest.map(|(policy, verified)| Principal { policy: &policy.name, verified });
+            self.limit(usage, Phase::Identified, rewrites, principal).await?;
         }
         let head = self.downstream.request_mut();
         let rewrites = match changed {

@@ -1,6 +1,7 @@
-//! Selects the rule for a request, with the AccessPolicies that cover it.
+//! Selects the rule for a request, with the policies that cover it.
 
 pub(super) mod guards;
+pub(super) mod limits;
 
 use std::sync::Arc;
 
@@ -19,7 +20,7 @@ use crate::state::{Action, Behavior, NoListener, State};
 pub(super) struct MatchedRoute {
     pub(super) listener: Arc<str>,
     pub(super) action: Arc<Action>,
-    /// The AccessPolicies that cover it, if any.
+    /// The AccessPolicies that cover it; `None` if neither they nor RateLimitPolicies do.
     pub(super) guards: Option<Arc<Chain>>,
     /// What replaces parts of the head, unless filters of the rule change it.
     pub(super) rewrites: Rewrites,
@@ -64,12 +65,14 @@ pub(super) fn select(
     {
         filters.traffic = Some(traffic);
     }
+    let guards = (state.guards.chain(listener.name(), selected.action.guards.as_deref()))
+        .or_else(|| state.limits.as_ref()?.open_chain(listener.name(), Some(&selected.action.rule)));
     Ok(MatchedRoute {
         listener: Arc::clone(listener.name()),
         action: Arc::clone(selected.action),
         after_prefix: selected.candidate.after_prefix(path).map(str::len),
         is_grpc_route: selected.candidate.route().kind == RouteKind::Grpc,
-        guards: state.guards.chain(listener.name(), selected.action.guards.as_deref()),
+        guards,
         rewrites: std::mem::take(rewrites),
     })
 }

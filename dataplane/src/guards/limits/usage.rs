@@ -1,0 +1,196 @@
+//! What one request takes from the limits that cover it.
+
+use std::time::Instant;
+
+use http::{HeaderName, HeaderValue};
+use postern_config::{OnFailure, Quota};
+
+use super::headers::{self, Standing};
+use super::key::CountedRequest;
+use super::policy::{Attached, CompiledLimit, LimitPolicy, Phase};
+use super::service::Decision;
+use super::table::Covering;
+use crate::codec::fault::Fault;
+use crate::filters::FilterContext;
+use crate::guards::Refusal;
+use crate::guards::counters::Permit;
+use crate::telemetry::metrics::Metrics;
+
+/// The limits of a request while they are applied. If one refuses it, the local counters get back what it has taken.
+pub(crate) struct Usage<'t> {
+    covering: Covering<'t>,
+    metrics: &'t Metrics,
+    taken: Vec<Taken<'t>>,
+    /// The number of entries of `taken` that the response knows of.
+    told: usize,
+    /// The headers for a refusal, once there is one.
+    refused: Option<Vec<(HeaderName, HeaderValue)>>,
+    /// Its places in limits on concurrent requests.
+    pub(crate) permits: Vec<Permit>,
+}
+
+/// A limit that has admitted the request.
+struct Taken<'t> {
+    standing: Standing<'t>,
+    has_headers: bool,
+    /// Its key, if a local rate has counted it.
+    key: Option<u64>,
+}
+
+impl<'t> Usage<'t> {
+    pub(crate) fn new(covering: Covering<'t>, metrics: &'t Metrics) -> Self {
+        Self { covering, metrics, taken: Vec::new(), told: 0, refused: None, permits: Vec::new() }
+    }
+
+    /// Applies the limits of a phase that data planes count. Returns whether [`Self::ask_services`] has to follow. Services come
+    /// last, because they give nothing back.
+    pub(crate) fn take(
+        &mut self,
+        phase: Phase,
+        request: &CountedRequest<'_>,
+        refusal: &mut Refusal,
+    ) -> Result<bool, Fault> {
+        let mut has_remote = false;
+        for attached in self.covering.iter() {
+            for limit in attached.policy.limits(phase) {
+                if limit.is_remote {
+                    has_remote = true;
+                } else if request.is_counted_by(limit) {
+                    self.count(attached, limit, request, refusal)?;
+                }
+            }
+        }
+        Ok(has_remote)
+    }
+
+    /// Returns whether any limit belongs to a phase.
+    pub(crate) fn has(&self, phase: Phase) -> bool {
+        self.covering.iter().any(|it| it.policy.limits(phase).next().is_some())
+    }
+
+    /// Applies the limits of a phase that services count, with one call for each policy on each target.
+    pub(crate) async fn ask_services(
+        &mut self,
+        phase: Phase,
+        request: &CountedRequest<'_>,
+        context: &FilterContext<'_>,
+        refusal: &mut Refusal,
+    ) -> Result<(), Fault> {
+        for attached in self.covering.iter() {
+            let policy = &*attached.policy;
+            let limits =
+                Vec::from_iter(policy.limits(phase).filter(|it| it.is_remote && request.is_counted_by(it)));
+            if limits.is_empty() {
+                continue;
+            }
+            let Some(service) = &policy.service else {
+                self.metrics.limit_service_failed(&policy.name);
+                self.refuse(policy, Fault::InvalidLimit, None, refusal)?;
+                continue;
+            };
+            let Some(decisions) = service.ask(attached, &limits, request, context).await else {
+                self.metrics.limit_service_failed(&policy.name);
+                match service.on_failure {
+                    OnFailure::Local => {
+                        limits.iter().try_for_each(|it| self.count(attached, it, request, refusal))?
+                    }
+                    OnFailure::Allow => {}
+                    OnFailure::Deny => self.refuse(policy, Fault::LimitService, None, refusal)?,
+                }
+                continue;
+            };
+            for (limit, decision) in limits.into_iter().zip(decisions) {
+                match decision {
+                    Decision::Admitted(standing) => self.admit(policy, standing, None),
+                    Decision::Refused(standing) => {
+                        self.exceed(policy, Fault::RateLimited, &standing, refusal)?
+                    }
+                    Decision::NoLimit => self.count(attached, limit, request, refusal)?,
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Brings the headers that the response gets up to date.
+    pub(crate) fn tell(&mut self, response: &mut Vec<(HeaderName, HeaderValue)>) {
+        if let Some(headers) = self.refused.take() {
+            *response = headers;
+        } else if std::mem::replace(&mut self.told, self.taken.len()) < self.taken.len() {
+            *response =
+                headers::of_admission(self.taken.iter().filter(|it| it.has_headers).map(|it| &it.standing));
+        }
+    }
+
+    /// Counts the request in the local counter of a limit.
+    fn count(
+        &mut self,
+        attached: &Attached,
+        limit: &'t CompiledLimit,
+        request: &CountedRequest<'_>,
+        refusal: &mut Refusal,
+    ) -> Result<(), Fault> {
+        let (policy, key) = (&*attached.policy, request.key(attached, limit));
+        let standing = |remaining, reset| Standing { limit, described: None, remaining, reset };
+        if let Quota::Concurrent(_) = limit.settings.quota {
+            let Some(permit) = limit.counter.enter(key) else {
+                return self.exceed(policy, Fault::ConcurrencyLimited, &standing(Some(0), None), refusal);
+            };
+            self.permits.push(permit);
+            self.admit(policy, standing(None, None), None);
+            return Ok(());
+        }
+        let verdict = limit.counter.take(key, Instant::now());
+        if !verdict.is_admitted {
+            return self.exceed(
+                policy,
+                Fault::RateLimited,
+                &standing(Some(0), Some(verdict.retry_after)),
+                refusal,
+            );
+        }
+        self.admit(policy, standing(Some(verdict.remaining), Some(verdict.reset)), Some(key));
+        Ok(())
+    }
+
+    fn admit(&mut self, policy: &LimitPolicy, standing: Standing<'t>, key: Option<u64>) {
+        self.taken.push(Taken { standing, has_headers: policy.has_headers, key });
+    }
+
+    /// Records that the request is over a limit. Fails unless the policy only audits.
+    fn exceed(
+        &mut self,
+        policy: &LimitPolicy,
+        fault: Fault,
+        standing: &Standing<'_>,
+        refusal: &mut Refusal,
+    ) -> Result<(), Fault> {
+        let (limit, audits) = (&standing.limit.name, policy.audits);
+        self.metrics.limit_exceeded(&policy.name, limit, audits);
+        tracing::debug!(policy = &*policy.name, limit = &**limit, audits, "request is over a rate limit");
+        self.refuse(policy, fault, Some(standing), refusal)
+    }
+
+    /// Fails with `fault` unless the policy only audits.
+    fn refuse(
+        &mut self,
+        policy: &LimitPolicy,
+        fault: Fault,
+        standing: Option<&Standing<'_>>,
+        refusal: &mut Refusal,
+    ) -> Result<(), Fault> {
+        refusal.name(&policy.logged_name, policy.audits);
+        if policy.audits {
+            return Ok(());
+        }
+        for Taken { standing, key, .. } in self.taken.drain(..) {
+            if let Some(key) = key {
+                standing.limit.counter.give_back(key);
+            }
+        }
+        self.permits.clear();
+        self.refused =
+            Some(standing.filter(|_| policy.has_headers).map(headers::of_refusal).unwrap_or_default());
+        Err(fault)
+    }
+}

@@ -1,0 +1,97 @@
+//! Applies the RateLimitPolicies of a request, before and after its AccessPolicies.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use postern_config::routing;
+use tokio::time::Instant;
+
+use super::guards::Guarded;
+use crate::codec::RequestHeader;
+use crate::codec::attributes::Attributes;
+use crate::codec::fault::Fault;
+use crate::codec::target::{self, Rewrites};
+use crate::guards::Chain;
+use crate::guards::limits::{CountedRequest, Phase, Principal, Usage};
+use crate::http::context::ConnectionContext;
+use crate::state::State;
+use crate::telemetry::report::RuleName;
+
+/// Returns the listener of a request that matches no rule, with a chain without AccessPolicies, if the listener has limits.
+pub(in crate::http::proxy) fn of_listener(
+    head: &RequestHeader,
+    context: &ConnectionContext,
+    state: &State,
+) -> Option<(Arc<str>, Arc<Chain>)> {
+    let table = state.limits.as_ref()?;
+    let listener = state.listener(&context.inbound, &routing::host(target::authority(head))).ok()?.name();
+    Some((Arc::clone(listener), table.open_chain(listener, None)?))
+}
+
+impl<'r> Guarded<'r, '_> {
+    /// Returns the limits of the request, of which it has taken nothing yet; `None` if it has none. `rule` has the name of the
+    /// listener too. For a request that matches no rule, that name is in the record.
+    pub(super) fn usage(&self, rule: Option<(&str, &RuleName)>) -> Option<Usage<'r>> {
+        let table = self.state.limits.as_ref()?;
+        let covering = match rule {
+            Some((listener, rule)) => table.covering(listener, Some(rule)),
+            None => table.covering(self.record.listener.as_deref()?, None),
+        };
+        Some(Usage::new(covering?, &self.context.shared.metrics))
+    }
+
+    /// Applies the limits of one phase, and keeps their headers for the response. Permits last as long as the record.
+    pub(super) async fn limit(
+        &mut self,
+        usage: &mut Usage<'r>,
+        phase: Phase,
+        rewrites: &Rewrites,
+        principal: Option<Principal<'_>>,
+    ) -> Result<(), Fault> {
+        let request = self.counted(self.downstream.request(), rewrites, principal);
+        let limited = match usage.take(phase, &request, &mut self.record.refusal) {
+            // Boxed: few policies have a service, and this future would enlarge that of every connection.
+            Ok(true) => Box::pin(self.ask_services(usage, phase, rewrites, principal)).await,
+            taken => taken.map(drop),
+        };
+        usage.tell(&mut self.filters.limit_headers);
+        if limited.is_err() {
+            self.record.permits.clear();
+        } else if !usage.permits.is_empty() {
+            self.record.permits.append(&mut usage.permits);
+        }
+        limited
+    }
+
+    async fn ask_services(
+        &mut self,
+        usage: &mut Usage<'r>,
+        phase: Phase,
+        rewrites: &Rewrites,
+        principal: Option<Principal<'_>>,
+    ) -> Result<(), Fault> {
+        // A copy, because watching the client takes all of its session.
+        let head = self.downstream.request().clone();
+        let request = self.counted(&head, rewrites, principal);
+        let context = self.context.for_filters(self.state, Bytes::new(), &self.record.trace);
+        let limited = tokio::select! {
+            biased;
+            limited = usage.ask_services(phase, &request, &context, &mut self.record.refusal) => limited,
+            () = self.downstream.closed() => Err(Fault::ClientGone),
+        };
+        self.deadlines.pause(Instant::now());
+        limited
+    }
+
+    fn counted<'a>(
+        &self,
+        head: &'a RequestHeader,
+        rewrites: &'a Rewrites,
+        principal: Option<Principal<'a>>,
+    ) -> CountedRequest<'a> {
+        let inbound = &self.context.inbound;
+        let client = self.filters.identity().map_or_else(|| inbound.client.into(), |it| it.client);
+        let attributes = Attributes { head, client, scheme: inbound.scheme(), port: inbound.port };
+        CountedRequest { attributes, rewrites, principal }
+    }
+}

@@ -1,0 +1,125 @@
+//! Which requests share a counter.
+
+use postern_dataplane::ClientAddress;
+use postern_dataplane_support::blocking::guards::{limiting_listener, on_listener, on_rule};
+use postern_dataplane_support::blocking::{Backend, Gateway};
+use serde_json::{Value, json};
+
+use super::{get, get_with, hourly, policy};
+use crate::guards::{KEY, api_key, send, two_rules, with};
+
+/// Starts a gateway that admits one request for each key.
+fn once_by(key: &[&str], config: Value) -> Gateway {
+    Gateway::with(|_| (), limiting_listener(config, "shop/p", policy([hourly("one", key, 1)])))
+}
+
+/// Returns a policy that takes the key of [`api_key`] from the header `x-tenant`, and calls its client `name`.
+fn tenant(name: &str) -> Value {
+    let mut method = api_key()["authentication"][0]["method"].take();
+    method["apiKey"]["from"][0]["header"]["name"] = "x-tenant".into();
+    method["apiKey"]["names"].as_object_mut().expect("names").values_mut().for_each(|it| *it = name.into());
+    json!({ "authentication": [{ "method": method }] })
+}
+
+const TENANT_KEY: &str = "X-Tenant: key-of-alice\r\n";
+
+#[test]
+fn addresses_are_those_after_trust_and_are_masked() {
+    let backend = Backend::echo();
+    let limit = with(hourly("one", &["client.address"], 1), "ipv4Prefix", 24);
+    let config = limiting_listener(two_rules(&backend), "shop/p", policy([limit]));
+    let clients = [
+        "192.0.2.1",
+        "192.0.2.200",
+        "::ffff:192.0.2.7",
+        "192.0.3.1",
+        "2001:db8::1",
+        "2001:db8::2:1",
+        "2001:db8:0:1::1",
+    ];
+    let statuses =
+        |gateway| clients.map(|it| send(gateway, "GET /a", &format!("X-Forwarded-For: {it}\r\n")).status);
+    let trusting = Gateway::with(
+        |it| {
+            it.trusted_proxies = vec!["127.0.0.0/8".parse().expect("a network")];
+            it.client_address = ClientAddress::TrustedProxies;
+        },
+        config.clone(),
+    );
+    let suspicious = Gateway::with(|_| (), config);
+    assert_eq!(statuses(&trusting), [200, 429, 429, 200, 200, 429, 200]);
+    assert_eq!(statuses(&suspicious), [200, 429, 429, 429, 429, 429, 429]);
+}
+
+#[test]
+fn other_spellings_of_a_target_get_no_new_counter() {
+    let backend = Backend::echo();
+    let gateway = once_by(&["url.path"], two_rules(&backend));
+    assert_eq!(get(&gateway, ["/a/x:y", "/a/z"]), [200; 2]);
+    assert_eq!(
+        get(&gateway, ["/a//x%3ay", "/a/./%78:y/", "/a/x:y;1?b", "/a/z/../x:y", "/a/%2Fx:y"]),
+        [429; 5]
+    );
+    let gateway = once_by(&["url.query.id"], two_rules(&backend));
+    assert_eq!(
+        get(&gateway, ["/a?id=1", "/a?b&%69d=%31", "/a?id=2", "/a", "/b?c"]),
+        [200, 429, 200, 200, 429]
+    );
+    let gateway = once_by(&["url.target"], two_rules(&backend));
+    assert_eq!(get(&gateway, ["/a?b=1&c=2", "/a/?c=%32&&b=1", "/a?b=2", "/b?b=2"]), [200, 429, 200, 200]);
+}
+
+#[test]
+fn parts_of_a_key_stay_apart_and_missing_values_share_a_counter() {
+    let backend = Backend::echo();
+    let gateway = once_by(&["http.request.header.x-a", "http.request.cookie.b"], two_rules(&backend));
+    let headers =
+        ["X-A: 12\r\n", "X-A: 1\r\nCookie: b=2\r\n", "X-A: 1\r\nCookie: c=3; b=2\r\n", "", "Cookie: c=1\r\n"];
+    assert_eq!(get_with(&gateway, headers), [200, 200, 429, 200, 429]);
+}
+
+#[test]
+fn key_has_a_credential_that_the_backend_does_not_get() {
+    let backend = Backend::echo();
+    let mut optional = api_key();
+    optional["exempt"] = json!([{ "path": { "type": "Exact", "value": "/b" } }]);
+    let config = on_listener(two_rules(&backend), "shop/key", optional);
+    let gateway = once_by(&["claim.absent", "http.request.header.x-api-key"], config);
+    assert_eq!(get(&gateway, ["/b", "/b"]), [200, 429]);
+    assert_eq!(get_with(&gateway, [KEY, KEY]), [200, 429]);
+    assert!(backend.received().iter().all(|it| it.header("x-api-key").is_empty()));
+}
+
+#[test]
+fn limit_by_identity_counts_only_what_access_policies_admit() {
+    let backend = Backend::echo();
+    for part in ["client.id", "claim.sub"] {
+        let gateway = once_by(&[part], on_listener(two_rules(&backend), "shop/key", api_key()));
+        assert_eq!(get_with(&gateway, ["", "", KEY, KEY, ""]), [401, 401, 200, 429, 401]);
+    }
+}
+
+#[test]
+fn highest_enforced_policy_names_the_client() {
+    let backend = Backend::echo();
+    let tenants = on_rule(on_rule(two_rules(&backend), 0, "shop/a", tenant("a")), 1, "shop/b", tenant("b"));
+    let statuses = |owner| {
+        let gateway = once_by(&["client.id"], on_listener(tenants.clone(), "shop/key", owner));
+        ["GET /a", "GET /b"].map(|it| send(&gateway, it, &format!("{KEY}{TENANT_KEY}")).status)
+    };
+    assert_eq!(statuses(api_key()), [200, 429]);
+    assert_eq!(statuses(with(api_key(), "audits", true)), [200, 200]);
+}
+
+#[test]
+fn equal_names_of_different_policies_have_their_own_counters() {
+    let backend = Backend::echo();
+    let config =
+        on_rule(on_rule(two_rules(&backend), 0, "shop/a", tenant("alice")), 1, "shop/b", tenant("alice"));
+    let statuses = |part| {
+        let gateway = once_by(&[part], config.clone());
+        ["GET /a", "GET /b", "GET /b"].map(|it| send(&gateway, it, TENANT_KEY).status)
+    };
+    assert_eq!(statuses("client.id"), [200, 200, 429]);
+    assert_eq!(statuses("claim.absent"), [200, 429, 429]);
+}
