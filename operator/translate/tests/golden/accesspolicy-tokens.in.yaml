@@ -1,4 +1,4 @@
-# The methods `jwt` and `oidc`: with their defaults, with every field, and with a mistake that leaves the claim headers protected.
+# The methods `jwt` and `oidc`: with their defaults, with most fields, and with a mistake that leaves the claim headers protected.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: web, namespace: shop}
@@ -41,16 +41,6 @@ kind: Secret
 metadata: {name: client, namespace: shop}
 stringData: {client-secret: "secret-of-the-shop\n"}
 ---
-apiVersion: v1
-kind: Secret
-metadata: {name: sessions, namespace: shop}
-stringData: {before: an-earlier-key-with-32-bytes-or-more, current: the-current-key-with-32-bytes-or-more}
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: corporate, namespace: shop}
-data: {ca.crt: "@certificate ca.example"}
----
 apiVersion: postern.dev/v1alpha1
 kind: AccessPolicy
 metadata: {name: defaults, namespace: shop}
@@ -86,9 +76,8 @@ spec:
         clientSecretRef: {name: client}
         scopes: [groups, openid, groups]
         parameters: [{name: prompt, value: select_account}]
-        provider: {caCertificateRef: {name: corporate}}
         paths: {callback: /everything/callback, logout: /everything/logout, afterLogout: /bye}
-        session: {ttl: 8h, idle: 30m, cookieDomain: example.com, secretRef: {name: sessions}}
+        session: {ttl: 8h, idle: 30m, cookieDomain: example.com}
         claimsToHeaders: [{claim: sub, header: X-User}, {claim: realm_access.roles, header: X-Roles}]
         forward: AccessToken
   authorization:

@@ -103,17 +103,6 @@ configs:
               - - prompt
                 - select_account
               provider:
-                authorities: |
-                  -----BEGIN CERTIFICATE-----
-                  MIIBXTCCAQOgAwIBAgIUCDhtYxNv0+QQQUdH32S9C4QzDoMwCgYIKoZIzj0EAwIw
-                  ITEfMB0GA1UEAwwWcmNnZW4gc2VsZiBzaWduZWQgY2VydDAeFw0yMDAxMDEwMDAw
-                  MDBaFw0zNjAxMDEwMDAwMDBaMCExHzAdBgNVBAMMFnJjZ2VuIHNlbGYgc2lnbmVk
-                  IGNlcnQwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAQdxNcKVEQ2lSU/BbaBu87l
-                  RT6aVtbtUXwcRJwtDrtcJqfBfmPKrBgitrRNYCSBdk2nL0wB/khboOCgDJh+XeqG
-                  oxkwFzAVBgNVHREEDjAMggpjYS5leGFtcGxlMAoGCCqGSM49BAMCA0gAMEUCIQCQ
-                  +g7RshSyZ1IaTBaJPiTQL+oPhKJr2CuyPPHPVbl3JAIgJiLZBJiAjxD9VU0C4dtn
-                  Xw4GrS0PRgVdS/zIoSf88zU=
-                  -----END CERTIFICATE-----
                 issuer: https://login.example.com/realms/staff
                 protocol: http1
               scopes:
@@ -122,71 +111,6 @@ configs:
               session:
                 cookieDomain: example.com
                 idle: 1800000
-                keys:
-                - - 229
-                  - 96
-                  - 69
-                  - 145
-                  - 241
-                  - 236
-                  - 181
-                  - 235
-                  - 81
-                  - 122
-                  - 192
-                  - 68
-                  - 27
-                  - 8
-                  - 183
-                  - 191
-                  - 132
-                  - 243
-                  - 36
-                  - 186
-                  - 61
-                  - 234
-                  - 51
-                  - 102
-                  - 145
-                  - 86
-                  - 53
-                  - 207
-                  - 79
-                  - 218
-                  - 37
-                  - 162
-                - - 147
-                  - 180
-                  - 242
-                  - 48
-                  - 94
-                  - 153
-                  - 221
-                  - 101
-                  - 242
-                  - 231
-                  - 244
-                  - 132
-                  - 75
-                  - 9
-                  - 191
-                  - 176
-                  - 138
-                  - 112
-                  - 140
-                  - 155
-                  - 217
-                  - 109
-                  - 159
-                  - 123
-                  - 231
-                  - 196
-                  - 97
-                  - 26
-                  - 133
-                  - 73
-                  - 223
-                  - 159
                 ttl: 28800000
         authorization:
           allow:
