@@ -55,6 +55,8 @@ pub(crate) enum Fault {
     LimitService,
     /// 500: the reference to such a service cannot be resolved.
     InvalidLimit,
+    /// 500: the session of a login does not fit into cookies.
+    SessionTooLarge,
     /// 500: a filter of the listener is invalid.
     InvalidListener,
     /// 500: the rule is invalid.
@@ -113,6 +115,7 @@ impl Fault {
             Self::InvalidListener | Self::InvalidRule | Self::InvalidBackend | Self::InvalidPolicy => {
                 StatusCode::INTERNAL_SERVER_ERROR
             }
+            Self::SessionTooLarge => StatusCode::INTERNAL_SERVER_ERROR,
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
             Self::RateLimited | Self::ConcurrencyLimited => StatusCode::TOO_MANY_REQUESTS,
             Self::InvalidLimit => StatusCode::INTERNAL_SERVER_ERROR,
@@ -151,7 +154,7 @@ impl Fault {
             Self::NoRoute | Self::Method | Self::TransferCoding | Self::Version => UNIMPLEMENTED,
             // Not one of those that clients retry.
             Self::Malformed(_) | Self::Loop | Self::InvalidListener | Self::InvalidRule => INTERNAL,
-            Self::InvalidPolicy | Self::InvalidLimit => INTERNAL,
+            Self::InvalidPolicy | Self::InvalidLimit | Self::SessionTooLarge => INTERNAL,
             // GRPCRouteRule.backendRefs: "`UNAVAILABLE` statuses MUST be returned for requests that would have
             // otherwise been routed to an invalid backend."
             Self::InvalidBackend | Self::NoEndpoint | Self::Misdirected | Self::RetryBudget => UNAVAILABLE,
@@ -194,6 +197,7 @@ impl Fault {
             Self::RateLimited => "rate_limited",
             Self::ConcurrencyLimited => "concurrency_limited",
             Self::LimitService => "rate_limit_failed",
+            Self::SessionTooLarge => "session_too_large",
             Self::InvalidListener => "listener_not_served",
             Self::InvalidRule | Self::InvalidBackend => "rule_not_served",
             Self::NoEndpoint => "no_endpoint",
@@ -269,6 +273,7 @@ impl fmt::Display for Fault {
             Self::Unauthenticated => "authentication is required",
             Self::ProviderUnavailable => "the identity provider is not available",
             Self::InvalidPolicy => "the access policy for this request is not valid",
+            Self::SessionTooLarge => "the session of this login is too large for cookies",
             Self::InvalidListener => "the listener for this request is not valid",
             Self::InvalidRule | Self::InvalidBackend => "the route for this request is not valid",
             Self::NoEndpoint => "no endpoint is ready",

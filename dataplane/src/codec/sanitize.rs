@@ -124,6 +124,23 @@ pub(crate) fn remove_header(request: &mut RequestHeader, name: &HeaderName) {
     }
 }
 
+/// Removes cookies, which `is_unwanted` gets as they stand between the semicolons. A line without any other is removed.
+pub(crate) fn remove_cookies(request: &mut RequestHeader, is_unwanted: impl Fn(&[u8]) -> bool) {
+    let rest = |line: &HeaderValue| {
+        let cookies = line.as_bytes().split(|byte| *byte == b';');
+        let others = Vec::from_iter(cookies.filter(|it| !is_unwanted(it))).join(&b';');
+        let mut rest = HeaderValue::from_bytes(others.trim_ascii()).ok().filter(|it| !it.is_empty())?;
+        rest.set_sensitive(line.is_sensitive());
+        Some(rest)
+    };
+    let kept = Vec::from_iter(request.headers.get_all(header::COOKIE).iter().filter_map(rest));
+    request.remove_header(&header::COOKIE);
+    for line in kept {
+        // Appending fails only for invalid names.
+        let _ = request.append_header(header::COOKIE, line);
+    }
+}
+
 /// Replaces a header in all spellings.
 pub(crate) fn set_header(request: &mut RequestHeader, name: &HeaderName, value: HeaderValue) {
     remove_header(request, name);

@@ -26,6 +26,7 @@ use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_config::{BackendKey, ExternalCheck, Filter, Scheme};
 
 use self::compression::Compression;
+pub(crate) use self::external_auth::is_navigation;
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub(crate) use self::request_mirror::MirrorCopy;
 use self::traffic::Traffic;
@@ -183,6 +184,9 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) listener: Option<Arc<Filters>>,
     /// The authorization services of AccessPolicies that were asked.
     pub(crate) policies: Vec<Arc<Filters>>,
+    /// The `Set-Cookie` values of logins. Any response gets them, and no filter changes them: a refresh may have used up the token
+    /// in the client's old cookie.
+    pub(crate) login_cookies: Vec<HeaderValue>,
     pub(crate) rule: Option<&'a Filters>,
     pub(crate) backend_ref: Option<&'a Filters>,
     /// The settings of the request's TrafficPolicies: those of its listener, and then those of its rule.
@@ -318,6 +322,7 @@ impl PassedFilters<'_> {
     /// Returns whether any of them changes responses.
     pub(crate) fn change_responses(&self) -> bool {
         self.grpc_web.is_some()
+            || !self.login_cookies.is_empty()
             || self.policy_headers().is_some()
             || self.iter().any(|filters| filters.change_responses)
     }
@@ -342,6 +347,12 @@ impl PassedFilters<'_> {
         }
         for filter in self.iter().flat_map(|filters| &filters.filters) {
             filter.response(&mut response);
+        }
+        if !self.login_cookies.is_empty() {
+            for cookie in &self.login_cookies {
+                response.headers.append(header::SET_COOKIE, cookie.clone());
+            }
+            external_auth::make_private(response.headers, "private");
         }
         external_auth::keep_cookies_from_caches(&mut response);
         if let Some(identity) = identity {

@@ -2,19 +2,21 @@
 
 mod connections;
 mod credentials;
+mod logins;
 mod messages;
 
 /// Takes any bytes.
 pub type Target = fn(&[u8]);
 
 /// The targets by name.
-pub const TARGETS: [(&str, Target); 8] = [
+pub const TARGETS: [(&str, Target); 9] = [
     ("chunk", messages::chunk),
     ("credential", credentials::credential),
     ("frame", connections::frame),
     ("head", messages::head),
     ("host", messages::host),
     ("htpasswd", credentials::htpasswd),
+    ("login", logins::cookies),
     ("path", messages::path),
     ("proxy", connections::proxy),
 ];

@@ -4,6 +4,7 @@ pub(crate) mod authentication;
 mod chain;
 pub(crate) mod counters;
 pub(crate) mod limits;
+pub(crate) mod login;
 mod policy;
 pub(crate) mod provider;
 mod table;

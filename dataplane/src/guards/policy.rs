@@ -8,6 +8,7 @@ use postern_config::access::Checks;
 use postern_config::{AccessPolicy, BackendKey, ExternalCheck, Method};
 
 use super::authentication::Authenticator;
+use super::login::Login;
 use super::provider::Providers;
 use crate::backend::BackendIndex;
 use crate::codec::fault::Fault;
@@ -20,6 +21,8 @@ pub(crate) struct Policy {
     pub(crate) settings: Arc<AccessPolicy>,
     pub(crate) checks: Checks,
     pub(crate) authenticator: Option<Arc<Authenticator>>,
+    /// The method `oidc`, with its index among the methods.
+    pub(crate) login: Option<(usize, Arc<Login>)>,
     pub(crate) external: Option<Arc<Filters>>,
     pub(super) written_headers: Vec<HeaderName>,
     /// Why it cannot be honored.
@@ -29,7 +32,7 @@ pub(crate) struct Policy {
 
 impl Policy {
     /// Compiles a policy, which refuses everything if that fails. Keeps the authenticator of its `previous` version if the
-    /// methods are the same, since a large password file takes time to compile.
+    /// methods are the same, since a large password file takes time to compile, and a login knows its refreshes.
     pub(super) fn compile(
         name: &str,
         settings: &Arc<AccessPolicy>,
@@ -45,9 +48,17 @@ impl Policy {
             }
             kept => Ok(kept),
         };
+        let login = match (kept.and_then(|it| it.login.clone()), settings.login()) {
+            (None, Some(oidc)) => {
+                let index = methods.iter().take_while(|it| !matches!(it.method, Method::Oidc(_))).count();
+                Login::new(name, oidc, providers).map(|it| Some((index, Arc::new(it))))
+            }
+            (kept, _) => Ok(kept),
+        };
         let checks = Checks::new(settings);
         let fault = settings.fault.as_ref().map(|it| &it.message);
-        let fault = fault.or(checks.as_ref().err()).or(authenticator.as_ref().err()).cloned();
+        let fault = fault.or(checks.as_ref().err()).or(authenticator.as_ref().err());
+        let fault = fault.or(login.as_ref().err()).cloned();
         let external = settings.external.clone().map(|mut check| {
             // Reading a body fails for one that is too large, and an audit must not refuse a request.
             if let (ExternalCheck::Service(service), true) = (&mut check, settings.audits) {
@@ -60,6 +71,7 @@ impl Policy {
             settings: Arc::clone(settings),
             checks: checks.unwrap_or_default(),
             authenticator: authenticator.unwrap_or_default(),
+            login: login.unwrap_or_default(),
             external,
             // No request has a header with an invalid name.
             written_headers: settings.written_headers.iter().filter_map(|name| name.parse().ok()).collect(),
@@ -75,6 +87,7 @@ impl Policy {
             settings: Arc::default(),
             checks: Checks::default(),
             authenticator: None,
+            login: None,
             external: None,
             written_headers: Vec::new(),
             fault: Some(cause),

@@ -4,12 +4,14 @@
 
 use std::sync::{Arc, PoisonError, RwLock};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use postern_config::{BackendKey, Config, Guards, PolicyName, SharedMap};
 
+use super::login::{self, Jar};
 use super::provider::Providers;
 use super::{Chain, Policy};
 use crate::backend::BackendIndex;
+use crate::codec::RequestHeader;
 
 /// The compiled AccessPolicies of a configuration.
 #[derive(Default)]
@@ -18,6 +20,8 @@ pub(crate) struct GuardTable {
     policies: SharedMap<PolicyName, Arc<Policy>>,
     /// Whether any listener names a policy.
     pub(crate) guards_listeners: bool,
+    /// The IDs of the cookies of all logins; `None` if there is none.
+    logins: Option<Arc<HashSet<Vec<u8>>>>,
     /// The chains that were needed so far, by the guards of the listener and of the rule. The configuration bounds their number.
     chains: RwLock<HashMap<Guards, HashMap<Guards, Arc<Chain>>>>,
 }
@@ -48,7 +52,20 @@ impl GuardTable {
             true => self.guards_listeners,
             false => config.listeners.values().any(|it| !it.guards.is_empty()),
         };
-        Self { config: Arc::clone(config), policies, guards_listeners, chains: RwLock::default() }
+        let mut changes = self.config.access_policies.changes(&config.access_policies);
+        let logins = match changes.any(|it| it.old.into_iter().chain(it.new).any(|it| it.login().is_some())) {
+            true => login_ids(config),
+            false => self.logins.clone(),
+        };
+        Self { config: Arc::clone(config), policies, guards_listeners, logins, chains: RwLock::default() }
+    }
+
+    /// Removes the cookies of logins from a request and returns them. Browsers also send them to the rules that no login covers,
+    /// and whoever serves those must not learn them.
+    #[inline]
+    pub(crate) fn take_cookies(&self, request: &mut RequestHeader) -> Option<Jar> {
+        let logins = self.logins.as_ref()?;
+        Jar::take(request, |id| logins.contains(id))
     }
 
     /// Returns the policies for a rule on a listener, or without a rule for what matches none. `None` if neither names a policy.
@@ -74,4 +91,10 @@ impl GuardTable {
         chains.entry(listener.clone()).or_default().insert(rule.clone(), Arc::clone(&chain));
         Some(chain)
     }
+}
+
+fn login_ids(config: &Config) -> Option<Arc<HashSet<Vec<u8>>>> {
+    let ids = config.access_policies.iter().filter_map(|(name, it)| Some(login::id(name, it.login()?)));
+    let ids = HashSet::from_iter(ids.map(String::into_bytes));
+    (!ids.is_empty()).then(|| Arc::new(ids))
 }

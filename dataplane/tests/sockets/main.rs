@@ -13,6 +13,7 @@ mod http;
 mod identity;
 mod last_good;
 mod limits;
+mod login;
 mod messages;
 mod multiplexing;
 mod observability;

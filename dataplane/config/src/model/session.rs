@@ -58,8 +58,8 @@ pub struct SessionKey {
 pub type SecretKey = Secret<[u8; 32]>;
 
 impl Config {
-    /// Returns how many more routes and backends have session persistence, which needs keys, than in a configuration `before`.
-    /// Looks only at those that differ.
+    /// Returns how many more routes, backends and policies need keys, for session persistence or for a login, than in a
+    /// configuration `before`. Looks only at those that differ.
     pub fn more_with_sessions_than(&self, before: &Self) -> isize {
         fn more<K, V>(change: &Change<'_, K, V>, has: impl Fn(&V) -> bool) -> isize {
             isize::from(change.new.is_some_and(&has)) - isize::from(change.old.is_some_and(&has))
@@ -73,7 +73,11 @@ impl Config {
         let backends = before.backends.changes(&self.backends);
         let backends = backends.map(|change| more(&change, |it| it.session_persistence.is_some()));
         let routes = before.routes.changes(&self.routes);
-        backends.chain(routes.map(|change| more(&change, |it| it.rules.iter().any(in_rule)))).sum()
+        let routes = routes.map(|change| more(&change, |it| it.rules.iter().any(in_rule)));
+        let policies = before.access_policies.changes(&self.access_policies);
+        let policies = policies
+            .map(|change| more(&change, |it| it.login().is_some_and(|it| it.session.keys.is_empty())));
+        backends.chain(routes).chain(policies).sum()
     }
 }
 

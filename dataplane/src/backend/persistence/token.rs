@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use postern_config::{SessionKey, SessionKeyName, SharedMap};
+use postern_config::{SecretKey, SessionKey, SessionKeyName, SharedMap};
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, MAX_TAG_LEN, NONCE_LEN, Nonce, UnboundKey};
 use ring::rand::{SecureRandom, SystemRandom};
 
@@ -18,6 +18,8 @@ use ring::rand::{SecureRandom, SystemRandom};
 pub(crate) struct SessionKeys {
     /// New tokens are made with the first one.
     keys: Box<[LessSafeKey]>,
+    /// The same keys, from which logins derive theirs.
+    pub(crate) secrets: Box<[SecretKey]>,
 }
 
 /// The endpoint of a backend on which a client stays.
@@ -49,8 +51,11 @@ impl SessionKeys {
     /// Loads the keys of a configuration.
     pub(crate) fn new(keys: &SharedMap<SessionKeyName, Arc<SessionKey>>) -> Self {
         let (current, former): (Vec<_>, Vec<_>) = keys.values().partition(|key| key.is_current);
-        let keys = current.into_iter().chain(former).filter_map(|key| load(key.secret.expose()));
-        Self { keys: keys.collect() }
+        Self::of(current.into_iter().chain(former).map(|key| key.secret.clone()).collect())
+    }
+
+    fn of(secrets: Box<[SecretKey]>) -> Self {
+        Self { keys: secrets.iter().filter_map(|key| load(key.expose())).collect(), secrets }
     }
 
     /// Makes a key that only this process knows.
@@ -59,7 +64,7 @@ impl SessionKeys {
     pub(crate) fn random() -> io::Result<Self> {
         let mut key = [0; 32];
         SystemRandom::new().fill(&mut key).map_err(|_| io::Error::other("no random numbers"))?;
-        Ok(Self { keys: load(&key).into_iter().collect() })
+        Ok(Self::of([SecretKey::new(key)].into()))
     }
 
     /// Makes a token. Returns `None` without a key, and if the operating system provides no random numbers.
@@ -123,8 +128,6 @@ impl Pin {
 
 #[cfg(test)]
 mod tests {
-    use postern_config::SecretKey;
-
     use super::*;
 
     /// Loads keys made of one byte each, of which the first is current.

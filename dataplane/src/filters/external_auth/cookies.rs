@@ -57,11 +57,15 @@ pub(in crate::filters) fn withdraw(response: &mut FilteredResponse<'_>) {
 pub(in crate::filters) fn keep_from_caches(response: &mut FilteredResponse<'_>) {
     let has_cookie = response.extensions.get::<ServiceCookies>().is_some()
         || response.extensions.get().is_some_and(AddedResponseHeaders::has_cookie);
-    if !has_cookie || !response.headers.contains_key(header::SET_COOKIE) {
-        return;
+    if has_cookie && response.headers.contains_key(header::SET_COOKIE) {
+        make_private(response.headers, "private=\"set-cookie\"");
     }
+}
+
+/// Adds a directive for shared caches to `Cache-Control`, unless they may not store the response anyway.
+pub(in crate::filters) fn make_private(headers: &mut HeaderMap, directive: &'static str) {
     // A CDN ignores `Cache-Control` if there is a header for itself, such as `CDN-Cache-Control` (RFC 9213 section 2.2).
-    for (name, value) in response.headers.iter_mut() {
+    for (name, value) in headers.iter_mut() {
         if name.as_str().ends_with("-cache-control")
             || matches!(name.as_str(), "surrogate-control" | "edge-control")
         {
@@ -69,8 +73,8 @@ pub(in crate::filters) fn keep_from_caches(response: &mut FilteredResponse<'_>) 
         }
     }
     let is_private = |it: &[u8]| it.eq_ignore_ascii_case(b"private") || it.eq_ignore_ascii_case(b"no-store");
-    if !response.headers.get_all(header::CACHE_CONTROL).iter().flat_map(list).any(is_private) {
-        response.headers.append(header::CACHE_CONTROL, HeaderValue::from_static("private=\"set-cookie\""));
+    if !headers.get_all(header::CACHE_CONTROL).iter().flat_map(list).any(is_private) {
+        headers.append(header::CACHE_CONTROL, HeaderValue::from_static(directive));
     }
 }
 

@@ -15,11 +15,14 @@ use futures::future::BoxFuture;
 use http::HeaderName;
 use postern_config::{AppProtocol, AuthService, ExternalCheck};
 
-pub(super) use self::cookies::{keep_from_caches as keep_cookies_from_caches, withdraw as withdraw_cookies};
+pub(super) use self::cookies::{
+    keep_from_caches as keep_cookies_from_caches, make_private, withdraw as withdraw_cookies,
+};
 use self::forward::ForwardService;
 use self::grpc_headers::AddedResponseHeaders;
 use self::grpc_service::GrpcService;
 use self::http_service::HttpService;
+pub(crate) use self::sign_in::is_navigation;
 use super::{FilterContext, FilteredRequest, FilteredResponse, HttpFilter};
 use crate::backend::BackendIndex;
 use crate::codec::fault::Fault;

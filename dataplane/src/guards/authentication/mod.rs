@@ -10,6 +10,7 @@ pub(crate) mod source;
 mod tests;
 
 use std::borrow::Cow;
+use std::ops::Range;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
@@ -47,6 +48,8 @@ enum Kind {
     Basic(Users),
     ApiKey(Keys),
     Jwt(Tokens),
+    /// The [`Login`](super::login::Login) of the policy checks its sessions.
+    Login,
     ClientCertificate,
 }
 
@@ -72,18 +75,25 @@ pub(crate) struct Verified {
     method: usize,
     /// The index of the source of that method which had the credential. Only a policy that accepts tokens needs it.
     source: Option<usize>,
+    /// The value of `Authorization` that a session forwards.
+    bearer: Option<Box<HeaderValue>>,
 }
 
 impl Verified {
     /// Returns a client that is known by a name alone.
     fn named(subject: Arc<str>, method: usize) -> Self {
-        Self { subject, token: None, method, source: None }
+        Self { subject, token: None, method, source: None, bearer: None }
     }
 
     /// Returns the client of a token that the method with this index has accepted.
     pub(crate) fn of_token(claims: Arc<Claims>, method: usize) -> Self {
         let subject = Some(claims.subject()).filter(|it| is_subject(it)).unwrap_or_default().into();
-        Self { subject, token: Some(claims), method, source: None }
+        Self { subject, token: Some(claims), method, source: None, bearer: None }
+    }
+
+    /// Returns the client of a login's session.
+    pub(crate) fn of_session(claims: Arc<Claims>, bearer: Option<HeaderValue>, method: usize) -> Self {
+        Self { bearer: bearer.map(Box::new), ..Self::of_token(claims, method) }
     }
 
     fn found_at(self, source: usize) -> Self {
@@ -103,7 +113,7 @@ impl Accepted {
             Kind::Basic(_) => std::slice::from_ref(&basic::SOURCE),
             Kind::ApiKey(keys) => &keys.sources,
             Kind::Jwt(tokens) => &tokens.sources,
-            Kind::ClientCertificate => &[],
+            Kind::Login | Kind::ClientCertificate => &[],
         }
     }
 
@@ -130,7 +140,10 @@ impl Authenticator {
                 Method::ApiKey(keys) => (Kind::ApiKey(Keys::new(keys)?), Some(api_key::challenge(keys))),
                 Method::ClientCertificate => (Kind::ClientCertificate, None),
                 Method::Jwt(jwt) => (Kind::Jwt(Tokens::new(jwt, providers)?), Some(jwt::CHALLENGE.into())),
-                Method::Oidc(_) => return Err("this method is not supported".into()),
+                Method::Oidc(_) if methods.iter().any(|it: &Accepted| matches!(it.kind, Kind::Login)) => {
+                    return Err("only one method may be oidc".into());
+                }
+                Method::Oidc(_) => (Kind::Login, None),
             };
             let challenge = challenge.map(HeaderValue::try_from).transpose();
             let challenge = challenge.map_err(|_| "the realm must be printable ASCII")?;
@@ -147,6 +160,10 @@ impl Authenticator {
                 forwards_credential: method.forwards_credential,
             });
         }
+        if challenges.is_empty() && methods.iter().any(|it| matches!(it.kind, Kind::Login)) {
+            // RFC 9110 section 15.5.2 requires one, although no scheme stands for a login.
+            challenges.push(HeaderValue::from_static("OpenIDConnect realm=\"Restricted\""));
+        }
         Ok(Self { accepts_tokens: methods.iter().any(Accepted::is_jwt), methods, challenges })
     }
 
@@ -156,7 +173,19 @@ impl Authenticator {
         request: &RequestHeader,
         certificate: Option<&VerifiedCertificate>,
     ) -> Attempt {
-        let decided = self.methods.iter().enumerate().find_map(|(index, method)| match &method.kind {
+        self.attempt_among(0..usize::MAX, request, certificate).unwrap_or(Attempt::Refused)
+    }
+
+    /// Does the same for the methods with these indices. Returns `None` if the request has a credential for none of them.
+    pub(crate) fn attempt_among(
+        &self,
+        indices: Range<usize>,
+        request: &RequestHeader,
+        certificate: Option<&VerifiedCertificate>,
+    ) -> Option<Attempt> {
+        let mut methods = self.methods.iter().enumerate().take(indices.end).skip(indices.start);
+        methods.find_map(|(index, method)| match &method.kind {
+            Kind::Login => None,
             Kind::Basic(users) if !self.accepts_tokens => users.attempt(&request.headers, index),
             Kind::ApiKey(keys) if !self.accepts_tokens => keys.attempt(&request.headers, index),
             Kind::Basic(_) | Kind::ApiKey(_) | Kind::Jwt(_) => {
@@ -166,8 +195,7 @@ impl Authenticator {
                 let principal = certificate?.principal();
                 Some(Attempt::of(is_subject(principal).then(|| principal.into()), index))
             }
-        });
-        decided.unwrap_or(Attempt::Refused)
+        })
     }
 
     /// Adds the `WWW-Authenticate` headers of the 401 response to a request.
@@ -211,6 +239,9 @@ impl Authenticator {
             && let Ok(value) = HeaderValue::from_str(&verified.subject)
         {
             set_header(request, name, value);
+        }
+        if let Some(bearer) = &verified.bearer {
+            set_header(request, &header::AUTHORIZATION, HeaderValue::clone(bearer));
         }
         for (claim, name) in &method.claim_headers {
             if let Some(Ok(value)) =

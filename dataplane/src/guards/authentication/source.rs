@@ -4,7 +4,7 @@ use http::{HeaderMap, HeaderName, HeaderValue, header};
 use postern_config::CredentialSource;
 
 use crate::codec::RequestHeader;
-use crate::codec::sanitize::remove_header;
+use crate::codec::sanitize::{remove_cookies, remove_header};
 
 /// A place for a credential.
 pub(crate) enum Source {
@@ -57,7 +57,11 @@ impl Source {
         if self.find(&request.headers).is_none() {
             return;
         }
-        let kept = Vec::from_iter(request.headers.get_all(name).iter().filter_map(|line| self.rest(line)));
+        if let Self::Cookie(_) = self {
+            return remove_cookies(request, |cookie| self.credential(cookie).is_some());
+        }
+        let lines = request.headers.get_all(name).iter();
+        let kept = Vec::from_iter(lines.filter(|line| self.credential(line.as_bytes()).is_none()).cloned());
         request.remove_header(name);
         for line in kept {
             // Appending fails only for invalid names.
@@ -97,18 +101,6 @@ impl Source {
             }
         };
         credential.map(<[u8]>::trim_ascii)
-    }
-
-    /// Returns what is left of a line without the credential.
-    fn rest(&self, line: &HeaderValue) -> Option<HeaderValue> {
-        let is_other = |text: &&[u8]| self.credential(text).is_none();
-        if !matches!(self, Self::Cookie(_)) {
-            return is_other(&line.as_bytes()).then(|| line.clone());
-        }
-        let others = Vec::from_iter(cookies(line.as_bytes()).filter(is_other)).join(&b';');
-        let mut rest = HeaderValue::from_bytes(others.trim_ascii()).ok().filter(|it| !it.is_empty())?;
-        rest.set_sensitive(line.is_sensitive());
-        Some(rest)
     }
 }
 

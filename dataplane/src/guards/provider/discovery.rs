@@ -11,7 +11,6 @@ pub(crate) struct Configuration {
     pub(crate) authorization_endpoint: Option<String>,
     pub(crate) token_endpoint: Option<String>,
     pub(crate) end_session_endpoint: Option<String>,
-    pub(crate) revocation_endpoint: Option<String>,
     /// `token_endpoint_auth_methods_supported`; empty if it is not stated, which means `client_secret_basic`.
     pub(crate) token_endpoint_auth_methods: Vec<String>,
     /// `authorization_response_iss_parameter_supported` (RFC 9207).
@@ -59,7 +58,6 @@ impl Configuration {
             authorization_endpoint: text("authorization_endpoint")?,
             token_endpoint: text("token_endpoint")?,
             end_session_endpoint: text("end_session_endpoint")?,
-            revocation_endpoint: text("revocation_endpoint")?,
             token_endpoint_auth_methods: methods.filter_map(Value::as_str).map(Into::into).collect(),
             names_issuer_in_response: document["authorization_response_iss_parameter_supported"] == true,
             jwks_uri: endpoint("jwks_uri")?.ok_or("the OpenID configuration has no jwks_uri")?.1,

@@ -158,6 +158,9 @@ async fn route(
     }
     target::check(downstream.request())?;
     sanitize::sanitize(downstream.request_mut(), context.inbound.is_trusted_proxy)?;
+    if let Some(jar) = state.guards.take_cookies(downstream.request_mut()) {
+        filters.extensions.insert(jar);
+    }
     let guarded = state
         .guards
         .guards_listeners

@@ -1,21 +1,17 @@
 //! Passwords, API keys and client certificates: who is admitted, what the backend gets, and that no secret is shown.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File};
-use std::net::{SocketAddr, TcpListener};
-use std::path::Path;
-use std::time::Duration;
+use std::net::SocketAddr;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
-use postern_config::{Config, VersionedConfig, htpasswd};
-use postern_dataplane::last_good::Journal;
+use postern_config::htpasswd;
 use postern_dataplane_support::blocking::guards::{guarded, on_listener};
 use postern_dataplane_support::blocking::{Answer, Backend, Client, Gateway, config, rule};
-use postern_dataplane_support::within;
 use ring::digest::{SHA256, digest};
 use rustls::version::TLS13;
 use serde_json::{Value, json};
 
+use super::program::Program;
 use crate::identity::certificates::{Ca, Mutual};
 
 const PASSWORD: &str = "pässword: longer than one digest of MD5";
@@ -123,66 +119,24 @@ fn only_a_verified_certificate_is_an_identity() {
     assert_eq!(mutual.world.forwarded("x-user"), ["CN=ada"]);
 }
 
-/// Returns the text of a file as soon as it is complete.
-async fn read_when(path: &Path, is_complete: impl Fn(&str) -> bool) -> String {
-    let read = async {
-        loop {
-            match fs::read_to_string(path) {
-                Ok(text) if text.ends_with('\n') && is_complete(&text) => return text,
-                _ => tokio::time::sleep(Duration::from_millis(10)).await,
-            }
-        }
-    };
-    within("the log", read).await
-}
-
-#[tokio::test]
-async fn program_shows_no_secret_in_logs_metrics_or_its_configuration() {
-    let folder =
-        Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("authentication-{}", std::process::id()));
-    fs::create_dir_all(&folder).expect("a folder");
-    let (backend, state, log) = (Backend::echo(), folder.join("state"), folder.join("log"));
-    let mut config = protected(&backend, &users(), false);
-    config["listeners"]["http"]["port"] = 0.into();
-    let config: Config = serde_json::from_value(config).expect("a configuration");
-    Journal::new(state.clone()).save(&VersionedConfig::new(&config), &BTreeMap::new()).expect("saved");
-    let silent = TcpListener::bind("127.0.0.1:0").expect("a free port");
-    let output = File::create(&log).expect("a file");
-    let mut child = tokio::process::Command::new(env!("CARGO_BIN_EXE_postern-dataplane"))
-        .arg(format!("--channel=https://{}", silent.local_addr().expect("an address")))
-        .args(["--ca=missing", "--token=missing", "--bind=127.0.0.1", "--admin=127.0.0.1:0", "--state"])
-        .arg(state)
-        .env("POSTERN_LOG", "debug")
-        .stdout(output.try_clone().expect("a file"))
-        .stderr(output)
-        .kill_on_drop(true)
-        .spawn()
-        .expect("it starts");
-    let addresses = |text: &str| -> Vec<SocketAddr> {
-        let entries = text.lines().flat_map(serde_json::from_str::<Value>);
-        entries.filter_map(|entry| entry["fields"]["address"].as_str()?.parse().ok()).collect()
-    };
-    let [admin, http, ..] = addresses(&read_when(&log, |text| addresses(text).len() >= 2).await)[..] else {
-        unreachable!("there are two addresses");
-    };
-
+#[test]
+fn program_shows_no_secret_in_logs_metrics_or_its_configuration() {
+    let backend = Backend::echo();
+    let program = Program::start("authentication", protected(&backend, &users(), false));
     let mut shown = String::new();
-    for (address, path, lines, status, expected) in [
-        (http, "/", login("bcrypt", PASSWORD), 200, ""),
-        (http, "/", format!("Cookie: key={KEY}\r\n"), 200, ""),
-        (http, "/", login("bcrypt", "marked-typo"), 401, ""),
-        (http, "/", login("marked-name", ""), 401, ""),
-        (http, "/last", format!("Cookie: key={KEY}-old\r\n"), 401, ""),
-        (admin, "/metrics", String::new(), 200, "unauthenticated"),
-        (admin, "/debug/config", String::new(), 200, "shop/login"),
+    for (path, lines, status) in [
+        ("/", login("bcrypt", PASSWORD), 200),
+        ("/", format!("Cookie: key={KEY}\r\n"), 200),
+        ("/", login("bcrypt", "marked-typo"), 401),
+        ("/", login("marked-name", ""), 401),
+        ("/last", format!("Cookie: key={KEY}-old\r\n"), 401),
     ] {
-        let answer = send(address, path, &lines).answer();
-        assert!(answer.status == status && answer.body.contains(expected), "{answer:?}");
+        let answer = send(program.http, path, &lines).answer();
+        assert_eq!(answer.status, status, "{answer:?}");
         shown += &(answer.head + &answer.body);
     }
-    shown += &read_when(&log, |text| text.contains("/last")).await;
-    child.kill().await.expect("it runs");
-    fs::remove_dir_all(folder).expect("it was created");
+    shown += &program.shown("/last");
+    assert!(shown.contains("reason=\"unauthenticated\"") && shown.contains("\"accessPolicies\""), "{shown}");
     let tokens = [token("bcrypt", PASSWORD), token("bcrypt", "marked-typo"), token("marked-name", "")];
     let plain = ["marked".into(), "longer than one".into(), key_digest()];
     for secret in users().into_values().chain(tokens).chain(plain) {

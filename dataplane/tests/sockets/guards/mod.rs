@@ -5,6 +5,7 @@ mod combining;
 mod external;
 mod layer4;
 mod limits;
+pub(crate) mod program;
 mod refusals;
 
 use postern_dataplane::AccessLogOutput;

@@ -24,7 +24,7 @@ struct SessionSecret {
 #[derive(Clone, Debug, Default)]
 pub struct Keyless {
     config: Arc<Config>,
-    /// The number of its routes and backends that need keys.
+    /// The number of its routes, backends and policies that need keys.
     users: isize,
 }
 
@@ -43,7 +43,7 @@ impl SessionSecrets {
         Self(keys.into_iter().map(secret).collect())
     }
 
-    /// Returns the configuration of a Gateway with its session keys. Without session persistence, it needs none.
+    /// Returns the configuration of a Gateway with its session keys. Without session persistence and logins, it needs none.
     pub fn add_to<'a>(&self, gateway: &ObjectKey, keyless: &'a Keyless) -> Cow<'a, Config> {
         let config = &*keyless.config;
         if keyless.users == 0 {

@@ -58,6 +58,14 @@ impl AccessPolicy {
         Self { fault: Some(fault), ..Self::default() }
     }
 
+    /// Returns its method `oidc`, of which it has at most one.
+    pub fn login(&self) -> Option<&Oidc> {
+        self.authentication.iter().find_map(|it| match &it.method {
+            Method::Oidc(oidc) => Some(&**oidc),
+            _ => None,
+        })
+    }
+
     /// Returns the backends that it asks.
     pub fn backends(&self) -> impl Iterator<Item = &BackendKey> {
         let providers = self.authentication.iter().filter_map(|it| it.method.provider()?.backend.as_ref());

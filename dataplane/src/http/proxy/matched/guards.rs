@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use http::{StatusCode, header};
 use postern_config::{Scheme, routing};
-use tokio::time::Instant;
 
 use super::MatchedRoute;
+use super::login::while_open;
 use crate::codec::RequestHeader;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
@@ -41,7 +41,7 @@ pub(in crate::http::proxy) struct Guarded<'r, 'f> {
 type Changed = Box<(RequestHeader, Rewrites)>;
 
 /// Why a policy does not admit a request.
-enum Stop {
+pub(super) enum Stop {
     Fault(Fault),
     Reply(Box<LocalReply>),
 }
@@ -111,7 +111,7 @@ impl<'r, 'f> Guarded<'r, 'f> {
         self.check_all(chain, usage.as_mut(), rewrites).await?.break_value().ok_or(Fault::NoRoute)
     }
 
-    fn client(&self) -> std::net::IpAddr {
+    pub(super) fn client(&self) -> std::net::IpAddr {
         self.filters.identity().map_or_else(|| self.context.inbound.client.ip(), |it| it.client.ip)
     }
 
@@ -129,6 +129,10 @@ impl<'r, 'f> Guarded<'r, 'f> {
         // The latest identity is kept apart, so that a single one needs no allocation.
         let (mut changed, mut earlier, mut latest) = (None, Vec::new(), None);
         for (index, policy) in chain.policies.iter().enumerate() {
+            if let Some(own) = self.answering(policy, rewrites) {
+                let answering = Box::pin(self.answer(policy, own, &chain.policies, rewrites));
+                return answering.await.map(ControlFlow::Break);
+            }
             // An audit that has failed already is counted once.
             let has_failed = policy.settings.audits && policy.screen(self.client()).is_err();
             if has_failed || is_exempt(policy, self.downstream.request(), rewrites) {
@@ -219,18 +223,21 @@ impl<'r, 'f> Guarded<'r, 'f> {
 
     async fn authenticate(&mut self, policy: &Policy) -> Result<Option<Verified>, Stop> {
         let Some(authenticator) = &policy.authenticator else { return Ok(None) };
-        let certificate = self.state.verified_certificate(&self.context.inbound).map(Arc::as_ref);
-        let verified = match authenticator.attempt(self.downstream.request(), certificate) {
+        let attempt = match &policy.login {
+            // Boxed: few policies need it, and its future would enlarge that of every connection.
+            Some(login) => {
+                Box::pin(self.attempt_with_login(authenticator, login, policy.settings.audits)).await?
+            }
+            None => {
+                let certificate = self.state.verified_certificate(&self.context.inbound).map(Arc::as_ref);
+                authenticator.attempt(self.downstream.request(), certificate)
+            }
+        };
+        let verified = match attempt {
             Attempt::Verified(verified) => Some(verified),
             Attempt::Refused => None,
             Attempt::Pending(verifying) => {
-                let verified = tokio::select! {
-                    biased;
-                    verified = verifying => verified,
-                    () = self.downstream.closed() => Err(Fault::ClientGone),
-                };
-                self.deadlines.pause(Instant::now());
-                verified.map_err(Stop::Fault)?
+                while_open(self.downstream, self.deadlines, verifying).await.map_err(Stop::Fault)?
             }
         };
         verified.map(Some).ok_or_else(|| {

@@ -2,6 +2,7 @@
 
 pub(super) mod guards;
 pub(super) mod limits;
+mod login;
 
 use std::sync::Arc;
 

@@ -99,6 +99,26 @@ async fn data_planes_of_a_gateway_have_the_same_session_keys_if_a_route_needs_th
 }
 
 #[tokio::test]
+async fn data_planes_get_session_keys_for_a_login_without_its_own() {
+    let world = World::start().await;
+    let [shop, bank] = [json!([]), json!([vec![7; 32]])].map(|keys| {
+        let oidc = json!({
+            "provider": { "issuer": "https://id.example" }, "clientId": "a", "scopes": ["openid"],
+            "callbackPath": "/a", "logoutPath": "/b", "session": { "ttl": 1000, "keys": keys },
+        });
+        let policy = serde_json::from_value(json!({ "authentication": [{ "method": { "oidc": oidc } }] }));
+        let mut config = listens(80);
+        config.access_policies.insert("shop/login".into(), policy.expect("a policy"));
+        config
+    });
+    world.publish(1, shop, bank);
+    for (token, count) in [("shop", 1), ("bank", 0)] {
+        let update = Client::new(&world, token).await.update().await;
+        assert_eq!(update.set.iter().filter(|it| it.key.starts_with("session-key/")).count(), count);
+    }
+}
+
+#[tokio::test]
 async fn a_change_of_endpoints_sends_one_backend_and_a_reconnect_only_the_difference() {
     let world = World::start().await;
     let (first, second) = (with_endpoints(listens(80), 1), with_endpoints(listens(80), 2));

@@ -1,0 +1,229 @@
+//! The method `oidc`: logs browsers in with OpenID Connect, and keeps their sessions in cookies.
+//!
+//! No data plane stores a session, so any of them can take any step of a login.
+
+mod cookies;
+mod flow;
+mod pages;
+mod refresh;
+pub(crate) mod seal;
+mod session;
+#[cfg(test)]
+mod tests;
+mod tokens;
+mod visit;
+
+use std::sync::{Arc, OnceLock};
+
+use http::{HeaderValue, StatusCode};
+use postern_config::access::Claims;
+use postern_config::{ForwardedToken, Oidc};
+
+use self::cookies::Cookies;
+pub(crate) use self::cookies::Jar;
+pub(super) use self::cookies::id;
+use self::refresh::Refreshes;
+use self::seal::Sealer;
+pub(crate) use self::session::Session;
+use self::tokens::{Failure, MAX_HINT};
+pub(crate) use self::visit::Visit;
+use self::visit::now;
+use super::provider::{Provider, Providers, Verifier};
+use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::net::LogLimits;
+
+/// The login of one policy.
+pub(crate) struct Login {
+    /// The name of the policy.
+    name: Box<str>,
+    /// See [`cookies::id`].
+    id: String,
+    /// See [`Sealer::binding`].
+    binding: [u8; 32],
+    settings: Oidc,
+    provider: Arc<Provider>,
+    verifier: Verifier,
+    opened: OnceLock<session::Opened>,
+    refreshes: Arc<Refreshes>,
+    log_limits: LogLimits,
+}
+
+/// A request that a login answers itself.
+#[derive(Clone, Copy, Eq, PartialEq)]
+pub(crate) enum OwnPath {
+    Callback,
+    Logout,
+}
+
+/// What the session of a request proves.
+pub(crate) struct Admitted {
+    pub(crate) claims: Arc<Claims>,
+    /// The value of `Authorization` for the backend.
+    pub(crate) bearer: Option<HeaderValue>,
+}
+
+impl Login {
+    /// Fails if the provider cannot be discovered with these settings.
+    pub(super) fn new(policy: &str, settings: &Oidc, providers: &Providers) -> Result<Self, String> {
+        let (provider, verifier) = providers.for_login(&settings.provider, &settings.client_id)?;
+        Ok(Self {
+            name: policy.into(),
+            id: id(policy, settings),
+            binding: binding(policy, settings),
+            settings: settings.clone(),
+            provider,
+            verifier,
+            opened: OnceLock::new(),
+            refreshes: Arc::new(Refreshes::new()),
+            log_limits: LogLimits::new(),
+        })
+    }
+
+    /// Returns whether it answers a request for this path and query. It leaves the callback of another login to that one.
+    pub(crate) fn own_path(&self, target: &str) -> Option<OwnPath> {
+        let (path, query) = target.split_once('?').unwrap_or((target, ""));
+        if path == self.settings.callback_path {
+            return flow::starter(query).is_none_or(|id| id == self.id).then_some(OwnPath::Callback);
+        }
+        (path == self.settings.logout_path).then_some(OwnPath::Logout)
+    }
+
+    /// Answers a request for one of its paths. Cookies are added to `out`, also if it fails.
+    pub(crate) async fn answer(
+        &self,
+        path: OwnPath,
+        visit: &Visit,
+        query: &str,
+        out: &mut Vec<HeaderValue>,
+    ) -> Result<LocalReply, Fault> {
+        match path {
+            OwnPath::Callback => self.finish(visit, query, out).await,
+            OwnPath::Logout => self.log_out(visit, out).await,
+        }
+    }
+
+    /// Returns what the session of a request proves, if it has one. Fails if its tokens have expired and the provider does not
+    /// answer. Cookies that have to change are added to `out`.
+    ///
+    /// A session that is refused keeps its cookies: another data plane may just have refreshed it, and set new ones.
+    pub(crate) async fn resume(
+        self: &Arc<Self>,
+        visit: &Visit,
+        out: &mut Vec<HeaderValue>,
+    ) -> Result<Option<Admitted>, Fault> {
+        let Some(presented) = self.current(visit) else { return Ok(None) };
+        let Some(session) = self.refreshed(Arc::clone(&presented.session)).await? else { return Ok(None) };
+        // Shortly before a refresh, the old tokens could overwrite the new ones. That refresh uses the current key anyway.
+        let may_rewrite =
+            || session.refresh_token.is_none() || now() < session.issued.midpoint(session.expires);
+        if !Arc::ptr_eq(&session, &presented.session) || (presented.is_outdated && may_rewrite()) {
+            self.store(&session, visit, out)?;
+        }
+        self.touch(&presented, visit, out)?;
+        let token = self.settings.forwards.and_then(|forwarded| match forwarded {
+            ForwardedToken::Id => session.id_token.as_deref(),
+            ForwardedToken::Access => session.access_token.as_deref(),
+        });
+        let mut bearer = token.and_then(|it| HeaderValue::try_from(["Bearer ", it].concat()).ok());
+        bearer.iter_mut().for_each(|it| it.set_sensitive(true));
+        Ok(Some(Admitted { claims: Arc::clone(&session.claims), bearer }))
+    }
+
+    /// Returns a session with valid tokens: the latest one that follows from this one. `None` if the provider has ended it.
+    async fn refreshed(self: &Arc<Self>, mut session: Arc<Session>) -> Result<Option<Arc<Session>>, Fault> {
+        // A result that was kept may be due itself. Each turn leads to later tokens, and one that had to wait is the last.
+        while self.refreshes.is_due(&session, now()) {
+            let flight = self.refreshes.join(&session, || {
+                let (this, session) = (Arc::clone(self), Arc::clone(&session));
+                async move { this.refresh(&session).await.map(Arc::new).inspect_err(|it| this.log(it, true)) }
+            });
+            let was_kept = flight.as_ref().is_some_and(refresh::Flight::has_ended);
+            let outcome = match flight {
+                Some(flight) => flight.outcome(now() < session.expires).await,
+                None => Err(Failure::Unavailable("too many sessions are being refreshed".into())),
+            };
+            match outcome {
+                Ok(next) => session = next,
+                Err(failure @ Failure::Unavailable(_)) if now() >= session.expires => {
+                    return Err(self.fault(&failure));
+                }
+                Err(_) => break,
+            }
+            if !was_kept {
+                break;
+            }
+        }
+        Ok((now() < session.expires).then_some(session))
+    }
+
+    /// Ends the session here, and at the provider if that has an endpoint for it (OpenID Connect RP-Initiated Logout 1.0).
+    async fn log_out(&self, visit: &Visit, out: &mut Vec<HeaderValue>) -> Result<LocalReply, Fault> {
+        self.forget(visit, out);
+        let after = self.settings.after_logout.as_deref();
+        let after = after.map(|it| if it.starts_with('/') { visit.url(it) } else { it.to_owned() });
+        let configuration = self.configuration().await.map_err(|it| self.fault(&it))?;
+        let Some(endpoint) = &configuration.end_session_endpoint else {
+            let page = || Ok(pages::page(StatusCode::OK, "You are logged out.\n".into()));
+            return after.as_deref().map_or_else(page, pages::redirect);
+        };
+        let presented = self.open(visit);
+        let hint = presented.as_ref().and_then(|it| it.session.id_token.as_deref());
+        let pairs = [
+            ("client_id", Some(&*self.settings.client_id)),
+            ("id_token_hint", hint.filter(|it| it.len() <= MAX_HINT)),
+            ("post_logout_redirect_uri", after.as_deref()),
+        ];
+        let pairs = pairs.into_iter().filter_map(|(name, value)| Some((name, value?)));
+        pages::redirect(&pages::with_query(endpoint, pairs))
+    }
+
+    fn sealer<'a>(&'a self, visit: &'a Visit) -> Sealer<'a> {
+        let own = &self.settings.session.keys;
+        Sealer { keys: if own.is_empty() { &visit.keys.secrets } else { own }, binding: &self.binding }
+    }
+
+    /// On a host outside the domain, cookies are for that host. The browser would drop others, and be sent to log in without end.
+    fn session_cookies<'a>(&'a self, visit: &'a Visit) -> Cookies<'a> {
+        let domain = self.settings.session.cookie_domain.as_deref().filter(|it| visit.is_within(it));
+        visit.jar.of(&self.id, visit.is_https, domain)
+    }
+
+    fn log(&self, failure: &Failure, is_refresh: bool) {
+        let policy = &*self.name;
+        match failure {
+            Failure::Unavailable(cause) if self.log_limits.permits("unavailable") => {
+                tracing::warn!(policy, cause, "request to the identity provider failed");
+            }
+            // That is how providers end sessions.
+            Failure::Refused(cause) if is_refresh && self.log_limits.permits("refresh") => {
+                tracing::info!(policy, cause, "session was not refreshed");
+            }
+            Failure::Refused(cause) if !is_refresh && self.log_limits.permits("login") => {
+                tracing::warn!(policy, cause, "login failed");
+            }
+            _ => {}
+        }
+    }
+
+    /// Logs why the provider is not available, and returns the fault for that.
+    fn fault(&self, failure: &Failure) -> Fault {
+        self.log(failure, false);
+        Fault::ProviderUnavailable
+    }
+}
+
+/// Returns the digest of the settings that decide what a session holds and proves. A change of them ends all sessions, and so would
+/// a change of this function.
+fn binding(policy: &str, settings: &Oidc) -> [u8; 32] {
+    let forwards = match settings.forwards {
+        None => "",
+        Some(ForwardedToken::Id) => "id",
+        Some(ForwardedToken::Access) => "access",
+    };
+    let scopes = settings.scopes.join(" ");
+    let fixed = [policy, &settings.provider.issuer, &settings.client_id, &scopes, forwards];
+    seal::digest(
+        fixed.into_iter().chain(settings.parameters.iter().flat_map(|(name, value)| [&**name, &**value])),
+    )
+}

@@ -1,0 +1,149 @@
+//! Refreshes the tokens of each session once, however many of its requests arrive together.
+//!
+//! Many providers accept a refresh token only once. So a refresh runs in a task of its own, which no client can cancel, and its
+//! result is kept for the requests that still carry the old cookie. Data planes do not know of each other's refreshes. To make it
+//! rare that two use the same token, each one starts at a different time before the tokens expire.
+
+use std::collections::VecDeque;
+use std::hash::{BuildHasher, RandomState};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use foldhash::HashMap;
+use tokio::sync::{Semaphore, watch};
+use tokio::time::{Instant, timeout_at};
+
+use super::session::Session;
+use super::tokens::Failure;
+
+/// The most refreshes of one login that are in progress.
+pub(super) const MAX_REFRESHES: usize = 256;
+/// The most bytes of results that one login keeps.
+pub(super) const MAX_KEPT: usize = 4 * 1024 * 1024;
+/// How long a result is kept while there is room.
+const GRACE: Duration = Duration::from_secs(60);
+/// How long a result is kept in any case.
+const LEAST_GRACE: Duration = Duration::from_secs(10);
+/// The time after which a provider that gave no answer is asked again for the same session.
+const RETRY_AFTER: Duration = Duration::from_secs(1);
+/// The time after the start of a refresh until which requests wait for it, if their tokens are still valid.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+pub(super) type Outcome = Result<Arc<Session>, Failure>;
+
+/// The ID of a session and the time of its tokens.
+type Key = (u64, u64);
+
+/// The refreshes of one login.
+pub(super) struct Refreshes {
+    flights: Mutex<Flights>,
+    permits: Arc<Semaphore>,
+    /// Differs between data planes.
+    hasher: RandomState,
+}
+
+#[derive(Default)]
+struct Flights {
+    by_key: HashMap<Key, Flight>,
+    /// Those that have ended, oldest first, with the time and their weight.
+    ended: VecDeque<(Key, Instant, usize)>,
+    weight: usize,
+}
+
+/// A refresh that is in progress or has ended.
+#[derive(Clone)]
+pub(super) struct Flight {
+    began: Instant,
+    result: watch::Receiver<Option<(Instant, Outcome)>>,
+}
+
+impl Refreshes {
+    pub(super) fn new() -> Self {
+        let permits = Arc::new(Semaphore::new(MAX_REFRESHES));
+        Self { flights: Mutex::default(), permits, hasher: RandomState::new() }
+    }
+
+    /// Returns whether a session is to be refreshed: from some point between 60% and 90% of the lifetime of its tokens on.
+    pub(super) fn is_due(&self, session: &Session, now: u64) -> bool {
+        let thousandths = 600 + self.hasher.hash_one((session.id, session.issued)) % 300;
+        let lifetime = session.expires.saturating_sub(session.issued);
+        session.refresh_token.is_some()
+            && now.saturating_sub(session.issued) >= lifetime.saturating_mul(thousandths) / 1000
+    }
+
+    /// Returns the refresh of a session, and starts one if there is none. Returns `None` if there is no room for that.
+    pub(super) fn join<F: Future<Output = Outcome> + Send + 'static>(
+        self: &Arc<Self>,
+        session: &Session,
+        refresh: impl FnOnce() -> F,
+    ) -> Option<Flight> {
+        let (key, mut flights) = ((session.id, session.issued), self.flights());
+        flights.forget_old();
+        if let Some(flight) = flights.by_key.get(&key).filter(|it| !it.is_to_be_repeated()) {
+            return Some(flight.clone());
+        }
+        let permit =
+            Arc::clone(&self.permits).try_acquire_owned().ok().filter(|_| flights.weight < MAX_KEPT)?;
+        let (sender, result) = watch::channel(None);
+        let flight = Flight { began: Instant::now(), result };
+        flights.by_key.insert(key, flight.clone());
+        drop(flights);
+        let (this, refreshing) = (Arc::clone(self), refresh());
+        tokio::spawn(async move {
+            let outcome = refreshing.await;
+            let weight = 256 + outcome.as_ref().map_or(0, |it| it.weight);
+            let (mut flights, now) = (this.flights(), Instant::now());
+            flights.ended.push_back((key, now, weight));
+            flights.weight += weight;
+            sender.send_replace(Some((now, outcome)));
+            drop(permit);
+        });
+        Some(flight)
+    }
+
+    fn flights(&self) -> MutexGuard<'_, Flights> {
+        self.flights.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Flights {
+    fn forget_old(&mut self) {
+        while let Some(&(key, at, weight)) = self.ended.front()
+            && at.elapsed() >= if self.weight < MAX_KEPT { GRACE } else { LEAST_GRACE }
+        {
+            self.ended.pop_front();
+            self.weight -= weight;
+            // A later attempt may have taken its place.
+            let is_same = |it: &Flight| it.result.borrow().as_ref().is_some_and(|(ended, _)| *ended == at);
+            if self.by_key.get(&key).is_some_and(is_same) {
+                self.by_key.remove(&key);
+            }
+        }
+    }
+}
+
+impl Flight {
+    pub(super) fn has_ended(&self) -> bool {
+        self.result.borrow().is_some()
+    }
+
+    /// Waits for the outcome, but only briefly if the request `can_go_on` without it.
+    pub(super) async fn outcome(mut self, can_go_on: bool) -> Outcome {
+        let ended = async { self.result.wait_for(Option::is_some).await.ok()?.clone() };
+        let ended = match can_go_on {
+            true => timeout_at(self.began + PATIENCE, ended).await.ok().flatten(),
+            false => ended.await,
+        };
+        ended.map_or_else(|| Err(Failure::Unavailable("the refresh has not ended".into())), |it| it.1)
+    }
+
+    fn is_to_be_repeated(&self) -> bool {
+        // Its task has ended with the thread that ran it, unless there is a result.
+        let is_closed = self.result.has_changed().is_err();
+        match &*self.result.borrow() {
+            Some((at, Err(Failure::Unavailable(_)))) => at.elapsed() >= RETRY_AFTER,
+            Some(_) => false,
+            None => is_closed,
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! What a login knows of a request. It borrows nothing from the head, so that the client can be watched during a wait.
+
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use postern_config::Scheme;
+use postern_config::routing;
+
+use super::cookies::{Jar, MAX_PIECES, PIECE_SIZE};
+use crate::backend::persistence::SessionKeys;
+use crate::codec::headers::list;
+use crate::codec::{RequestHeader, target};
+
+/// A request of a browser.
+pub(crate) struct Visit {
+    pub(super) jar: Jar,
+    /// The keys of the Gateway, for a login without its own.
+    pub(super) keys: Arc<SessionKeys>,
+    pub(super) is_https: bool,
+    /// The host and the port that the browser has asked for, in lower case.
+    authority: String,
+    /// The most bytes of a sealed session that the browser can send back.
+    pub(super) room: usize,
+}
+
+impl Visit {
+    /// Describes a request that came with `jar` on a connection with this scheme. `head_bytes` is the limit on its head.
+    pub(crate) fn new(
+        head: &RequestHeader,
+        jar: Jar,
+        scheme: Scheme,
+        keys: Arc<SessionKeys>,
+        head_bytes: u32,
+    ) -> Self {
+        // Only those of trusted proxies are left in a request. If a proxy passes on what its client has written, that client
+        // misleads only itself: no decision depends on them, and providers accept only the redirect URIs that are registered.
+        let reported = |name| head.headers.get(name).and_then(|it| list(it).next());
+        let is_https = match reported("x-forwarded-proto") {
+            Some(it) if it.eq_ignore_ascii_case(b"https") => true,
+            Some(it) if it.eq_ignore_ascii_case(b"http") => false,
+            _ => scheme == Scheme::Https,
+        };
+        let authority = reported("x-forwarded-host").filter(|it| target::is_authority(it));
+        let authority = authority.and_then(|it| str::from_utf8(it).ok()).unwrap_or(target::authority(head));
+        let authority = authority.strip_suffix(if is_https { ":443" } else { ":80" }).unwrap_or(authority);
+        // A browser whose cookies exceed the limit would get 431 until they expire.
+        let room = (MAX_PIECES * PIECE_SIZE).min(head_bytes as usize / 4 * 3);
+        Self { jar, keys, is_https, authority: authority.to_ascii_lowercase(), room }
+    }
+
+    /// Returns the URL of a target on the same site. As a `Location`, a target alone could name another host, as in `//host`.
+    pub(super) fn url(&self, target: &str) -> String {
+        let scheme = if self.is_https { "https" } else { "http" };
+        let slash = if target.starts_with('/') { "" } else { "/" };
+        format!("{scheme}://{}{slash}{target}", self.authority)
+    }
+
+    /// Returns whether the browser accepts cookies for a domain from this host.
+    pub(super) fn is_within(&self, domain: &str) -> bool {
+        let host = routing::host(&self.authority);
+        host.strip_suffix(domain).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+    }
+}
+
+/// Returns the milliseconds since 1970.
+pub(super) fn now() -> u64 {
+    SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).map_or(0, millis)
+}
+
+pub(super) fn millis(duration: Duration) -> u64 {
+    duration.as_millis().try_into().unwrap_or(u64::MAX)
+}

@@ -1,0 +1,169 @@
+//! Sessions whose tokens expire, with a provider that accepts each refresh token once.
+
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use postern_dataplane_support::blocking::guards::on_listener;
+use postern_dataplane_support::blocking::{Gateway, config, filtered, rule};
+use serde_json::{Value, json};
+
+use super::{Browser, WEB, World, location, policy};
+
+/// Returns a browser whose tokens have expired. Later ones last.
+fn expired(world: &World, gateway: &Gateway) -> Browser {
+    world.provider.state().lifetime = 1;
+    let browser = world.logged_in(gateway);
+    world.provider.state().lifetime = 300;
+    sleep(Duration::from_millis(1050));
+    browser
+}
+
+#[test]
+fn parallel_requests_and_late_ones_share_a_refresh() {
+    let world = World::new();
+    let gateway = world.gateway(json!({ "forwards": "access" }));
+    let old = expired(&world, &gateway);
+    world.provider.state().delay = Duration::from_millis(200);
+    world.provider.state().claims = json!({ "groups": ["admins"] });
+    let clients = Vec::from_iter((0..20).map(|_| old.start(gateway.address(80), "GET /a", "")));
+    let mut answers = Vec::from_iter(clients.into_iter().map(|mut it| it.answer()));
+    answers.push(old.clone().fetch(&gateway));
+    for answer in answers {
+        assert_eq!((answer.status, answer.header("cache-control")), (200, Some("private")));
+        let mut browser = old.clone();
+        browser.keep(&answer);
+        assert_eq!(browser.fetch(&gateway).header("set-cookie"), None);
+        assert_eq!(
+            [world.got("authorization"), world.got("x-groups")],
+            [["Bearer marked-access-3"], ["admins"]]
+        );
+    }
+    assert_eq!(world.provider.state().refreshes, 1);
+}
+
+#[test]
+fn data_planes_that_lose_a_race_leave_the_cookie_of_the_winner() {
+    let world = World::new();
+    let gateways = [(); 3].map(|()| world.gateway(json!({})));
+    let mut browser = expired(&world, &gateways[0]);
+    let clients = Vec::from_iter((0..21).map(|it| browser.start(gateways[it % 3].address(80), "GET /a", "")));
+    let mut answers = Vec::from_iter(clients.into_iter().map(|mut it| it.answer()));
+    answers.sort_by_key(|it| it.status);
+    assert_eq!((answers[6].status, answers[7].status, world.provider.state().refreshes), (200, 401, 3));
+    answers.iter().for_each(|it| browser.keep(it));
+    assert_eq!(gateways.each_ref().map(|it| browser.fetch(it).status), [200; 3]);
+}
+
+#[test]
+fn session_in_steady_use_is_refreshed_before_it_expires() {
+    let world = World::new();
+    world.provider.state().lifetime = 2;
+    let gateways = [(); 3].map(|()| world.gateway(json!({})));
+    let (mut browser, began) = (world.logged_in(&gateways[0]), Instant::now());
+    for gateway in gateways.iter().cycle().take_while(|_| began.elapsed() < Duration::from_secs(4)) {
+        assert_eq!(browser.fetch(gateway).status, 200);
+        sleep(Duration::from_millis(20));
+    }
+    assert!((2..=3).contains(&world.provider.state().refreshes));
+}
+
+#[test]
+fn valid_tokens_serve_while_their_refresh_fails() {
+    let world = World::new();
+    world.provider.state().lifetime = 5;
+    let gateway = world.gateway(json!({}));
+    let began = Instant::now();
+    let mut browser = world.logged_in(&gateway);
+    world.provider.state().refresh_tokens.clear();
+    loop {
+        let answer = browser.fetch(&gateway);
+        assert_eq!(answer.header("set-cookie"), None);
+        if answer.status != 200 {
+            assert!(answer.status == 401 && began.elapsed() >= Duration::from_secs(5), "{answer:?}");
+            break;
+        }
+        assert!(began.elapsed() < Duration::from_secs(9));
+        sleep(Duration::from_millis(50));
+    }
+    assert_eq!(world.provider.state().refreshes, 1);
+}
+
+#[test]
+fn refresh_completes_after_its_client_has_left() {
+    let world = World::new();
+    let gateway = world.gateway(json!({}));
+    let mut browser = expired(&world, &gateway);
+    world.provider.state().delay = Duration::from_millis(300);
+    let (client, began) = (browser.start(gateway.address(80), "GET /a", ""), Instant::now());
+    while world.provider.state().refreshes == 0 && began.elapsed() < Duration::from_secs(5) {
+        sleep(Duration::from_millis(5));
+    }
+    drop(client);
+    sleep(Duration::from_millis(500));
+    assert_eq!((browser.fetch(&gateway).status, world.provider.state().refreshes), (200, 1));
+}
+
+#[test]
+fn session_outlasts_an_outage_of_the_provider() {
+    let world = World::new();
+    let gateway = world.gateway(json!({}));
+    let mut browser = expired(&world, &gateway);
+    world.provider.state().garbage = Some("");
+    let answer = browser.open(&gateway, "/a");
+    assert_eq!((answer.status, answer.header("set-cookie")), (503, None));
+    world.provider.state().garbage = None;
+    sleep(Duration::from_millis(1050));
+    assert_eq!(browser.fetch(&gateway).status, 200);
+}
+
+#[test]
+fn session_ends_without_a_refresh_token_or_with_another_subject() {
+    for (response, refreshes) in [(json!({ "refresh_token": null }), 0), (Value::Null, 1)] {
+        let world = World::new();
+        world.provider.state().response = response;
+        let gateway = world.gateway(json!({}));
+        let mut browser = expired(&world, &gateway);
+        world.provider.state().claims = json!({ "sub": "bob" });
+        assert_eq!((browser.fetch(&gateway).status, world.provider.state().refreshes), (401, refreshes));
+        assert_eq!(location(&world.attempt(&mut browser, &gateway)), "http://shop.example/a");
+    }
+}
+
+#[test]
+fn refresh_without_an_id_token_keeps_the_claims_but_forwards_no_expired_token() {
+    for (forwards, status) in [("access", 200), ("id", 401)] {
+        let world = World::new();
+        let gateway = world.gateway(json!({ "forwards": forwards }));
+        let mut browser = expired(&world, &gateway);
+        world.provider.state().response =
+            json!({ "id_token": null, "refresh_token": null, "expires_in": "60" });
+        let answer = browser.fetch(&gateway);
+        assert_eq!((answer.status, answer.body.contains("staff")), (status, status == 200));
+    }
+}
+
+#[test]
+fn renewed_cookie_comes_with_any_response() {
+    let world = World::new();
+    let removing = json!([{ "type": "responseHeaderModifier", "remove": ["set-cookie"] }]);
+    let moving = json!([{ "type": "requestRedirect", "hostname": "b", "statusCode": 301 }]);
+    let rules = [
+        filtered("/a", WEB, removing),
+        filtered("/moved", WEB, moving),
+        rule("/down", "shop/down:80"),
+        rule("/closed", WEB),
+    ];
+    let mut login = policy(json!({}));
+    login["authorization"] = json!({ "deny": [{ "paths": [rules[3]["matches"][0]["path"]] }] });
+    let mut config = on_listener(config(&rules, &[]), "shop/login", login);
+    config["backends"] = world.open()["backends"].take();
+    config["backends"]["shop/down:80"] = json!({ "endpoints": [] });
+    let gateway = Gateway::with(|_| (), config);
+    let old = expired(&world, &gateway);
+    for (target, status) in [("/a", 200), ("/moved", 301), ("/down", 503), ("/closed", 403), ("/none", 404)] {
+        let mut browser = old.clone();
+        let answer = browser.open(&gateway, target);
+        assert_eq!((answer.status, answer.header("cache-control")), (status, Some("private")));
+        assert_ne!(browser.cookies, old.cookies, "{target}");
+    }
+}
