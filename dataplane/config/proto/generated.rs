@@ -68,6 +68,53 @@ pub struct Resource {
     #[prost(bytes = "bytes", tag = "2")]
     pub body: ::prost::bytes::Bytes,
 }
+/// From a data plane, for the others of its Gateway.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Told {
+    /// encoded Counts, which the operator does not read; may be empty
+    #[prost(bytes = "bytes", tag = "1")]
+    pub counts: ::prost::bytes::Bytes,
+    /// the operator responds at once
+    #[prost(bool, tag = "2")]
+    pub ping: bool,
+}
+/// From the operator: who shares counts at the moment, and what one of them has told.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Relayed {
+    /// data planes of the Gateway; 0 if none is known
+    #[prost(uint32, tag = "1")]
+    pub replicas: u32,
+    /// those that share here, with the receiver; 0 if it cannot, and the stream then ends
+    #[prost(uint32, tag = "2")]
+    pub present: u32,
+    /// a data plane has joined, and the receiver has to tell its levels
+    #[prost(bool, tag = "3")]
+    pub wants_levels: bool,
+    #[prost(bytes = "bytes", tag = "4")]
+    pub counts: ::prost::bytes::Bytes,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Counts {
+    #[prost(message, repeated, tag = "1")]
+    pub limits: ::prost::alloc::vec::Vec<LimitCounts>,
+}
+/// Keys are hashes, under a key that only the operator and the data planes of the Gateway have.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LimitCounts {
+    /// a hash of the names of the policy and the limit
+    #[prost(fixed64, tag = "1")]
+    pub limit: u64,
+    #[prost(uint64, repeated, tag = "2")]
+    pub keys: ::prost::alloc::vec::Vec<u64>,
+    /// for each of keys: those admitted since the last message, less those given back
+    #[prost(sint32, repeated, tag = "3")]
+    pub requests: ::prost::alloc::vec::Vec<i32>,
+    #[prost(uint64, repeated, tag = "4")]
+    pub level_keys: ::prost::alloc::vec::Vec<u64>,
+    /// for each of level_keys: the least that it owes, in thousandths of a request
+    #[prost(uint64, repeated, tag = "5")]
+    pub levels: ::prost::alloc::vec::Vec<u64>,
+}
 /// Generated client implementations.
 pub mod config_client {
     #![allow(
@@ -174,6 +221,31 @@ pub mod config_client {
                 .insert(GrpcMethod::new("postern.config.v1.Config", "Subscribe"));
             self.inner.streaming(req, path, codec).await
         }
+        /// Passes the counts of rate limits between the data planes of a Gateway. It needs a connection that has subscribed.
+        pub async fn share(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::Told>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::Relayed>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/postern.config.v1.Config/Share",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("postern.config.v1.Config", "Share"));
+            self.inner.streaming(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -199,6 +271,17 @@ pub mod config_server {
             &self,
             request: tonic::Request<tonic::Streaming<super::Report>>,
         ) -> std::result::Result<tonic::Response<Self::SubscribeStream>, tonic::Status>;
+        /// Server streaming response type for the Share method.
+        type ShareStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::Relayed, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Passes the counts of rate limits between the data planes of a Gateway. It needs a connection that has subscribed.
+        async fn share(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::Told>>,
+        ) -> std::result::Result<tonic::Response<Self::ShareStream>, tonic::Status>;
     }
     /// Carries the configuration of one Gateway from the operator to a data plane.
     /// The credential alone decides which Gateway that is: no field here can name one.
@@ -307,6 +390,50 @@ pub mod config_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SubscribeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/postern.config.v1.Config/Share" => {
+                    #[allow(non_camel_case_types)]
+                    struct ShareSvc<T: Config>(pub Arc<T>);
+                    impl<T: Config> tonic::server::StreamingService<super::Told>
+                    for ShareSvc<T> {
+                        type Response = super::Relayed;
+                        type ResponseStream = T::ShareStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<tonic::Streaming<super::Told>>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Config>::share(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ShareSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

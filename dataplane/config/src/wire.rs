@@ -1,10 +1,12 @@
-//! The gRPC messages that carry a configuration. No other module names generated code.
+//! The gRPC messages that carry a configuration, and the counts of rate limits. No other module names generated code.
 //!
 //! Whatever is larger than a message is split into parts, and takes effect with the last one.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use bytes::Bytes;
+use prost::Message;
 
 use crate::{
     Delta, Digest, Inventory, Port, Refusal, Resource, ResourceKey, Transport, Version, VersionedConfig,
@@ -17,7 +19,7 @@ mod generated {
 
 pub use generated::config_client::ConfigClient;
 pub use generated::config_server::{Config as ConfigService, ConfigServer};
-pub use generated::{Report, Update};
+pub use generated::{Counts, LimitCounts, Relayed, Report, Told, Update};
 
 /// Maximum size in bytes of a message that either side accepts.
 pub const MAX_MESSAGE_SIZE: usize = 4 * 1024 * 1024;
@@ -30,6 +32,13 @@ const MAX_KEY_SIZE: usize = 1024;
 /// Maximum number of refusals and failures that are read from a report, and the size of their messages in bytes.
 const MAX_REFUSALS: usize = 100;
 const MAX_REFUSAL_SIZE: usize = 500;
+
+/// Maximum number of keys in one message of counts.
+pub const MAX_TOLD_KEYS: usize = 4096;
+/// Maximum size in bytes of such a message. A key takes at most 6, and its number at most 10.
+pub const MAX_TOLD_SIZE: usize = 64 * 1024;
+/// The time without a message after which either side ends a stream of counts.
+pub const SILENCE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The message of the status `PermissionDenied` that ends the streams of a deleted Gateway. Data planes recognize it.
 pub const GATEWAY_GONE: &str = "the Gateway is gone";
@@ -151,6 +160,16 @@ pub fn client_state(report: &Report) -> ClientState {
             })
             .collect(),
     }
+}
+
+/// Encodes counts for the other data planes. Counts without limits have no bytes.
+pub fn encode_counts(counts: &Counts) -> Bytes {
+    counts.encode_to_vec().into()
+}
+
+/// Decodes the counts of another data plane. Fails if they are not valid Protocol Buffers.
+pub fn decode_counts(bytes: &[u8]) -> Result<Counts, Malformed> {
+    Counts::decode(bytes).map_err(|error| Malformed(format!("the counts of another data plane: {error}")))
 }
 
 /// Removes control characters and truncates the text to a length that fits into a status.

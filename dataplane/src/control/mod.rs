@@ -7,6 +7,7 @@ mod exporters;
 pub mod last_good;
 mod plane;
 mod retire;
+mod sharing;
 mod subscribe;
 
 pub use self::channel::{Channel, ChannelError};

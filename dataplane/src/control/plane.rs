@@ -14,6 +14,7 @@ use super::compile::Compiler;
 use super::exporters::Exporters;
 use super::retire::Reclaimer;
 use crate::backend::resolver::{self, HostAddresses, HostResolver};
+use crate::guards::counters::Counters;
 use crate::guards::provider::Providers;
 use crate::listen::{ConnectionTask, Ports, Workers};
 use crate::settings::{self, Binds, Settings};
@@ -24,6 +25,8 @@ use crate::telemetry::metrics::Format;
 pub struct Plane {
     pub(crate) shared: Arc<Shared>,
     control: Arc<tokio::sync::Mutex<Control>>,
+    /// Those of the compiler, without its lock.
+    pub(super) counters: Arc<Counters>,
 }
 
 /// The result of applying a configuration. Everything that is not listed as failed or refused is served.
@@ -67,6 +70,7 @@ impl Plane {
         let reclaimer = Reclaimer::start()?;
 
         let workers = Workers::start(shared.settings.workers, &shared)?;
+        let counters = Arc::clone(&compiler.counters);
         let control = Control {
             binds,
             ports: Ports::default(),
@@ -77,7 +81,7 @@ impl Plane {
             checks: Checks::default(),
             exporters: Exporters::default(),
         };
-        Ok(Self { shared, control: Arc::new(tokio::sync::Mutex::new(control)) })
+        Ok(Self { shared, control: Arc::new(tokio::sync::Mutex::new(control)), counters })
     }
 
     /// Applies `config`. New connections and new requests see it when this returns.
@@ -146,7 +150,8 @@ impl Plane {
         let (mut own, mut next) = (self.control.lock().await, successor.control.lock().await);
         let Control { ports, workers, compiler, .. } = &mut *own;
         next.compiler.inherit_session_keys(compiler);
-        next.compiler.counters = Arc::clone(&compiler.counters);
+        next.compiler.counters = Arc::clone(&self.counters);
+        successor.counters = Arc::clone(&self.counters);
         ports.hand_over(&mut next.ports, workers, self.shared.settings.drain).await;
     }
 

@@ -21,6 +21,7 @@ use tonic::{Code, Request};
 use super::channel::{Channel, ChannelError, Client};
 use super::last_good;
 use super::plane::Plane;
+use super::sharing::{self, Sharing, Subscribed};
 use crate::telemetry::log_level::{LogHandle, log_filter};
 use crate::tls::check_certificate;
 
@@ -32,6 +33,10 @@ pub struct Subscriber {
     state: watch::Sender<ClientState>,
     to_save: watch::Sender<Option<Saved>>,
     gone: watch::Sender<Option<Instant>>,
+    subscribed: Subscribed,
+    has_shared_limits: watch::Sender<bool>,
+    /// Where the number of replicas is saved.
+    replicas_file: Option<PathBuf>,
 }
 
 /// A configuration, and the resources of it that are refused.
@@ -62,6 +67,9 @@ impl Subscriber {
             }),
             to_save: watch::Sender::default(),
             gone: watch::Sender::default(),
+            subscribed: Subscribed::default(),
+            has_shared_limits: watch::Sender::default(),
+            replicas_file: None,
         }
     }
 
@@ -82,6 +90,8 @@ impl Subscriber {
 
     /// Serves the configuration in this file, if it is usable, and saves every later one to it.
     pub async fn persist(&mut self, path: PathBuf) {
+        let replicas_file = self.replicas_file.insert(path.with_extension("replicas"));
+        sharing::restore_replicas(&self.plane.counters, replicas_file);
         match last_good::load(&path) {
             Ok(Some(update)) => {
                 tracing::info!(path = %path.display(), "serving the last good configuration");
@@ -98,9 +108,12 @@ impl Subscriber {
     /// Follows the operator for ever.
     pub async fn run(mut self, channel: Channel) {
         let followed = watch::Sender::new(None);
-        let reporting = report_to_others(channel.clone(), self.state(), followed.subscribe());
-        // Both end when the caller drops this future.
-        tokio::join!(self.follow_all(&channel, &followed), reporting);
+        let reporting =
+            report_to_others(channel.clone(), self.state(), followed.subscribe(), self.subscribed.clone());
+        let sharing = Sharing::new(&self.plane, self.replicas_file.take());
+        let sharing = sharing.run(self.subscribed.clone(), self.has_shared_limits.subscribe());
+        // All end when the caller drops this future.
+        tokio::join!(self.follow_all(&channel, &followed), reporting, sharing);
     }
 
     async fn follow_all(&mut self, channel: &Channel, followed: &watch::Sender<Option<SocketAddr>>) {
@@ -147,6 +160,7 @@ impl Subscriber {
         let mut request = Request::new(outgoing);
         request.metadata_mut().insert("authorization", credential);
         let mut updates = client.subscribe(request).await?.into_inner();
+        let _offer = self.subscribed.offer(client);
         followed.send_replace(Some(address));
         self.gone.send_replace(None);
         tracing::info!(%address, "receiving configuration from the operator");
@@ -204,6 +218,8 @@ impl Subscriber {
             self.held.version = version;
         }
         let failed = self.plane.apply(Arc::clone(&self.held.config)).await.failed;
+        self.has_shared_limits
+            .send_replace(self.held.config.rate_limit_policies.values().any(|it| it.is_shared()));
         tracing::debug!(version = %self.held.version, "serving a new version of the configuration");
         self.to_save.send_replace(Some((self.held.clone(), refused.clone())));
         self.state.send_modify(|state| {
@@ -282,6 +298,7 @@ async fn report_to_others(
     channel: Channel,
     state: watch::Receiver<ClientState>,
     mut followed: watch::Receiver<Option<SocketAddr>>,
+    subscribed: Subscribed,
 ) {
     let mut reporters: HashMap<SocketAddr, AbortOnDrop> = HashMap::new();
     loop {
@@ -293,7 +310,7 @@ async fn report_to_others(
         reporters.retain(|address, task| others.contains(address) && !task.0.is_finished());
         for address in others {
             reporters.entry(address).or_insert_with(|| {
-                let reporting = report_to(channel.clone(), address, state.clone());
+                let reporting = report_to(channel.clone(), address, state.clone(), subscribed.clone());
                 AbortOnDrop(tokio::spawn(reporting).abort_handle())
             });
         }
@@ -319,8 +336,13 @@ impl Drop for AbortOnDrop {
     }
 }
 
-async fn report_to(channel: Channel, address: SocketAddr, state: watch::Receiver<ClientState>) {
-    if let Err(error) = try_report_to(&channel, address, state).await {
+async fn report_to(
+    channel: Channel,
+    address: SocketAddr,
+    state: watch::Receiver<ClientState>,
+    subscribed: Subscribed,
+) {
+    if let Err(error) = try_report_to(&channel, address, state, &subscribed).await {
         tracing::debug!(%error, %address, "cannot report to a replica of the operator");
     }
 }
@@ -330,6 +352,7 @@ async fn try_report_to(
     channel: &Channel,
     address: SocketAddr,
     mut state: watch::Receiver<ClientState>,
+    subscribed: &Subscribed,
 ) -> Result<(), ChannelError> {
     let credential = channel.credential()?;
     let mut client = channel.connect(address).await?;
@@ -342,6 +365,7 @@ async fn try_report_to(
     let mut request = Request::new(reports);
     request.metadata_mut().insert("authorization", credential);
     let mut updates = client.subscribe(request).await?.into_inner();
+    let _offer = subscribed.offer(client);
     while updates.message().await?.is_some() {}
     Ok(())
 }

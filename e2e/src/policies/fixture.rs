@@ -31,8 +31,17 @@ pub struct Fixture<'a> {
 impl<'a> Fixture<'a> {
     /// Creates the objects, and waits until the route answers.
     pub async fn create(cluster: &'a Cluster, namespace: &'a str) -> Result<Self, Error> {
+        Self::with_replicas(cluster, namespace, 1).await
+    }
+
+    /// Does the same with more pods.
+    pub async fn with_replicas(
+        cluster: &'a Cluster,
+        namespace: &'a str,
+        replicas: usize,
+    ) -> Result<Self, Error> {
         let mut parameters = quick_parameters();
-        parameters["replicas"] = 1.into();
+        parameters["replicas"] = replicas.into();
         let gateway = with_parameters(gateway("web", CLASS), &parameters);
         let route =
             route(namespace, "app", HOST, &json!({ "backendRefs": [{ "name": "echo", "port": 80 }] }));

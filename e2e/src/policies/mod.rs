@@ -4,6 +4,7 @@ mod access;
 mod fixture;
 mod fleet;
 mod idle;
+mod limits;
 mod older;
 mod references;
 mod status;
@@ -40,6 +41,8 @@ enum Part {
     Older,
     /// An AccessPolicy fails closed
     Access,
+    /// Three replicas share a rate limit
+    Limits,
     /// Nothing is written beside 1,000 policies
     Idle,
     /// 40 Gateways under one policy
@@ -61,6 +64,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
                 Part::References => references::run(cluster, report, namespace).await,
                 Part::Older => older::run(cluster, report, namespace, options.older.as_deref()).await,
                 Part::Access => access::run(cluster, report, namespace, options.older.as_deref()).await,
+                Part::Limits => limits::run(cluster, report, namespace).await,
                 Part::Idle => idle::run(cluster, report, namespace).await,
                 Part::Fleet => fleet::run(cluster, report, namespace).await,
             }

@@ -9,7 +9,7 @@ use futures::{Stream, stream};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use hyper_util::service::TowerToHyperService;
 use postern_config_next::wire::{
-    self, ClientState, ConfigServer, ConfigService, HeldResources, Report, Update,
+    self, ClientState, ConfigServer, ConfigService, HeldResources, Relayed, Report, Told, Update,
 };
 use postern_config_next::{Config, Digest, VersionedConfig};
 use rustls::ServerConfig;
@@ -100,6 +100,11 @@ struct Service {
 #[tonic::async_trait]
 impl ConfigService for Service {
     type SubscribeStream = Pin<Box<dyn Stream<Item = Result<Update, Status>> + Send>>;
+    type ShareStream = stream::Empty<Result<Relayed, Status>>;
+
+    async fn share(&self, _: Request<Streaming<Told>>) -> Result<Response<Self::ShareStream>, Status> {
+        Err(Status::unimplemented("this operator relays no counts"))
+    }
 
     async fn subscribe(
         &self,

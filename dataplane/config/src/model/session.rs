@@ -58,7 +58,7 @@ pub struct SessionKey {
 pub type SecretKey = Secret<[u8; 32]>;
 
 impl Config {
-    /// Returns how many more routes, backends and policies need keys, for session persistence or for a login, than in a
+    /// Returns how many more routes, backends and policies need keys, for session persistence, a login or a shared limit, than in a
     /// configuration `before`. Looks only at those that differ.
     pub fn more_with_sessions_than(&self, before: &Self) -> isize {
         fn more<K, V>(change: &Change<'_, K, V>, has: impl Fn(&V) -> bool) -> isize {
@@ -70,6 +70,8 @@ impl Config {
             }
             RuleAction::Fail(_) => false,
         };
+        let limits = before.rate_limit_policies.changes(&self.rate_limit_policies);
+        let limits = limits.map(|change| more(&change, |it| it.is_shared()));
         let backends = before.backends.changes(&self.backends);
         let backends = backends.map(|change| more(&change, |it| it.session_persistence.is_some()));
         let routes = before.routes.changes(&self.routes);
@@ -77,7 +79,7 @@ impl Config {
         let policies = before.access_policies.changes(&self.access_policies);
         let policies = policies
             .map(|change| more(&change, |it| it.login().is_some_and(|it| it.session.keys.is_empty())));
-        backends.chain(routes).chain(policies).sum()
+        backends.chain(routes).chain(policies).chain(limits).sum()
     }
 }
 

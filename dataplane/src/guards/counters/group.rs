@@ -48,7 +48,8 @@ pub(crate) struct Share {
 }
 
 impl Share {
-    pub(super) const WHOLE: Self = Self { present: 1, replicas: 1 };
+    /// That of an only replica.
+    pub(crate) const WHOLE: Self = Self { present: 1, replicas: 1 };
 }
 
 impl Group {

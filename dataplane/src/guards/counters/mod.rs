@@ -1,7 +1,7 @@
 //! The counts of rate limits, which outlive configurations, and what the replicas of a Gateway tell each other about them.
-#![allow(dead_code)]
 
 mod concurrency;
+mod exchange;
 mod group;
 mod rate;
 mod table;
@@ -18,7 +18,8 @@ use siphasher::sip::SipHasher13;
 
 use self::concurrency::InProgress;
 pub(crate) use self::concurrency::Permit;
-pub(crate) use self::group::Group;
+pub(crate) use self::exchange::Exchange;
+pub(crate) use self::group::{Group, Share};
 use self::rate::Rate;
 
 /// The counters of all limits of a data plane.
@@ -95,6 +96,11 @@ impl Default for Counters {
 }
 
 impl Counters {
+    /// Returns the replicas that share the limits.
+    pub(crate) fn group(&self) -> &Group {
+        &self.group
+    }
+
     /// Takes the shared key from a configuration, and forgets the limits that it no longer has. Their memory is freed with the last
     /// request that uses them.
     pub(crate) fn follow(&self, config: &Config) {

@@ -100,6 +100,7 @@ impl Metrics {
         self.encode_plain(&mut out);
         self.encode_key_fetches(&mut out);
         self.encode_bodies(&mut out);
+        self.encode_sharing(&mut out);
         self.encode_process(&mut out);
         out.finish()
     }

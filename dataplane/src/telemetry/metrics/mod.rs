@@ -12,6 +12,7 @@ mod layer4;
 mod limits;
 mod protobuf;
 mod providers;
+mod sharing;
 mod tally;
 
 use std::cell::RefCell;
@@ -44,6 +45,7 @@ struct Counts {
     total: Mutex<Total>,
     served: Mutex<Served>,
     settings: Mutex<MetricsSettings>,
+    sharing: Mutex<sharing::Sharing>,
     /// Those of the workers.
     runtimes: Mutex<Vec<RuntimeMetrics>>,
     handshakes_failed: AtomicU64,
@@ -151,6 +153,7 @@ impl Metrics {
             total: Mutex::default(),
             served: Mutex::default(),
             settings: Mutex::default(),
+            sharing: Mutex::default(),
             runtimes: Mutex::default(),
             handshakes_failed: AtomicU64::new(0),
             connects_failed: AtomicU64::new(0),

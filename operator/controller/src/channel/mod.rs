@@ -1,4 +1,5 @@
-//! The channel to data planes: authenticates them, pushes their configuration, and tracks what they acknowledge.
+//! The channel to data planes: authenticates them, pushes their configuration, tracks what they acknowledge, and relays
+//! the counts of their rate limits.
 
 mod admission;
 mod ca;
@@ -6,6 +7,8 @@ mod desired;
 mod identity;
 mod limits;
 mod push;
+mod relay;
+mod report_rate;
 mod session_keys;
 mod tracker;
 

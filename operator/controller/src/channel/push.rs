@@ -8,12 +8,12 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
-use futures::{Stream, future, stream};
+use futures::{Stream, StreamExt, future, stream};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use kube::Client;
 use postern_config::wire::{
-    self, ConfigServer, ConfigService, HeldResources, MAX_MESSAGE_SIZE, Malformed, Report, Update,
+    self, ConfigServer, ConfigService, HeldResources, MAX_MESSAGE_SIZE, Malformed, Report, Told, Update,
 };
 use postern_config::{Inventory, ObjectKey};
 use rustls::ServerConfig;
@@ -29,6 +29,8 @@ use crate::channel::admission::{Admission, Admitted, Full};
 use crate::channel::desired::{DesiredConfig, DesiredConfigs, publish};
 use crate::channel::identity::{Authenticate, Denied, Identity, TokenReviewer};
 use crate::channel::limits::Limits;
+use crate::channel::relay::{Outgoing, Relay};
+use crate::channel::report_rate::ReportRateLimit;
 use crate::channel::session_keys::SessionSecrets;
 use crate::channel::tracker::{Peer, Tracker};
 use crate::pending::{Pending, PendingConnections};
@@ -47,10 +49,8 @@ const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Lifetime of a stream whose token does not say when it expires.
 const MAX_STREAM_LIFETIME: Duration = Duration::from_secs(3600);
-/// Maximum number of streams on a connection; a data plane uses one.
+/// Maximum number of streams on a connection; a data plane uses one, and another for shared rate limits.
 const MAX_STREAMS: u32 = 4;
-/// Maximum number of reports that a data plane may send in a second, acknowledgements included.
-const MAX_REPORTS_PER_SECOND: u32 = 1000;
 
 /// Where data planes connect.
 pub struct Listener {
@@ -58,6 +58,8 @@ pub struct Listener {
     pub socket: TcpListener,
     /// How many connections are accepted from it.
     pub limits: Limits,
+    /// Whether this replica is the leader, where data planes meet to share the counts of rate limits.
+    pub leads: watch::Receiver<bool>,
 }
 
 /// Serves configuration until the runtime ends.
@@ -77,12 +79,13 @@ pub async fn serve(
     let tracker = Tracker::new(acknowledged, telemetry);
     let (desired_to, desired) = watch::channel(None);
     let admission = Admission::new(listener.limits);
-    let shared = Arc::new(Shared { authenticate, admission, desired, tracker: Arc::clone(&tracker) });
+    let relay = Relay::new(listener.leads.clone(), current.clone());
+    let shared = Arc::new(Shared { authenticate, admission, desired, relay, tracker: Arc::clone(&tracker) });
     tokio::join!(publish(current, sessions, desired_to, tracker), accept(listener, tls, shared));
 }
 
 async fn accept<A: Authenticate>(
-    Listener { socket, limits }: Listener,
+    Listener { socket, limits, .. }: Listener,
     tls: watch::Receiver<Option<Arc<ServerConfig>>>,
     shared: Arc<Shared<A>>,
 ) {
@@ -145,7 +148,8 @@ async fn connection<A: Authenticate>(
         .max_header_list_size(32 * 1024);
     let unused = is_unused(streams.subscribe());
     let close = Arc::new(Notify::new());
-    let service = Service { shared, streams, admitted: Mutex::default(), close: Arc::clone(&close) };
+    let (admitted, subscription) = Default::default();
+    let service = Service { shared, streams, admitted, subscription, close: Arc::clone(&close) };
     let service = ConfigServer::new(service).max_decoding_message_size(MAX_MESSAGE_SIZE);
     let served = server.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
     tokio::select! {
@@ -169,6 +173,7 @@ struct Shared<A> {
     authenticate: A,
     admission: Arc<Admission>,
     desired: watch::Receiver<DesiredConfigs>,
+    relay: Arc<Relay>,
     tracker: Arc<Tracker>,
 }
 
@@ -180,6 +185,8 @@ struct Service<A> {
     /// The place of the connection, from its first authenticated stream until it is closed. A place for each stream would let a
     /// tenant keep any number of connections whose streams have ended.
     admitted: Mutex<Option<Admitted>>,
+    /// The Gateway and the end of its latest subscription, which authenticates the sharing of counts without the API server.
+    subscription: Mutex<Option<(ObjectKey, Instant)>>,
     /// Closes the connection.
     close: Arc<Notify>,
 }
@@ -198,6 +205,7 @@ impl<A> Service<A> {
 #[tonic::async_trait]
 impl<A: Authenticate> ConfigService for Service<A> {
     type SubscribeStream = Pin<Box<dyn Stream<Item = Result<Update, Status>> + Send>>;
+    type ShareStream = Outgoing;
 
     async fn subscribe(
         &self,
@@ -217,15 +225,26 @@ impl<A: Authenticate> ConfigService for Service<A> {
         })?;
         let peer = shared.tracker.join(&gateway, &pod);
         tracing::info!(%gateway, pod, "data plane subscribed");
+        let end = end(expires);
+        *self.subscription.lock().unwrap_or_else(PoisonError::into_inner) = Some((gateway.clone(), end));
         // At most one message is buffered here.
         let (updates, mut sent) = mpsc::channel(1);
         let session = Session { gateway, peer, desired: shared.desired.clone(), own: None, updates };
-        let task = tokio::spawn(session.run(request.into_inner(), end(expires)));
+        let task = tokio::spawn(session.run(request.into_inner(), end));
         let task = AbortOnDrop::new(task, self.streams.clone());
         Ok(Response::new(Box::pin(stream::poll_fn(move |cx| {
             let _held_by_the_stream = &task;
             sent.poll_recv(cx)
         }))))
+    }
+
+    async fn share(&self, request: Request<Streaming<Told>>) -> Result<Response<Outgoing>, Status> {
+        let subscription = self.subscription.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let (gateway, end) = subscription
+            .filter(|(_, end)| Instant::now() < *end)
+            .ok_or_else(|| Status::unauthenticated("the connection has no subscription"))?;
+        let told = request.into_inner().take_until(Box::pin(sleep_until(end)));
+        Ok(Response::new(self.shared.relay.serve(gateway, told)))
     }
 }
 
@@ -370,30 +389,4 @@ async fn hello(reports: &mut Streaming<Report>) -> Result<Option<(Inventory, Rep
         }
     }
     Ok(None)
-}
-
-/// Limits the rate of reports.
-#[derive(Debug)]
-struct ReportRateLimit {
-    second: Instant,
-    reports: u32,
-}
-
-impl Default for ReportRateLimit {
-    fn default() -> Self {
-        Self { second: Instant::now(), reports: 0 }
-    }
-}
-
-impl ReportRateLimit {
-    fn count(&mut self) -> Result<(), Status> {
-        if self.second.elapsed() >= Duration::from_secs(1) {
-            *self = Self::default();
-        }
-        self.reports += 1;
-        if self.reports > MAX_REPORTS_PER_SECOND {
-            return Err(Status::resource_exhausted("too many reports"));
-        }
-        Ok(())
-    }
 }

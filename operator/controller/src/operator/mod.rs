@@ -161,7 +161,7 @@ impl DataPlanes {
                 let (client, desired, telemetry) = (client.clone(), desired.clone(), telemetry.clone());
                 tracing::info!(?limits, "accepting connections from data planes");
                 tokio::spawn(channel::serve(
-                    channel::Listener { socket: listener, limits },
+                    channel::Listener { socket: listener, limits, leads: leads.clone() },
                     tls,
                     client,
                     desired,

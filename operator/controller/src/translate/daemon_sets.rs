@@ -17,7 +17,15 @@ pub const POD_KINDS: [&str; 2] = ["Deployment", "DaemonSet"];
 
 /// Returns whether a Deployment or a DaemonSet has a pod that is ready.
 pub fn has_ready_pod(object: &DynamicObject) -> bool {
-    ["readyReplicas", "numberReady"].iter().any(|field| object.data["status"][field].as_u64() > Some(0))
+    ready_count(object) > 0
+}
+
+/// Returns the number of ready pods of a Deployment or a DaemonSet.
+pub fn ready_count(object: &DynamicObject) -> u64 {
+    ["readyReplicas", "numberReady"]
+        .iter()
+        .find_map(|field| object.data["status"][field].as_u64())
+        .unwrap_or(0)
 }
 
 /// Returns the DaemonSet that owns a pod, if it is one of ours.

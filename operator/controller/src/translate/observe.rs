@@ -238,6 +238,15 @@ pub fn last_programmed_generation(conditions: &[Condition]) -> Option<i64> {
     programmed.observed_generation.filter(|_| programmed.status == ConditionStatus::True)
 }
 
+/// Returns the number of ready pods of a Gateway.
+pub fn ready_pods(cluster: &ClusterState, key: &ObjectKey) -> u32 {
+    let Some(gateway) = cluster.objects.gateways.get(key) else { return 0 };
+    let name = workload_name(cluster, key, gateway);
+    let ready =
+        pod_owners(cluster, &name, gateway).map(daemon_sets::ready_count).fold(0, u64::saturating_add);
+    u32::try_from(ready).unwrap_or(u32::MAX)
+}
+
 /// Returns the Deployment or the DaemonSet of a Gateway; both while one replaces the other.
 fn pod_owners<'a>(
     cluster: &'a ClusterState,

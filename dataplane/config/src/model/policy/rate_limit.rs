@@ -38,6 +38,13 @@ impl RateLimitPolicy {
     }
 }
 
+impl RateLimitPolicy {
+    /// Returns whether the replicas of a Gateway have a limit together.
+    pub fn is_shared(&self) -> bool {
+        !self.is_per_replica && !self.limits.is_empty()
+    }
+}
+
 /// One limit.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

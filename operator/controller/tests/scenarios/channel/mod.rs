@@ -3,6 +3,8 @@
 mod deletion;
 mod limits;
 mod log_level;
+mod sharing;
+mod tokens;
 pub mod world;
 
 use std::time::Duration;

@@ -1,7 +1,5 @@
-//! An operator of two Gateways, `shop/web` and `bank/web`, and the tokens that exist.
+//! An operator of two Gateways, `shop/web` and `bank/web`.
 
-use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::future::Future;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -9,12 +7,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, SystemTime};
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use futures::{StreamExt, stream};
-use http::{Request, Response};
-use http_body_util::{BodyExt, Full};
-use kube::client::Body;
+use kube::api::DynamicObject;
 use postern_config::wire::{self, ClientState, Report, Update};
 use postern_config::{Config, Inventory, ObjectKey, Version};
 use postern_controller::channel::{Authority, Limits, Listener, serve};
@@ -24,7 +18,7 @@ use postern_translate::{Plan, Translation};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
@@ -32,6 +26,8 @@ use tokio::task::JoinHandle;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tonic::{Status, Streaming};
+
+use super::tokens::{api_server, jwt};
 
 /// Time limit for each step, generous enough for a busy machine.
 const STEP_TIMEOUT: Duration = Duration::from_secs(20);
@@ -49,6 +45,7 @@ pub struct World {
     acknowledged: watch::Receiver<Acknowledgements>,
     operator: JoinHandle<()>,
     pub telemetry: Telemetry,
+    pub leads: watch::Sender<bool>,
 }
 
 impl World {
@@ -69,9 +66,9 @@ impl World {
         let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
         let (_, tls) = watch::channel(Some(authority.server_config().expect("a certificate")));
         let (_, sessions) = watch::channel(Some(authority.session_secrets()));
-        let telemetry = Telemetry::default();
+        let (telemetry, leads) = (Telemetry::default(), watch::Sender::new(true));
         let operator = tokio::spawn(serve(
-            Listener { socket: listener, limits },
+            Listener { socket: listener, limits, leads: leads.subscribe() },
             tls,
             api_server(),
             seen,
@@ -79,7 +76,7 @@ impl World {
             acknowledged_to,
             telemetry.clone(),
         ));
-        Self { folder, address, current, acknowledged, operator, telemetry }
+        Self { folder, address, current, acknowledged, operator, telemetry, leads }
     }
 
     /// Publishes new configurations for both Gateways.
@@ -117,6 +114,17 @@ impl World {
             cluster.managed.insert(("ServiceAccount", ObjectKey::new(namespace, name)), Arc::new(account));
         }
         let current = DesiredState { cluster: Arc::new(cluster), translation: Arc::new(translation) };
+        self.current.send_replace(Some(Arc::new(current)));
+    }
+
+    /// Gives `shop/web` a Deployment with so many ready pods, until the next [`Self::publish`].
+    pub fn set_ready_pods(&self, count: u32) {
+        let last = self.current.borrow().clone().expect("a published state");
+        let (mut cluster, name) = (ClusterState::clone(&last.cluster), ObjectKey::new("shop", "web-postern"));
+        let account = cluster.managed.get(&("ServiceAccount", name.clone())).expect("an account");
+        let deployment = DynamicObject::clone(account).data(json!({ "status": { "readyReplicas": count } }));
+        cluster.managed.insert(("Deployment", name), Arc::new(deployment));
+        let current = DesiredState { cluster: Arc::new(cluster), translation: last.translation.clone() };
         self.current.send_replace(Some(Arc::new(current)));
     }
 
@@ -294,77 +302,6 @@ impl PartialEq for Ended {
     fn eq(&self, other: &Self) -> bool {
         self.code() == other.code()
     }
-}
-
-/// Tokens by name, with user, uid, audience and lifetime in seconds.
-fn tokens() -> BTreeMap<&'static str, (&'static str, &'static str, &'static str, i64)> {
-    let ours = "system:serviceaccount:shop:web-postern";
-    BTreeMap::from([
-        ("shop", (ours, "shop-web-postern", "postern", 3600)),
-        ("shop-for-two-seconds", (ours, "shop-web-postern", "postern", 2)),
-        ("bank", ("system:serviceaccount:bank:web-postern", "bank-web-postern", "postern", 3600)),
-        ("expired", (ours, "shop-web-postern", "postern", -1)),
-        ("for-another-audience", (ours, "shop-web-postern", "https://kubernetes.default.svc", 3600)),
-        ("of-a-server-without-audiences", (ours, "shop-web-postern", "", 3600)),
-        (
-            "another-account-of-the-namespace",
-            ("system:serviceaccount:shop:other", "shop-other", "postern", 3600),
-        ),
-        (
-            "same-names-in-another-namespace",
-            ("system:serviceaccount:evil:web-postern", "evil-web-postern", "postern", 3600),
-        ),
-        (
-            "account-that-someone-else-made",
-            ("system:serviceaccount:shop:default", "shop-default", "postern", 3600),
-        ),
-        ("account-of-an-earlier-gateway", (ours, "an-earlier-uid", "postern", 3600)),
-        ("a-person", ("alice", "shop-web-postern", "postern", 3600)),
-    ])
-}
-
-/// Returns the token of this name as a JWT. `NAME@POD` is one that is bound to a pod.
-fn jwt(name: &str) -> String {
-    let (name, pod) = name.split_once('@').map_or((name, None), |(name, pod)| (name, Some(pod)));
-    let lives = tokens().get(name).map_or(0, |token| token.3);
-    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970").as_secs();
-    let claims = json!({ "sub": name, "pod": pod, "exp": now.saturating_add_signed(lives) });
-    format!("e30.{}.signature", URL_SAFE_NO_PAD.encode(claims.to_string()))
-}
-
-/// Answers TokenReviews, and nothing else.
-fn api_server() -> kube::Client {
-    let service = tower::service_fn(async |request: Request<Body>| {
-        assert_eq!(request.uri().path(), "/apis/authentication.k8s.io/v1/tokenreviews");
-        let body = request.into_body().collect().await.expect("a body").to_bytes();
-        let mut review: Value = serde_json::from_slice(&body).expect("JSON");
-        review["status"] = answer(&review["spec"]);
-        Ok::<_, Infallible>(Response::new(Full::new(bytes::Bytes::from(review.to_string()))))
-    });
-    kube::Client::new(service, "default")
-}
-
-fn answer(spec: &Value) -> Value {
-    let token = spec["token"].as_str().unwrap_or_default();
-    let payload = URL_SAFE_NO_PAD.decode(token.split('.').nth(1).unwrap_or_default()).unwrap_or_default();
-    let claims: Value = serde_json::from_slice(&payload).unwrap_or_default();
-    let refused = json!({ "authenticated": false, "error": "invalid bearer token" });
-    let tokens = tokens();
-    let Some((user, uid, audience, lives)) = tokens.get(claims["sub"].as_str().unwrap_or_default()) else {
-        return refused;
-    };
-    let mut user = json!({ "username": user, "uid": uid, "groups": ["system:serviceaccounts"] });
-    if let Some(pod) = claims["pod"].as_str() {
-        user["extra"] = json!({ "authentication.kubernetes.io/pod-name": [pod] });
-    }
-    if audience.is_empty() {
-        return json!({ "authenticated": true, "user": user });
-    }
-    let is_asked = spec["audiences"].as_array().is_some_and(|asked| asked.contains(&json!(audience)));
-    if *lives < 0 || !is_asked {
-        return refused;
-    }
-    json!({ "authenticated": true, "user": user, "audiences": [audience] })
 }
 
 /// A certificate with its key, in PEM.

@@ -1,0 +1,225 @@
+//! Shares the counts of rate limits with the other replicas of the Gateway, through the leader among the operator's replicas.
+//!
+//! The stream uses the connections of the subscription, since a pod may have only one to each replica of the operator.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures::stream;
+use postern_common::Backoff;
+use postern_config::wire::{self, Relayed, SILENCE_TIMEOUT, Told};
+use tokio::sync::{mpsc, watch};
+use tokio::time::{MissedTickBehavior, interval, sleep, sleep_until, timeout};
+use tonic::{Code, Status};
+
+use super::channel::Client;
+use super::plane::Plane;
+use crate::guards::counters::{Counters, Exchange, Share};
+use crate::telemetry::metrics::Metrics;
+
+/// The time between two messages to the other replicas.
+const TICK: Duration = Duration::from_millis(50);
+/// Every so many ticks, the operator has to respond.
+const TICKS_PER_PING: u64 = 4;
+/// Messages that wait for the connection. It has stalled if there are more.
+const QUEUE: usize = 8;
+/// The pause between two searches for the leader.
+const BACKOFF: Backoff =
+    Backoff::new(Duration::from_millis(50), Duration::from_secs(2)).with_jitter(0.5..1.0);
+/// After so many searches in vain, being alone is worth a warning. Fewer are usual when a token is renewed.
+const QUIET_FAILURES: u32 = 5;
+/// A stay of this length resets the backoff.
+const HEALTHY_AFTER: Duration = Duration::from_secs(10);
+
+/// The connections to replicas of the operator that have a subscription.
+#[derive(Clone, Default)]
+pub(super) struct Subscribed(watch::Sender<BTreeMap<u64, Client>>);
+
+/// Offers a connection for sharing until it is dropped.
+pub(super) struct Offer(Subscribed, u64);
+
+impl Subscribed {
+    pub(super) fn offer(&self, client: Client) -> Offer {
+        let mut number = 0;
+        self.0.send_modify(|all| {
+            number = all.last_key_value().map_or(0, |(last, _)| last + 1);
+            all.insert(number, client);
+        });
+        Offer(self.clone(), number)
+    }
+}
+
+impl Drop for Offer {
+    fn drop(&mut self) {
+        self.0.0.send_modify(|all| _ = all.remove(&self.1));
+    }
+}
+
+/// Why this replica counts alone.
+#[derive(Debug, thiserror::Error)]
+enum Alone {
+    #[error("there is no connection to the operator")]
+    Unconnected,
+    #[error("no replica of the operator that this pod reaches is the leader")]
+    NoLeader,
+    #[error("the operator is too old to share counts: upgrade it")]
+    Unsupported,
+    #[error("the operator did not respond in time")]
+    Silent,
+    #[error("more keys were admitted than can be told")]
+    Overflow,
+    #[error("{}: {}", .0.code(), .0.message())]
+    Ended(Status),
+}
+
+impl From<Status> for Alone {
+    fn from(status: Status) -> Self {
+        if status.code() == Code::Unimplemented { Self::Unsupported } else { Self::Ended(status) }
+    }
+}
+
+/// Keeps the counters of a plane in touch with those of the other replicas.
+pub(super) struct Sharing {
+    counters: Arc<Counters>,
+    metrics: Metrics,
+    /// Keeps the number of replicas for a restarted container that reaches no operator.
+    file: Option<PathBuf>,
+    /// When the current stay in a group began.
+    joined: Option<Instant>,
+    /// What the log has said last; `None` after a warning.
+    logged: Option<Share>,
+}
+
+impl Sharing {
+    pub(super) fn new(plane: &Plane, file: Option<PathBuf>) -> Self {
+        let (counters, metrics) = (Arc::clone(&plane.counters), plane.shared.metrics.clone());
+        Self { counters, metrics, file, joined: None, logged: Some(Share::WHOLE) }
+    }
+
+    /// Shares counts whenever `is_wanted` says so, until its sender is dropped.
+    pub(super) async fn run(mut self, subscribed: Subscribed, mut is_wanted: watch::Receiver<bool>) {
+        while is_wanted.wait_for(|is_wanted| *is_wanted).await.is_ok() {
+            self.leave();
+            tokio::select! {
+                () = self.share(subscribed.0.subscribe()) => {}
+                _ = is_wanted.wait_for(|is_wanted| !is_wanted) => {}
+            }
+            self.leave();
+            self.metrics.set_sharing(0, 0, false);
+        }
+    }
+
+    async fn share(&mut self, mut subscribed: watch::Receiver<BTreeMap<u64, Client>>) {
+        let mut failures = 0_u32;
+        loop {
+            let mut why = Alone::Unconnected;
+            let clients = subscribed.borrow_and_update().clone();
+            for client in clients.into_values() {
+                let Err(ended) = self.stay(client).await;
+                if self.joined.is_some_and(|joined| joined.elapsed() >= HEALTHY_AFTER) {
+                    failures = 0;
+                }
+                self.leave();
+                // What the leader has said tells more than what the others have.
+                if matches!(why, Alone::Unconnected | Alone::NoLeader) {
+                    why = ended;
+                }
+            }
+            if failures >= QUIET_FAILURES && self.logged.take().is_some() {
+                tracing::warn!(
+                    %why,
+                    replicas = self.counters.group().replicas(),
+                    "cannot share the counts of rate limits: this replica admits only its part of each limit"
+                );
+            }
+            tokio::select! {
+                () = sleep(BACKOFF.delay(failures)) => {}
+                Ok(()) = subscribed.changed() => {}
+            }
+            failures = failures.saturating_add(1);
+        }
+    }
+
+    /// Shares counts through one replica of the operator for as long as that works.
+    async fn stay(&mut self, mut client: Client) -> Result<Infallible, Alone> {
+        let (outgoing, mut sent) = mpsc::channel(QUEUE);
+        let opened =
+            timeout(SILENCE_TIMEOUT, client.share(stream::poll_fn(move |cx| sent.poll_recv(cx)))).await;
+        let mut incoming = opened.map_err(|_| Alone::Silent)??.into_inner();
+        let mut exchange = Exchange::new(Arc::clone(&self.counters));
+        let (mut ticks, mut count) = (interval(TICK), 0);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut until = Instant::now() + SILENCE_TIMEOUT;
+        loop {
+            tokio::select! {
+                relayed = incoming.message() => {
+                    let relayed = relayed?.ok_or(Alone::NoLeader)?;
+                    until = Instant::now() + SILENCE_TIMEOUT;
+                    self.receive(&relayed, &mut exchange, until)?;
+                }
+                _ = ticks.tick() => {
+                    let counts = exchange.outgoing(Instant::now()).map_err(|_| Alone::Overflow)?;
+                    count += 1;
+                    let told = Told { counts: wire::encode_counts(&counts), ping: count % TICKS_PER_PING == 0 };
+                    // A stream that is closed says why on its other side.
+                    if (told.ping || !told.counts.is_empty())
+                        && matches!(outgoing.try_send(told), Err(mpsc::error::TrySendError::Full(_)))
+                    {
+                        return Err(Alone::Silent);
+                    }
+                }
+                () = sleep_until(until.into()) => return Err(Alone::Silent),
+            }
+        }
+    }
+
+    fn receive(&mut self, relayed: &Relayed, exchange: &mut Exchange, until: Instant) -> Result<(), Alone> {
+        let (group, now) = (self.counters.group(), Instant::now());
+        if relayed.replicas > 0 && relayed.replicas != group.replicas() {
+            group.set_replicas(relayed.replicas);
+            self.save(relayed.replicas);
+        }
+        if relayed.present == 0 {
+            return Ok(());
+        }
+        group.set_present(relayed.present, until);
+        let counts = wire::decode_counts(&relayed.counts);
+        exchange.incoming(&counts.map_err(|error| Status::invalid_argument(error.to_string()))?, now);
+        if relayed.wants_levels {
+            exchange.tell_levels(now);
+        }
+        let share @ Share { present, replicas } = group.share(now);
+        self.joined.get_or_insert(now);
+        self.metrics.set_sharing(replicas, present, false);
+        if self.logged.replace(share) != Some(share) {
+            tracing::info!(sharing = present, replicas, "sharing the counts of rate limits");
+        }
+        Ok(())
+    }
+
+    fn leave(&mut self) {
+        self.joined = None;
+        self.counters.group().leave();
+        self.metrics.set_sharing(self.counters.group().replicas(), 1, true);
+    }
+
+    fn save(&self, replicas: u32) {
+        let Some(file) = &self.file else { return };
+        let new = file.with_extension("replicas-new");
+        // The warning about the configuration in the same folder says what is wrong with it.
+        if let Err(error) = fs::write(&new, replicas.to_string()).and_then(|()| fs::rename(&new, file)) {
+            tracing::debug!(%error, path = %file.display(), "cannot save the number of replicas");
+        }
+    }
+}
+
+/// Takes the number of replicas from the file of an earlier run, if there is one.
+pub(super) fn restore_replicas(counters: &Counters, file: &Path) {
+    if let Some(replicas) = fs::read_to_string(file).ok().and_then(|text| text.parse().ok()) {
+        counters.group().set_replicas(replicas);
+    }
+}
