@@ -4,21 +4,25 @@ mod connections;
 mod credentials;
 mod logins;
 mod messages;
+mod tokens;
 
 /// Takes any bytes.
 pub type Target = fn(&[u8]);
 
 /// The targets by name.
-pub const TARGETS: [(&str, Target); 9] = [
+pub const TARGETS: [(&str, Target); 12] = [
     ("chunk", messages::chunk),
     ("credential", credentials::credential),
+    ("discovery", tokens::discovery),
     ("frame", connections::frame),
     ("head", messages::head),
     ("host", messages::host),
     ("htpasswd", credentials::htpasswd),
+    ("key-set", tokens::key_set),
     ("login", logins::cookies),
     ("path", messages::path),
     ("proxy", connections::proxy),
+    ("token", tokens::token),
 ];
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Tests of the configuration, its routing table and its encoding for the channel.
 
 mod access;
+mod claims;
 mod compare;
 mod cost;
 mod delta;

@@ -87,6 +87,9 @@ impl Rules {
         if ["crit", "b64", "enc", "zip"].iter().any(|name| header.contains_key(*name)) {
             return Err("its header has crit, b64, enc or zip");
         }
+        if !header.iter().all(|(name, value)| is_well_formed(name, value)) {
+            return Err("a field of its header is malformed");
+        }
         let name = text(&header, "alg")?.unwrap_or_default();
         let algorithm =
             name.parse().ok().filter(|it| self.algorithms.is_empty() || self.algorithms.contains(it));
@@ -140,6 +143,17 @@ impl Unverified {
     }
 }
 
+/// Checks what the library lets pass in the fields of RFC 7515 section 4.1. No key is ever taken from them.
+fn is_well_formed(name: &str, value: &Value) -> bool {
+    match name {
+        "jku" | "x5u" => {
+            value.as_str().is_some_and(|it| it.starts_with("https://") || it.starts_with("http://"))
+        }
+        "typ" | "cty" | "jwk" | "x5c" | "x5t" | "x5t#S256" => !value.is_null(),
+        _ => true,
+    }
+}
+
 fn object(part: &[u8]) -> Result<Map<String, Value>, &'static str> {
     let json = BASE64_URL_SAFE_NO_PAD.decode(part).map_err(|_| "a part is not base64url")?;
     serde_json::from_slice(&json).map_err(|_| "a part is not a JSON object")
@@ -147,4 +161,46 @@ fn object(part: &[u8]) -> Result<Map<String, Value>, &'static str> {
 
 fn text<'a>(object: &'a Map<String, Value>, name: &str) -> Result<Option<&'a str>, &'static str> {
     object.get(name).map(|it| it.as_str().ok_or("alg, kid, sub or jti is not a string")).transpose()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    /// The examples that are tokens have expired in 2011. The others sign a text, so only their signatures can be verified.
+    fn is_valid(token: &str, key: &Value) -> bool {
+        let rules = Rules::new("joe", &[], &[], Duration::ZERO).unwrap();
+        let Ok(keys) = Keys::given(&json!({ "keys": [key] }).to_string()) else { return false };
+        let (message, signature) = token.rsplit_once('.').unwrap();
+        let (header, payload) = message.split_once('.').unwrap();
+        if object(payload.as_bytes()).is_ok() {
+            assert!(rules.read(token.as_bytes(), now()).is_err());
+            let read = rules.read(token.as_bytes(), 1_300_819_379.0);
+            return read.is_ok_and(|it| it.verify(token.as_bytes(), &keys) == Signature::Right);
+        }
+        assert!(rules.read(token.as_bytes(), 0.0).is_err());
+        let header = object(header.as_bytes()).unwrap();
+        let name = header["alg"].as_str().unwrap();
+        keys.candidates(name, text(&header, "kid").unwrap()).any(|key| {
+            jsonwebtoken::crypto::verify(signature, message.as_bytes(), &key, name.parse().unwrap())
+                == Ok(true)
+        })
+    }
+
+    #[test]
+    #[ignore = "`.ci/run tokens` gets the examples from a package"]
+    fn examples_of_rfc_7515_and_7520_are_verified() {
+        let examples: Vec<Value> = serde_json::from_str(&std::env::var("JWS_EXAMPLES").unwrap()).unwrap();
+        assert_eq!(examples.len(), 10);
+        for example in examples {
+            let (token, key) = (example["token"].as_str().unwrap(), &example["key"]);
+            assert_eq!(is_valid(token, key), example["isValid"], "{}", example["name"]);
+            let mut changed = token.to_owned();
+            let at = token.len() - 3;
+            changed.replace_range(at..=at, if token[at..].starts_with('A') { "B" } else { "A" });
+            assert!(example["isValid"] == false || !is_valid(&changed, key), "{}", example["name"]);
+        }
+    }
 }

@@ -67,8 +67,12 @@ impl Zone {
     }
 }
 
-/// Starts a DNS server, and a gateway that forwards to an external host with the port of `server`.
-fn start(replies: [Reply; 2], server: &Server) -> (Gateway, Arc<Zone>) {
+/// Starts a DNS server for which every name has the IPv4 address of loopback, and which ignores queries for IPv6.
+pub(crate) fn to_loopback() -> Dns {
+    serve([Reply::Address, Reply::Silence]).0
+}
+
+fn serve(replies: [Reply; 2]) -> (Dns, Arc<Zone>) {
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a free port");
     socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
     let dns = Dns { server: socket.local_addr().ok(), allow_loopback: true };
@@ -83,6 +87,12 @@ fn start(replies: [Reply; 2], server: &Server) -> (Gateway, Arc<Zone>) {
             }
         }
     });
+    (dns, zone)
+}
+
+/// Starts a DNS server, and a gateway that forwards to an external host with the port of `server`.
+fn start(replies: [Reply; 2], server: &Server) -> (Gateway, Arc<Zone>) {
+    let (dns, zone) = serve(replies);
     let mut config = config_to(json!({}), &[]);
     config["backends"]["shop/web:80"]["externalHostname"] =
         json!({ "hostname": "api.example", "port": server.address().port() });

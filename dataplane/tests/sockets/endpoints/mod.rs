@@ -1,7 +1,7 @@
 //! Endpoints that fail: ejection, retries, the addresses of external hosts, and collectors that are slow or busy.
 
 mod collectors;
-mod dns;
+pub(crate) mod dns;
 mod ejection;
 mod preference;
 mod retries;

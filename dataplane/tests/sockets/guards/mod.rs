@@ -7,6 +7,7 @@ mod layer4;
 mod limits;
 pub(crate) mod program;
 mod refusals;
+mod tokens;
 
 use postern_dataplane::AccessLogOutput;
 use postern_dataplane_support::blocking::{Answer, Backend, Gateway, Log, config, rule};

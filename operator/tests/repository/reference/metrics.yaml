@@ -64,6 +64,10 @@ spec:
   targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: web}]
   mode: Audit
   addresses: {allow: [192.0.2.0/24]}
+  # The Service has no endpoint, so fetching the keys fails without a connection.
+  authentication:
+    anyOf:
+    - jwt: {issuer: "https://login.invalid", provider: {backendRef: {name: empty, port: 80}}}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: RateLimitPolicy
