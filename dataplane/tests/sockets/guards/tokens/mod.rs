@@ -186,7 +186,8 @@ fn claims_become_safe_headers_and_decide_authorization() {
     let gateway = Gateway::with(|_| (), protected(&backend, with(policy, "authorization", rules)));
     let writer =
         with(with(claims(ISSUER), "scope", "read write"), "realm", json!({ "roles": ["a", "b,root"] }));
-    for (subject, written) in [("Zoë", "Zoë"), ("ada\r\nx-user: root", ""), (" root", "")] {
+    // The backend reads the bytes of UTF-8 as Latin-1.
+    for (subject, written) in [("Zoë", "Zo\u{c3}\u{ab}"), ("ada\r\nx-user: root", ""), (" root", "")] {
         let token = Key(1).sign(&with(writer.clone(), "sub", subject));
         assert_eq!(send(&gateway, "GET /a", &(bearer(&token) + "X-User: root\r\n")).status, 200);
         let got = ["x-user", "x-roles", "authorization"].map(|it| last(&backend, it));
