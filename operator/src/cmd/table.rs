@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::routing::{Candidate, Layer4Candidate, Layer4Table, ListenerTable, RouteTable};
 use postern_config::{Port, RouteMatch};
-use postern_translate::api::{AccessPolicySpec, Kind};
+use postern_translate::api::{AccessPolicySpec, Kind, RateLimitPolicySpec};
 use serde::Serialize;
 
 use crate::describe::access::Protection;
@@ -189,6 +189,8 @@ fn entry(
 ) -> Entry {
     let rule = candidate.rule().rule();
     let applied = policies.applied(listener, Some((candidate.route(), rule)));
+    let mut deciders = deciders(applied.all_settings(), &applied.access);
+    deciders.extend(applied.limits.iter().map(|it| format!("{}/{}", RateLimitPolicySpec::KIND, it.policy())));
     Entry {
         hostname: describe::hostname(candidate.hostname()),
         matches: candidate.matches().clone(),
@@ -198,7 +200,7 @@ fn entry(
         filters: describe::filters(rule).iter().map(ToString::to_string).collect(),
         backends: describe::shares(policies.config, rule, unknown),
         timeouts: describe::timeouts(rule),
-        policies: deciders(applied.all_settings(), &applied.access),
+        policies: deciders,
         protection: (!applied.access.is_empty()).then_some(applied.access.protection),
         answer: describe::answer(rule),
         label: describe::rule(candidate.route(), rule.index),

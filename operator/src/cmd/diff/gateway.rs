@@ -8,7 +8,7 @@ use postern_config::{Config, Scheme};
 
 use super::effect::{self, Effect};
 use super::view::{Change, Example, GatewayView, ListenerChange, Taken, UndecidedHosts};
-use super::{access, settings};
+use super::{access, limits, settings};
 use crate::describe;
 use crate::describe::policy::Policies;
 use crate::describe::sample::{self, Sample};
@@ -38,7 +38,8 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
     let listeners = comparison.listeners.iter().filter_map(|pair| listener_change(old, new, pair));
     let (settings, undecided) = settings::compare(versions, &comparison.listeners);
     let (access, also_undecided) = access::compare(versions, [&before, &after], &comparison);
-    for hosts in undecided.into_iter().chain(also_undecided) {
+    let (limits, of_limits) = limits::compare([old, new], &comparison.listeners);
+    for hosts in undecided.into_iter().chain(also_undecided).chain(of_limits) {
         if !comparison.undecided.iter().any(|it| (it.port, &it.hostname) == (hosts.port, &hosts.hostname)) {
             comparison.undecided.push(hosts);
         }
@@ -49,6 +50,7 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
         changes,
         settings,
         access,
+        limits,
         undecided: comparison.undecided.iter().map(UndecidedHosts::new).collect(),
     }
 }

@@ -3,6 +3,7 @@
 mod access;
 mod effect;
 mod gateway;
+mod limits;
 mod settings;
 mod view;
 
@@ -21,8 +22,9 @@ use crate::output::{self, Format};
 
 const HELP: &str = "\
 Each change is shown with an example request, and with the rule and backends before and after. A changed policy setting \
-is shown once, with the rules that it changes, and so is a change of protection by AccessPolicies. The users and keys in \
-Secrets are not compared. As with diff(1), the exit code is 1 if there are differences.
+is shown once, with the rules that it changes, and so is a change of protection by AccessPolicies, and a limit of a \
+RateLimitPolicy that is added, removed or changed. The users and keys in Secrets are not compared. As with diff(1), the \
+exit code is 1 if there are differences.
 
 Examples:
   postern diff old.yaml new.yaml

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use postern_config::routing::compare::{self, Difference, ListenerPair, Undecided};
 use postern_config::routing::{Candidate, RouteTable};
-use postern_config::{BackendKey, Config, TrafficField};
+use postern_config::{BackendKey, Config, RouteName, RouteRule, TrafficField};
 use serde_json::json;
 
 use super::view::{Example, SettingChange};
@@ -45,8 +45,12 @@ pub fn compare(
             classes.entry(levels).or_default().push(names);
         }
         for class in classes.values() {
-            let tables =
-                [0, 1].map(|side| table(&versions[side], &class.iter().map(|it| it[side]).collect()));
+            let tables = [0, 1].map(|side| {
+                let (policies, listeners) = (&versions[side], class.iter().map(|it| it[side]).collect());
+                table(policies.config, &listeners, |listener, rule| {
+                    values(&policies.of_rule(listener, Some(rule)))
+                })
+            });
             let comparison = compare::compare(&tables[0], &tables[1]);
             comparison.differences.iter().for_each(|it| _ = changes.of_rules(versions, &tables, it));
             undecided.extend(comparison.undecided);
@@ -56,16 +60,20 @@ pub fn compare(
     (changes.0.into_values().collect(), undecided)
 }
 
-/// Builds the routing table of some listeners that have the same policies, with the settings of each rule. Comparing such tables also
-/// finds the requests that move to a rule with other settings.
-fn table(policies: &Policies<'_>, listeners: &BTreeSet<&str>) -> RouteTable<Values> {
-    let mut config = policies.config.clone();
+/// Builds the routing table of some listeners that have the same policies, with what `applied` returns for each rule on one
+/// of them. Comparing such tables also finds the requests that move to a rule where something else applies.
+pub fn table<A>(
+    config: &Config,
+    listeners: &BTreeSet<&str>,
+    applied: impl Fn(&str, (&RouteName, &RouteRule)) -> A,
+) -> RouteTable<A> {
+    let mut config = config.clone();
     config.routes.retain(|_, route| route.attachments.iter().any(|it| listeners.contains(&*it.listener)));
     config.routes.for_each_mut(|_, route| {
         Arc::make_mut(route).attachments.retain(|it| listeners.contains(&*it.listener));
     });
     let listener = listeners.first().copied().unwrap_or_default();
-    RouteTable::build(&config, |route, _, rule| values(&policies.of_rule(listener, Some((route, rule)))))
+    RouteTable::build(&config, |route, _, rule| applied(listener, (route, rule)))
 }
 
 fn values(settings: &[Setting]) -> Values {

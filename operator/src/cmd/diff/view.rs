@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::access::AccessChange;
 use super::effect::flatten;
+use super::limits::LimitChange;
 use crate::describe::first_few;
 use crate::describe::policy::Setting;
 use crate::describe::sample::Sample;
@@ -32,6 +33,9 @@ pub struct GatewayView {
     /// The changes of protection by AccessPolicies.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub access: Vec<AccessChange>,
+    /// The limits of RateLimitPolicies that are added, removed or changed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub limits: Vec<LimitChange>,
     /// Hosts that may have further changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undecided: Vec<UndecidedHosts>,
@@ -125,6 +129,7 @@ impl GatewayView {
             && self.changes.is_empty()
             && self.settings.is_empty()
             && self.access.is_empty()
+            && self.limits.is_empty()
             && self.undecided.is_empty()
     }
 
@@ -153,6 +158,9 @@ impl GatewayView {
             text += &format!("\n{}", change.text());
         }
         for change in &self.settings {
+            text += &format!("\n{}", change.text());
+        }
+        for change in &self.limits {
             text += &format!("\n{}", change.text());
         }
         for UndecidedHosts { port, hostname, because } in &self.undecided {

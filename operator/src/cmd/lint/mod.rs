@@ -6,6 +6,7 @@ mod expressions;
 mod external_auth;
 mod grants;
 mod hostnames;
+mod limits;
 mod matches;
 mod open;
 mod policies;
@@ -100,8 +101,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut findings = matches::check(&linted, &audited);
     findings.extend(ties::check(&linted, &audited));
-    let others: [fn(&Linted) -> Vec<Finding>; 8] = [
+    let others: [fn(&Linted) -> Vec<Finding>; 9] = [
         access::check,
+        limits::check,
         policies::check,
         expressions::check,
         hostnames::check,

@@ -3,7 +3,9 @@
 mod view;
 
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::api::{AccessPolicySpec, BackendPolicySpec, Kind, OwnFilterSpec, TrafficPolicySpec};
+use postern_translate::api::{
+    AccessPolicySpec, BackendPolicySpec, Kind, OwnFilterSpec, RateLimitPolicySpec, TrafficPolicySpec,
+};
 use postern_translate::kinds::KindInfo;
 
 use crate::describe::policy::Policies;
@@ -15,13 +17,19 @@ use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
 /// The kinds that `--affected-by` takes.
-const KINDS: [&str; 4] =
-    [AccessPolicySpec::KIND, TrafficPolicySpec::KIND, BackendPolicySpec::KIND, OwnFilterSpec::KIND];
+const KINDS: [&str; 5] = [
+    AccessPolicySpec::KIND,
+    RateLimitPolicySpec::KIND,
+    TrafficPolicySpec::KIND,
+    BackendPolicySpec::KIND,
+    OwnFilterSpec::KIND,
+];
 
 const HELP: &str = "\
 For each rule, the output has the settings of its TrafficPolicies, those of the BackendPolicies of its backends, its \
-HTTPFilters, and the checks of its AccessPolicies. Each setting names the policy that decides it, and the policies that it overrides. \
-Listeners with equal settings are shown together. A setting that is invalid is not in force: `postern status` says why.
+HTTPFilters, the checks of its AccessPolicies, and the limits of its RateLimitPolicies. Each setting names the policy that decides \
+it, and the policies that it overrides. Listeners with equal settings are shown together. A setting that is invalid is \
+not in force: `postern status` says why.
 
 Examples:
   postern policy -f manifests/
@@ -41,7 +49,7 @@ pub struct Args {
     /// Show only the rules of this route
     #[arg(long, value_name = "[KIND/][NAMESPACE/]NAME")]
     route: Option<Selector>,
-    /// Show only the rules that this TrafficPolicy, BackendPolicy, AccessPolicy or HTTPFilter reaches, with the settings that it has
+    /// Show only the rules that this policy or HTTPFilter reaches, with the settings that it has
     #[arg(long, value_name = "[KIND/][NAMESPACE/]NAME")]
     affected_by: Option<Selector>,
     /// Output format. json and yaml print a list of rules
@@ -115,8 +123,14 @@ impl Asked {
             [] => {
                 let access =
                     if input.snapshot.objects.access_policies.is_empty() { "" } else { ", AccessPolicy" };
-                let fact =
-                    format!("no valid TrafficPolicy, BackendPolicy{access} or HTTPFilter `{selector}`");
+                let limits = if input.snapshot.objects.rate_limit_policies.is_empty() {
+                    ""
+                } else {
+                    ", RateLimitPolicy"
+                };
+                let fact = format!(
+                    "no valid TrafficPolicy, BackendPolicy{access}{limits} or HTTPFilter `{selector}`"
+                );
                 Message::new(format!("{fact} in the {}", input.place())).hint(see_status())
             }
             several => {
@@ -129,7 +143,8 @@ impl Asked {
     }
 
     /// Removes everything that this object has no part in.
-    fn narrow(&self, Applied { settings, backends, filters, access }: &mut Applied) {
+    fn narrow(&self, Applied { settings, backends, filters, access, limits }: &mut Applied) {
+        limits.retain(|it| self.kind == RateLimitPolicySpec::KIND && *it.policy() == self.name);
         let is_asked = |name: &String| self.kind == AccessPolicySpec::KIND && *name == self.name;
         access.policies.retain(|it| is_asked(&it.policy));
         access.unmet.take_if(|name| !is_asked(name));

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::Asked;
-use crate::describe::policy::Setting;
 use crate::describe::policy::access::Access;
 use crate::describe::policy::entries::Entry;
+use crate::describe::policy::{Setting, limits};
 use crate::output::columns::Columns;
 use crate::output::{TITLE, paint};
 
@@ -45,7 +45,8 @@ fn entry_text(entry: &Entry, asked: Option<&Asked>) -> String {
     for filter in &entry.applied.filters {
         columns.row(["HTTPFilter", filter]);
     }
-    let mut text = format!("{title}\n{}{}", access_text(&entry.applied.access), columns.render());
+    let guards = access_text(&entry.applied.access) + &limits::text("limits", 4, &entry.applied.limits);
+    let mut text = format!("{title}\n{guards}{}", columns.render());
     for backend in &entry.applied.backends {
         let mut columns = Columns::new(6);
         backend.settings.iter().for_each(|setting| setting.add_rows(&mut columns, &remark(setting)));

@@ -9,6 +9,7 @@ use postern_config::{Config, ObjectKey, Port, RuleAction, Scheme};
 use postern_dataplane::{Preview, PreviewResponse};
 
 use super::guards::{Judged, without_written_headers};
+use super::limits;
 use super::listener_filters::Filtered;
 use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
@@ -64,7 +65,10 @@ pub fn explain(
         return explained.answer(Answer::new(431, because));
     }
     let guard = |explained: &mut Explained, rule, request: &ExplainRequest| {
-        explained.guard(Judged::new(&Place::of_rule(config, settings?, rule), Some(request), request.client))
+        let place = Place::of_rule(config, settings?, rule);
+        let refusal = explained.guard(Judged::new(&place, Some(request), request.client));
+        explained.limits = limits::counting(config, &place, explained, request);
+        refusal
     };
     let Some(winner) = explanation.winner() else {
         if let Some(answer) = guard(&mut explained, None, request) {

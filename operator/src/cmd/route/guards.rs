@@ -2,7 +2,6 @@
 
 use std::net::IpAddr;
 
-use http::{Method, header};
 use postern_config::access::{Checks, Claims};
 use postern_config::{Config, Guard, Guards, RouteRule};
 use serde::{Deserialize, Serialize};
@@ -221,11 +220,7 @@ fn begin(
 /// Returns the verdict of the checks after that of the address.
 fn finish(place: &Place<'_>, guard: &Guard<'_>, checks: &Checks, request: &ExplainRequest) -> Judgment {
     let Guard { name, policy, .. } = *guard;
-    let has = |name| request.headers.contains_key(name);
-    let is_preflight = request.method == Method::OPTIONS
-        && has(header::ORIGIN)
-        && has(header::ACCESS_CONTROL_REQUEST_METHOD);
-    if is_preflight && place.rule.is_some_and(RouteRule::answers_preflights) {
+    if request.is_preflight() && place.rule.is_some_and(RouteRule::answers_preflights) {
         return Judgment::new(name, Verdict::Admitted, "a CORS preflight needs no credentials");
     }
     if place.is_redirect_to_https() {

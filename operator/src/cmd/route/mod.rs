@@ -3,6 +3,7 @@
 mod connection;
 mod explain;
 pub mod guards;
+mod limits;
 mod listener_filters;
 pub mod request;
 mod settings;
@@ -32,6 +33,8 @@ and policy settings of the winner. The exit code is 1 unless the request is forw
 
 Each AccessPolicy that covers the request is listed with its verdict. Credentials in headers are not checked: use --user. A \
 check that depends on an authorization service, or on an address that you do not give, is assumed to pass.
+
+Each limit of a RateLimitPolicy that counts the request is listed too. The request is assumed to be within it.
 
 Examples:
   postern route -f quickstart.yaml http://cafe.localhost/menu
@@ -69,7 +72,7 @@ pub struct Args {
     /// Explain a TLS connection with this server name instead of a request. The port is 443 unless you set --tcp
     #[arg(long, value_name = "SERVER_NAME", conflicts_with_all = ["method", "request", "headers"])]
     sni: Option<String>,
-    /// IP address of the client, for the `addresses` of AccessPolicies. Behind a trusted proxy, this is the address that it reports
+    /// IP address of the client, for policies that name networks. Behind a trusted proxy, this is the address that it reports
     #[arg(long, value_name = "ADDRESS")]
     client: Option<IpAddr>,
     /// Assume that the request has valid credentials of this user, API key name or certificate principal

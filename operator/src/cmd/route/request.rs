@@ -57,6 +57,12 @@ impl FromStr for Header {
 }
 
 impl ExplainRequest {
+    /// Returns whether it is a CORS preflight request.
+    pub fn is_preflight(&self) -> bool {
+        let has = |name| self.headers.contains_key(name);
+        self.method == Method::OPTIONS && has(header::ORIGIN) && has(header::ACCESS_CONTROL_REQUEST_METHOD)
+    }
+
     /// Parses the URL. Fails with a message if no client of a Gateway could ask for it.
     pub fn new(method: Method, url: &str, headers: &[Header]) -> Result<Self, String> {
         let Some((_, rest)) = url.split_once("://") else {

@@ -9,6 +9,7 @@ use serde::Serialize;
 use super::guards::Judged;
 use super::request::ExplainRequest;
 use crate::describe::policy::Setting;
+use crate::describe::policy::limits::{self, CoveringLimit};
 use crate::describe::{self, Answer, Forwarded, Share};
 use crate::output::columns::Columns;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
@@ -32,6 +33,9 @@ pub struct Explained {
     /// The verdicts of AccessPolicies; `None` if it does not get as far as them.
     #[serde(skip_serializing_if = "has_no_policies")]
     pub access: Option<Judged>,
+    /// The limits of RateLimitPolicies that count the request, in order.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub limits: Vec<CoveringLimit>,
     pub filters: Vec<String>,
     /// What the rule's filters change in the request that the backend sees.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -217,6 +221,7 @@ impl Explained {
             winner: None,
             rule: None,
             access: None,
+            limits: Vec::new(),
             filters: Vec::new(),
             forwarded: None,
             location: None,
@@ -276,7 +281,10 @@ impl Explained {
                 by.unwrap_or_else(|| " (no other candidate matches)".into())
             );
         }
+        let (later, first): (Vec<_>, Vec<_>) = self.limits.iter().partition(|it| it.limit().needs_identity());
+        text += &limits::text("limits", 0, first);
         text.extend(self.access.iter().map(Judged::text));
+        text += &limits::text("limits after authentication", 0, later);
         text += &filter_lines("filters", Some(&self.filters));
         if !self.backends.is_empty() {
             let changes = self.forwarded.as_ref().map(|changes| format!(" as {changes}"));

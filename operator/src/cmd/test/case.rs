@@ -8,7 +8,7 @@ use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{access, settings};
+use super::{access, limits, settings};
 use crate::cmd::route::guards::Verdict;
 use crate::cmd::route::request::{ExplainRequest, Header, method};
 use crate::cmd::route::view::Explained;
@@ -60,6 +60,8 @@ pub struct Expected {
     /// The verdicts of single AccessPolicies, by `namespace/name`. `null` expects that the policy does not cover the request.
     #[serde(default)]
     pub policies: BTreeMap<String, Option<Verdict>>,
+    /// All limits that count the request, each as `namespace/policy/limit`.
+    pub limits: Option<Vec<String>>,
 }
 
 /// A part of an answer that is not the expected one.
@@ -93,14 +95,26 @@ impl Case {
 impl Expected {
     /// Returns whether nothing is expected, which would always hold.
     pub fn is_empty(&self) -> bool {
-        let Self { route, backend, status, location, path, host, settings, protection, verdict, policies } =
-            self;
+        let Self {
+            route,
+            backend,
+            status,
+            location,
+            path,
+            host,
+            settings,
+            protection,
+            verdict,
+            policies,
+            limits,
+        } = self;
         [route, backend, location, path, host].iter().all(|part| part.is_none())
             && status.is_none()
             && settings.is_empty()
             && protection.is_none()
             && verdict.is_none()
             && policies.is_empty()
+            && limits.is_none()
     }
 
     /// Returns what is not as expected.
@@ -120,7 +134,8 @@ impl Expected {
             Some(Difference { part: part.into(), expected, found })
         });
         let settings = settings::differences(&self.settings, self.backend.as_deref(), explained);
-        differing.chain(settings).chain(access::differences(self, explained)).collect()
+        let limits = self.limits.as_ref().and_then(|it| limits::difference(it, explained));
+        differing.chain(settings).chain(access::differences(self, explained)).chain(limits).collect()
     }
 }
 

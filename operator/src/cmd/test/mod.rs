@@ -3,6 +3,7 @@
 mod access;
 mod case;
 mod junit;
+mod limits;
 mod settings;
 
 use std::collections::BTreeSet;
@@ -41,6 +42,8 @@ For AccessPolicies, a test can have `client`, an IP address, and `user`, whose c
 `expect`, `protection` is open, restricted, external, login or closed. `verdict` is admitted, refused, credentialsRequired, \
 dependsOnAddress or dependsOnService. `policies` has the verdicts of single policies, such as `{cafe/staff: exempt}`; these can \
 also be exempt, replaced, audit, notReached, or null for a policy that does not cover the request.
+
+`limits` lists all limits of RateLimitPolicies that count the request, each as NAMESPACE/POLICY/LIMIT. `[]` expects none.
 
 Examples:
   postern test -f quickstart.yaml quickstart.tests.yaml

@@ -6,6 +6,7 @@ use postern_config::{BackendKey, Filter, ListenerName, Protocol, RouteName, Rout
 use serde::Serialize;
 
 use super::access::Access;
+use super::limits::{self, CoveringLimit};
 use super::{Policies, Setting};
 use crate::describe;
 
@@ -43,6 +44,9 @@ pub struct Applied {
     /// The AccessPolicies.
     #[serde(skip_serializing_if = "Access::is_empty")]
     pub access: Access,
+    /// The limits of RateLimitPolicies.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub limits: Vec<CoveringLimit>,
 }
 
 /// A backend with the settings of its BackendPolicies.
@@ -72,6 +76,7 @@ impl Applied {
             && self.backends.is_empty()
             && self.filters.is_empty()
             && self.access.is_empty()
+            && self.limits.is_empty()
     }
 
     /// Returns the settings of the rule and of its backends.
@@ -124,7 +129,8 @@ impl Policies<'_> {
             self.backend_entries(of_listener.filter_map(Filter::backend).chain(of_rule).chain(of_errors));
         let filters = self.filters(listener, rule.map(|(route, rule)| (route, rule.index)));
         let access = if_covered(self.access(listener, rule.map(|(_, rule)| rule)));
-        Applied { settings, backends, filters, access }
+        let limits = limits::covering(self.config, listener, rule.map(|(route, rule)| (route, rule.index)));
+        Applied { settings, backends, filters, access, limits }
     }
 
     fn backend_entries<'k>(&self, keys: impl Iterator<Item = &'k BackendKey>) -> Vec<BackendEntry> {

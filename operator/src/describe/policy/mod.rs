@@ -3,6 +3,7 @@
 pub mod access;
 mod backend;
 pub mod entries;
+pub mod limits;
 mod targets;
 mod traffic;
 mod value;

@@ -69,6 +69,14 @@ fn api_key_for_each_partner() {
     let seen = cafe.get("/api/orders", &[&format!("x-api-key: {globex}")]).body;
     assert!(seen.contains("globex") && !seen.contains(globex), "{seen}");
     assert_eq!([acme, globex, "guessed"].map(|key| delete(&cafe, key)), ["200", "403", "401"]);
+
+    // One request of the burst is used, and a further one is admitted every six seconds.
+    let order = |key: &str| cafe.get("/api/orders", &[&format!("x-api-key: {key}")]);
+    let mut responses = (0..40).map(|_| order(globex)).enumerate();
+    let (admitted, refusal) = responses.find(|(_, it)| it.status != 200).expect("the limit is reached");
+    assert!(admitted >= 19 && refusal.status == 429, "{} after {admitted} requests", refusal.status);
+    assert!(refusal.header("retry-after").parse().is_ok_and(|seconds: u32| seconds <= 6));
+    assert_eq!(order(acme).status, 200, "each partner has its own counter");
 }
 
 #[test]

@@ -1,9 +1,10 @@
-//! TrafficPolicies, BackendPolicies and HTTPFilters in all commands.
+//! TrafficPolicies, BackendPolicies, RateLimitPolicies and HTTPFilters in all commands.
 
 mod access_recipes;
 mod changes;
 mod cluster;
 mod explain;
+mod limits;
 mod recipes;
 mod serve;
 

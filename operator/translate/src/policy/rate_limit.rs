@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_api::types::{
-    GuardMode, Kind, LimitFailureMode, LimitHeaders, LimitServiceSettings, LimitSettings, ObjectReference,
-    Part, RateLimitPolicy, RateLimitPolicySpec, RateLimitScope, TrafficPolicy,
+    GuardMode, Kind, LimitFailureMode, LimitHeaders, LimitServiceSettings, LimitSettings, Part,
+    RateLimitPolicy, RateLimitPolicySpec, RateLimitScope, TrafficPolicy,
 };
 use postern_config::{self as config, Limit, LimitService, ObjectKey, OnFailure, Quota};
 
@@ -16,10 +16,10 @@ use super::access::{each, network, request_match};
 use super::backend::values::positive_duration;
 use super::{Merge, Policy};
 use crate::backend;
-use crate::inputs::grants::{Referrer, SERVICE};
+use crate::inputs::grants::Referrer;
 use crate::inputs::targets::ObjectKind;
 use crate::inputs::{Changes, Inputs, Memo, Refreshed};
-use crate::refusal::{Reason, Refusal, joined};
+use crate::refusal::{Reason, Refusal, joined, sentence};
 use crate::stage::{Context, Stage};
 
 /// The default of `maxKeys`.
@@ -70,7 +70,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, policy: &RateLimitPolicy) -> 
         let field = format!("limits[{index}]");
         match read(wanted).and_then(|wanted| limit(inputs, &field, wanted, &limits)) {
             Ok(limit) => limits.push(limit),
-            Err(why) => mistakes.push(format!("`{field}` is not in force. {why}")),
+            Err(why) => mistakes.push(format!("`{field}` is not in force. {}", sentence(why))),
         }
     }
     let found =
@@ -171,14 +171,11 @@ fn service(
         Some(LimitFailureMode::Allow) => OnFailure::Allow,
         Some(LimitFailureMode::Deny) => OnFailure::Deny,
     };
-    let reference = ObjectReference {
-        group: backend_ref.group.clone().unwrap_or_default(),
-        kind: backend_ref.kind.as_deref().unwrap_or(SERVICE.kind).into(),
-        name: backend_ref.name.clone(),
-        namespace: backend_ref.namespace.clone(),
-        port: backend_ref.port,
-    };
-    let found = backend::resolve(inputs, Referrer { kind: RateLimitPolicySpec::KIND, namespace }, &reference);
+    let found = backend::resolve(
+        inputs,
+        Referrer { kind: RateLimitPolicySpec::KIND, namespace },
+        &backend_ref.into(),
+    );
     let unresolved = found.as_ref().err().map(|Refusal { reason, message }| {
         let reason = if reason.is_of_a_reference() { *reason } else { Reason::BackendNotFound };
         let effect = match on_failure {

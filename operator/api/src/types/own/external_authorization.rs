@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{rules, values};
+use crate::types::ObjectReference;
 
 /// An authorization service. Exactly one of `forwardAuth`, `http` and `grpc` must be set.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
@@ -52,6 +53,19 @@ pub struct ServiceReference {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 65535))]
     pub port: Option<u16>,
+}
+
+impl From<&ServiceReference> for ObjectReference {
+    fn from(reference: &ServiceReference) -> Self {
+        let ServiceReference { group, kind, name, namespace, port } = reference.clone();
+        Self {
+            group: group.unwrap_or_default(),
+            kind: kind.unwrap_or_else(|| "Service".into()),
+            name,
+            namespace,
+            port,
+        }
+    }
 }
 
 /// Forward authentication. The service gets the original request in `X-Forwarded-*` and `X-Original-*` headers.

@@ -1,9 +1,7 @@
 //! Translates the `external` of an AccessPolicy, and follows its reference.
 
 use http::uri::{PathAndQuery, Uri};
-use postern_api::types::{
-    ExternalAuthorization, ForwardAuthSettings, ObjectReference, ServiceReference, SignInSettings,
-};
+use postern_api::types::{ExternalAuthorization, ForwardAuthSettings, ServiceReference, SignInSettings};
 use postern_config::{
     AppProtocol, AuthService, BackendKey, ExternalAuth, ExternalCheck, ForwardAuth, GrpcAuthService,
     HttpAuthService, SignIn,
@@ -12,7 +10,7 @@ use postern_config::{
 use super::{Draft, headers};
 use crate::backend;
 use crate::filters::external_auth::{names, path_prefix};
-use crate::inputs::grants::{Referrer, SERVICE};
+use crate::inputs::grants::Referrer;
 use crate::refusal::Refusal;
 
 /// Returns the check; `None` only if `draft` has the reason.
@@ -69,15 +67,8 @@ pub(super) fn resolve(
     field: &str,
     wanted: &ServiceReference,
 ) -> Option<(BackendKey, AppProtocol)> {
-    let reference = ObjectReference {
-        group: wanted.group.clone().unwrap_or_default(),
-        kind: wanted.kind.as_deref().unwrap_or(SERVICE.kind).into(),
-        name: wanted.name.clone(),
-        namespace: wanted.namespace.clone(),
-        port: wanted.port,
-    };
     let from = Referrer { kind: draft.kind, namespace: draft.namespace };
-    let found = backend::resolve(draft.inputs, from, &reference);
+    let found = backend::resolve(draft.inputs, from, &wanted.into());
     let record = |Refusal { reason, message }| {
         let message = format!("`{field}` cannot be used. {message}");
         match reason.is_of_a_reference() {

@@ -1,0 +1,113 @@
+//! Limits that count otherwise than they seem to.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::{KeyPart, Method, PolicyName, RequestAttribute};
+use postern_translate::api::{Kind, LimitSettings, RateLimitPolicySpec};
+
+use super::{Finding, Linted};
+use crate::describe::access::Place;
+use crate::describe::policy::limits::covering;
+use crate::describe::{self, first_few};
+
+/// Where requests have a value for a part of a key that comes from their identity.
+#[derive(Default)]
+struct Coverage {
+    is_provided_anywhere: bool,
+    /// The rules whose requests never have one.
+    lacking: BTreeSet<String>,
+}
+
+/// The coverage by policy, name of the limit, and place in its key.
+type Coverages = BTreeMap<(PolicyName, String, usize), Coverage>;
+
+/// Looks at the limits of all RateLimitPolicies. What makes a limit invalid is in the status instead.
+pub(super) fn check(linted: &Linted) -> Vec<Finding> {
+    let (coverages, mut findings) = (coverages(linted), Vec::new());
+    for (key, policy) in &linted.input.snapshot.objects.rate_limit_policies {
+        let mut add = |path: String, fact: &str, hint: &str| {
+            findings.push(linted.finding(RateLimitPolicySpec::KIND, key, path, fact, hint));
+        };
+        let limits =
+            policy.spec.limits.iter().enumerate().filter_map(|(index, it)| Some((index, it.read().ok()?)));
+        for (index, limit) in limits.clone() {
+            for (place, part) in limit.key.iter().enumerate() {
+                let path = format!("spec.limits[{index}].key[{place}]");
+                if is(part, RequestAttribute::ClientPort) {
+                    let fact = "a client gets a new counter with each connection, because its port changes";
+                    add(path, fact, "remove `client.port` from the key");
+                } else if let Some(coverage) = coverages.get(&(key.to_string(), limit.name.clone(), place))
+                    && let Some((fact, hint)) = unidentified(limit, part, coverage)
+                {
+                    add(path, &fact, hint);
+                }
+            }
+            if limit.address_prefix.is_some()
+                && !limit.key.iter().any(|it| is(it, RequestAttribute::ClientAddress))
+            {
+                let fact = "this has no effect, because the key does not have `client.address`";
+                add(
+                    format!("spec.limits[{index}].addressPrefix"),
+                    fact,
+                    "add `client.address` to `key`, or remove `addressPrefix`",
+                );
+            }
+        }
+        if policy.spec.service.is_some() && limits.into_iter().all(|(_, it)| it.requests.is_none()) {
+            let fact =
+                "the service is never asked, because the data planes count the limits with `concurrent`";
+            add("spec.service".into(), fact, "remove `service`, or add a limit with `requests`");
+        }
+    }
+    findings
+}
+
+fn is(part: &str, attribute: RequestAttribute) -> bool {
+    part.parse() == Ok(KeyPart::Request(attribute))
+}
+
+/// Returns the fact and the hint for a part of a key that requests have no value for. A limit with `match` may be meant for only
+/// some of its rules, so one rule that provides the value is enough for it.
+fn unidentified(limit: &LimitSettings, part: &str, coverage: &Coverage) -> Option<(String, &'static str)> {
+    if coverage.lacking.is_empty() || coverage.is_provided_anywhere && !limit.r#match.is_empty() {
+        return None;
+    }
+    let fact = format!(
+        "no AccessPolicy verifies `{part}` for {}, so all clients there count as one",
+        first_few(&coverage.lacking)
+    );
+    let hint = "cover these rules with an enforced AccessPolicy whose `authentication` provides it, or target only rules that have one";
+    Some((fact, hint))
+}
+
+fn coverages(linted: &Linted) -> Coverages {
+    let mut all = Coverages::new();
+    let configs = linted.input.translation.plans.values().map(|plan| &plan.config);
+    for config in configs.filter(|it| !it.rate_limit_policies.is_empty()) {
+        for (route, listener, place) in Place::all(config) {
+            // No request of a closed rule, or of a redirect to HTTPS, gets as far as these limits.
+            let is_closed = place.guards.is_err() || place.enforced().any(|it| it.policy.fault.is_some());
+            let Some(rule) = place.rule.filter(|_| !is_closed && !place.is_redirect_to_https()) else {
+                continue;
+            };
+            // The identity is that of the highest policy that authenticates.
+            let methods = place.enforced().map(|it| &it.policy.authentication).find(|it| !it.is_empty());
+            let has_tokens =
+                methods.into_iter().flatten().any(|it| matches!(it.method, Method::Jwt(_) | Method::Oidc(_)));
+            for limit in covering(config, listener, Some((route, rule.index))) {
+                for (index, part) in limit.limit().key.iter().enumerate() {
+                    let is_provided = match part {
+                        KeyPart::Request(_) => continue,
+                        KeyPart::Claim(name) if name != "sub" => has_tokens,
+                        KeyPart::Claim(_) | KeyPart::ClientId => methods.is_some(),
+                    };
+                    let coverage =
+                        all.entry((limit.policy().clone(), limit.limit().name.clone(), index)).or_default();
+                    coverage.is_provided_anywhere |= is_provided;
+                    coverage.lacking.extend((!is_provided).then(|| describe::rule(route, rule.index)));
+                }
+            }
+        }
+    }
+    all
+}

@@ -1,0 +1,15 @@
+//! Compares the limits that a test expects with those that count its request.
+
+use super::case::Difference;
+use crate::cmd::route::view::Explained;
+
+/// Returns a difference unless exactly these limits count the request. Each is `NAMESPACE/POLICY/LIMIT`, and the order does not matter.
+pub fn difference(expected: &[String], explained: &Explained) -> Option<Difference> {
+    let found = explained.limits.iter().map(|it| format!("{}/{}", it.policy(), it.limit().name));
+    let [expected, found] = [expected.to_vec(), found.collect()].map(|mut names| {
+        names.sort();
+        names.dedup();
+        format!("[{}]", names.join(", "))
+    });
+    (expected != found).then(|| Difference { part: "limits".into(), expected, found })
+}

@@ -1,0 +1,148 @@
+//! Describes the limits of RateLimitPolicies that cover a rule.
+
+use std::sync::Arc;
+
+use postern_config::{
+    AttachedLimits, Config, KeyPart, Limit, OnFailure, PolicyName, Quota, RateLimitPolicy, RequestAttribute,
+    RouteName, durations,
+};
+use serde::{Serialize, Serializer};
+use serde_json::json;
+
+use crate::describe;
+use crate::output::columns::Columns;
+use crate::output::{DIM, paint};
+
+/// One limit of a policy at one of its targets. It is described only when it is shown, since it can reach thousands of rules.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct CoveringLimit {
+    attached: AttachedLimits,
+    settings: Arc<RateLimitPolicy>,
+    /// Its place in `settings.limits`.
+    index: usize,
+}
+
+/// Returns the limits that cover a rule on a listener, or the requests that match no rule, in the order in which they count.
+pub fn covering(config: &Config, listener: &str, rule: Option<(&RouteName, usize)>) -> Vec<CoveringLimit> {
+    let mut all = Vec::new();
+    for attached in config.limits(listener, rule) {
+        let Some(settings) = config.rate_limit_policies.get(&attached.policy) else { continue };
+        let limit =
+            |index| CoveringLimit { attached: attached.clone(), settings: Arc::clone(settings), index };
+        all.extend((0..settings.limits.len()).map(limit));
+    }
+    all.sort_by_key(|it| it.limit().needs_identity());
+    all
+}
+
+/// Renders limits as a table below a title, which is indented by `indent` spaces; empty if there are none.
+pub fn text<'l>(title: &str, indent: usize, limits: impl IntoIterator<Item = &'l CoveringLimit>) -> String {
+    let mut columns = Columns::new(indent + 2);
+    for limit in limits {
+        let origin = paint(DIM, format!("from {}", limit.origin()));
+        columns.row([&limit.limit().name, &origin, &limit.summary()]);
+        limit.details().iter().for_each(|line| columns.row(["", "", line]));
+    }
+    let rows = columns.render();
+    if rows.is_empty() { rows } else { format!("{:indent$}{title}:\n{rows}", "") }
+}
+
+impl CoveringLimit {
+    /// Returns the limit.
+    pub fn limit(&self) -> &Limit {
+        &self.settings.limits[self.index]
+    }
+
+    /// Returns the name of its policy.
+    pub fn policy(&self) -> &PolicyName {
+        &self.attached.policy
+    }
+
+    /// Returns `shop/api (HTTPRoute/orders)`.
+    pub fn origin(&self) -> String {
+        format!("{} ({})", self.attached.policy, self.attached.target)
+    }
+
+    /// Returns whether clients cannot tell it from another one. The names of the policy and of the target do not matter for that, but
+    /// the level of the target does: it decides which requests share a counter.
+    pub fn has_effect_of(&self, other: &Self) -> bool {
+        let effect = |it: &Self| {
+            let RateLimitPolicy { limits: _, audits, is_per_replica, omits_headers, service: _ } =
+                *it.settings;
+            (audits, is_per_replica, omits_headers, it.attached.target.matches('/').count())
+        };
+        let [kind, other_kind] = [self, other].map(|it| it.attached.target.split('/').next());
+        (self.limit(), self.service(), kind, effect(self))
+            == (other.limit(), other.service(), other_kind, effect(other))
+    }
+
+    /// Returns `100 requests per 1m for each client.address`.
+    pub fn summary(&self) -> String {
+        let limit = self.limit();
+        let part = |part: &KeyPart| match (part, limit.ipv4_prefix, limit.ipv6_prefix) {
+            (KeyPart::Request(RequestAttribute::ClientAddress), v4, v6) if (v4, v6) != (32, 64) => {
+                format!("{part} (IPv4 /{v4}, IPv6 /{v6})")
+            }
+            _ => part.to_string(),
+        };
+        let key = Vec::from_iter(limit.key.iter().map(part)).join(" and ");
+        let key = if key.is_empty() { "in total".into() } else { format!("for each {key}") };
+        let replica =
+            if self.settings.is_per_replica && self.service().is_none() { ", in each replica" } else { "" };
+        format!("{} {key}{replica}{}", limit.quota, if self.settings.audits { " (audit)" } else { "" })
+    }
+
+    /// Returns which requests it leaves out, and how it differs from the usual way of counting.
+    pub fn details(&self) -> Vec<String> {
+        let Limit { matches, exempt_addresses, .. } = self.limit();
+        let mut lines =
+            Vec::from_iter(matches.iter().map(|it| format!("counts {}", describe::conditions(it))));
+        lines.extend(
+            (!exempt_addresses.is_empty())
+                .then(|| format!("exempts {}", describe::first_few(exempt_addresses))),
+        );
+        lines.extend(self.service().map(|service| {
+            let Some(backend) = &service.backend else { return "its service cannot be used".into() };
+            let otherwise = match service.on_failure {
+                OnFailure::Local => "counted locally",
+                OnFailure::Allow => "admitted",
+                OnFailure::Deny => "refused with 503",
+            };
+            let timeout = durations::format(service.timeout);
+            format!("counted by {backend} in domain {}, or {otherwise} after {timeout}", service.domain)
+        }));
+        lines.extend(self.settings.omits_headers.then(|| "adds no headers".into()));
+        lines
+    }
+
+    /// Returns the service that counts it. Requests in progress are always counted by the data planes.
+    fn service(&self) -> Option<&postern_config::LimitService> {
+        self.settings.service.as_ref().filter(|_| matches!(self.limit().quota, Quota::Rate { .. }))
+    }
+}
+
+impl Serialize for CoveringLimit {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let limit = self.limit();
+        let mut view = json!({
+            "policy": self.attached.policy,
+            "target": self.attached.target,
+            "name": limit.name,
+            "key": Vec::from_iter(limit.key.iter().map(ToString::to_string)),
+            "maxKeys": limit.max_keys,
+            "isAudit": self.settings.audits,
+            "isPerReplica": self.settings.is_per_replica,
+            "isAfterAuthentication": limit.needs_identity(),
+            "description": ([vec![self.summary()], self.details()].concat()),
+        });
+        match limit.quota {
+            Quota::Rate { requests, per, burst } => {
+                view["requests"] = requests.into();
+                view["per"] = durations::format(per).into();
+                view["burst"] = burst.into();
+            }
+            Quota::Concurrent(requests) => view["concurrent"] = requests.into(),
+        }
+        view.serialize(serializer)
+    }
+}
