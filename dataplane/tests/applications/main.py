@@ -37,7 +37,7 @@ def main():
     with ThreadPoolExecutor() as pool:
         beside = [pool.submit(check, postern, name) for name in names if name == BESIDE]
         results = [check(postern, name) for name in names if name != BESIDE] + [it.result() for it in beside]
-    print(f"applications: {sum(results)} of {len(results)} give the same result through postern as without it")
+    print(f"applications: {sum(results)} of {len(results)} have passed")
     sys.exit(0 if all(results) else 1)
 
 

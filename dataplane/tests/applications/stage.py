@@ -48,6 +48,7 @@ class Stage(ExitStack):
         self.postern = postern
         self.folder = Path(folder)
         self.logs = []
+        self.processes = {}
         self.ca, self.certificate, self.key = (self.folder / name for name in ("ca.crt", "tls.crt", "tls.key"))
         # Settings of the machine, such as its CA bundle or a proxy, must not decide a result.
         self.environment = {
@@ -105,14 +106,26 @@ class Stage(ExitStack):
                 env=self.environment | (env or {}),
                 start_new_session=True,
             )
-        self.callback(stop, process)
+        self.processes[name] = process
+        self.callback(self.stop, name)
         if port:
             wait_until(f"{name} to listen", lambda: process.poll() is not None or is_listening(port))
             expect(f"the exit code of {name}, which should still run", process.poll(), None)
         return log
 
-    def serve(self, listeners, *objects, data_plane=None):
-        """Serves a Gateway with these listeners, which may refer to the Secret `tls`. Returns the local port of each port number."""
+    def stop(self, name):
+        """Ends a process that `start` has started, with its children, unless that was done before."""
+        if not (process := self.processes.pop(name, None)):
+            return
+        with suppress(ProcessLookupError, subprocess.TimeoutExpired):
+            os.killpg(process.pid, signal.SIGINT)
+            process.wait(3)
+        with suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+        process.wait()
+
+    def write_gateway(self, name, listeners, *objects, data_plane=None):
+        """Writes the objects and a Gateway with these listeners, which may refer to the Secret `tls`. Returns the file."""
         spec = {"gatewayClassName": "postern", "listeners": listeners}
         if data_plane:
             spec["infrastructure"] = {"parametersRef": {"group": "postern.dev", "kind": "PosternParameters", "name": "gateway"}}
@@ -122,7 +135,12 @@ class Stage(ExitStack):
             manifest("Gateway", "gateway", spec=spec),
             manifest("Secret", "tls", "v1", type="kubernetes.io/tls", data=data),
         )
-        file = self.write("manifests.yaml", "\n---\n".join(map(json.dumps, objects)))
+        # A running `postern serve` must not read half of it.
+        return self.write(f"{name}.new", "\n---\n".join(map(json.dumps, objects))).replace(self.folder / name)
+
+    def serve(self, listeners, *objects, data_plane=None):
+        """Serves what `write_gateway` writes. Returns the local port of each port number."""
+        file = self.write_gateway("manifests.yaml", listeners, *objects, data_plane=data_plane)
         ports = {number: self.port() for number in sorted({listener["port"] for listener in listeners})}
         binds = [f"--bind={number}=127.0.0.1:{port}" for number, port in ports.items()]
         self.start("postern", self.postern, "serve", "-f", file, "--access-log", *binds)
@@ -132,16 +150,6 @@ class Stage(ExitStack):
     def serve_https(self, port, **rule):
         """Serves HTTPS in front of the HTTP server on `port`. Returns the port of the Gateway."""
         return self.serve([HTTPS], route("HTTPRoute", "server", **rule), *service("server", port))[443]
-
-
-def stop(process):
-    """Ends a process that `Stage.start` has started, with its children."""
-    with suppress(ProcessLookupError, subprocess.TimeoutExpired):
-        os.killpg(process.pid, signal.SIGINT)
-        process.wait(3)
-    with suppress(ProcessLookupError):
-        os.killpg(process.pid, signal.SIGKILL)
-    process.wait()
 
 
 TERMINATE = {"mode": "Terminate", "certificateRefs": [{"name": "tls"}]}
