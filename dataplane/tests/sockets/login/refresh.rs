@@ -117,6 +117,18 @@ fn session_outlasts_an_outage_of_the_provider() {
 }
 
 #[test]
+fn provider_that_is_too_slow_counts_as_down() {
+    let (world, mut other) = (World::new(), Browser::default());
+    let gateway = Gateway::with(|it| it.limits.callout = Duration::from_secs(1), world.config(json!({})));
+    let mut browser = expired(&world, &gateway);
+    let callback = world.begin(&mut other, &gateway, "/a");
+    world.provider.state().delay = Duration::from_secs(4);
+    for answer in [browser.fetch(&gateway), other.open(&gateway, &callback)] {
+        assert_eq!((answer.status, answer.header("set-cookie")), (503, None));
+    }
+}
+
+#[test]
 fn session_ends_without_a_refresh_token_or_with_another_subject() {
     for (response, refreshes) in [(json!({ "refresh_token": null }), 0), (Value::Null, 1)] {
         let world = World::new();

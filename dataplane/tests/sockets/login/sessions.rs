@@ -3,10 +3,11 @@
 use std::thread::sleep;
 use std::time::Duration;
 
-use postern_dataplane_support::blocking::Gateway;
+use http::Request;
 use postern_dataplane_support::blocking::collector::{Behavior, Collector};
 use postern_dataplane_support::blocking::guards::on_listener;
 use postern_dataplane_support::blocking::traces::traced;
+use postern_dataplane_support::blocking::{Gateway, h2c};
 use serde_json::json;
 
 use super::{Browser, NAVIGATION, World, keys, location, policy};
@@ -117,6 +118,23 @@ fn large_tokens_take_several_cookies() {
         world.provider.state().padding = 0;
         assert_eq!((world.attempt(&mut browser, &gateway).status, browser.parts()), (302, vec!["0"]));
     }
+}
+
+#[test]
+fn pieces_of_a_session_may_come_in_several_fields_of_http2() {
+    let world = World::new();
+    world.provider.state().padding = 9 * 1024;
+    let gateway = world.gateway(json!({ "forwards": "access" }));
+    let mut request = Request::get("http://shop.example/a").header("cookie", "a=b");
+    for (name, value) in world.logged_in(&gateway).cookies.iter().rev() {
+        request = request.header("cookie", format!("{name}={value}"));
+    }
+    let request = request.header("cookie", "c=d").body("").expect("a request");
+    let reply = gateway
+        .runtime()
+        .block_on(async { h2c::ask(&h2c::connect(gateway.address(80)).await, request).await });
+    assert_eq!(reply.expect("a response").head.status, 200);
+    assert_eq!(world.got("cookie"), ["a=b; c=d"]);
 }
 
 #[test]
