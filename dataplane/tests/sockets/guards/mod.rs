@@ -8,6 +8,7 @@ mod limits;
 pub(crate) mod program;
 mod refusals;
 mod tokens;
+mod spellings;
 
 use postern_dataplane::AccessLogOutput;
 use postern_dataplane_support::blocking::{Answer, Backend, Gateway, Log, config, rule};
