@@ -295,6 +295,11 @@ impl Filters {
         self.begin(request, forwarding).iter().find_map(|filter| filter.request(request))
     }
 
+    /// Returns whether one of them is a CORS filter.
+    pub(crate) fn has_cors(&self) -> bool {
+        self.filters.iter().any(|filter| filter.is_cors())
+    }
+
     /// Shows a request to the CORS filter alone, if there is one. Returns its response to a preflight request.
     pub(crate) fn cors(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
         self.filters.iter().filter(|filter| filter.is_cors()).find_map(|filter| filter.request(request))

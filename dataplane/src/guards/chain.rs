@@ -20,6 +20,8 @@ pub(crate) struct Chain {
     pub(crate) written_by_rule: Box<[HeaderName]>,
     /// Whether a request may have to wait for a service or for the hash of a password.
     pub(crate) may_wait: bool,
+    /// Whether a policy checks more than the address of the client.
+    pub(crate) reads_requests: bool,
 }
 
 /// The policy that the access log names: the one that has refused, or else the first one that would have.
@@ -49,6 +51,7 @@ impl Chain {
         let written_by_listener: Box<[_]> = written(listener, &[]);
         Self {
             may_wait: policies.iter().any(|it| it.may_wait()),
+            reads_requests: policies.iter().any(|it| !it.settings.checks_only_addresses()),
             policies,
             written_by_rule: written(rule, &written_by_listener),
             written_by_listener,

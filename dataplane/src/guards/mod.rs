@@ -11,4 +11,4 @@ mod table;
 
 pub(crate) use self::chain::{Chain, Refusal};
 pub(crate) use self::policy::Policy;
-pub(crate) use self::table::GuardTable;
+pub(crate) use self::table::{GuardTable, RuleGuards};

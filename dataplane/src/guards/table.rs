@@ -2,7 +2,8 @@
 //!
 //! Compiled rules only name policies, so that an edit of a policy compiles only that policy, however many rules it reaches.
 
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 use foldhash::{HashMap, HashSet};
 use postern_config::{BackendKey, Config, Guards, PolicyName, SharedMap};
@@ -18,12 +19,27 @@ use crate::codec::RequestHeader;
 pub(crate) struct GuardTable {
     config: Arc<Config>,
     policies: SharedMap<PolicyName, Arc<Policy>>,
-    /// Whether any listener names a policy.
-    pub(crate) guards_listeners: bool,
+    /// The listeners that name a policy, with their indexes in `of_listeners`.
+    listeners: Arc<HashMap<Box<str>, usize>>,
+    /// Whether any policy writes a header.
+    pub(crate) writes_headers: bool,
     /// The IDs of the cookies of all logins; `None` if there is none.
     logins: Option<Arc<HashSet<Vec<u8>>>>,
-    /// The chains that were needed so far, by the guards of the listener and of the rule. The configuration bounds their number.
-    chains: RwLock<HashMap<Guards, HashMap<Guards, Arc<Chain>>>>,
+    /// The chains for requests whose rule names no policy, once they were needed.
+    of_listeners: Box<[OnceLock<Arc<Chain>>]>,
+    /// The other chains that were needed so far. The configuration bounds their number.
+    of_rules: RwLock<HashMap<ChainKey, Arc<Chain>>>,
+}
+
+/// The index of a listener if it names a policy, and the ID of a rule's guards.
+type ChainKey = (Option<usize>, u64);
+
+/// The policies that a compiled rule names.
+#[derive(Debug)]
+pub(crate) struct RuleGuards {
+    /// Unique in the process. It finds the chain of a request much faster than the names would.
+    id: u64,
+    guards: Guards,
 }
 
 impl GuardTable {
@@ -48,16 +64,28 @@ impl GuardTable {
                 None => policies.remove(change.key),
             };
         }
-        let guards_listeners = match self.config.listeners == config.listeners {
-            true => self.guards_listeners,
-            false => config.listeners.values().any(|it| !it.guards.is_empty()),
+        let listeners = match self.config.listeners == config.listeners {
+            true => Arc::clone(&self.listeners),
+            false => Arc::new(guarded_listeners(config)),
+        };
+        let writes_headers = match self.config.access_policies == config.access_policies {
+            true => self.writes_headers,
+            false => config.access_policies.values().any(|it| !it.written_headers.is_empty()),
         };
         let mut changes = self.config.access_policies.changes(&config.access_policies);
         let logins = match changes.any(|it| it.old.into_iter().chain(it.new).any(|it| it.login().is_some())) {
             true => login_ids(config),
             false => self.logins.clone(),
         };
-        Self { config: Arc::clone(config), policies, guards_listeners, logins, chains: RwLock::default() }
+        Self {
+            config: Arc::clone(config),
+            policies,
+            of_listeners: listeners.iter().map(|_| OnceLock::new()).collect(),
+            listeners,
+            writes_headers,
+            logins,
+            of_rules: RwLock::default(),
+        }
     }
 
     /// Removes the cookies of logins from a request and returns them. Browsers also send them to the rules that no login covers,
@@ -70,27 +98,43 @@ impl GuardTable {
 
     /// Returns the policies for a rule on a listener, or without a rule for what matches none. `None` if neither names a policy.
     #[inline]
-    pub(crate) fn chain(&self, listener: &str, rule: Option<&Guards>) -> Option<Arc<Chain>> {
-        if self.guards_listeners | rule.is_some() { self.find(listener, rule) } else { None }
+    pub(crate) fn chain(&self, listener: &str, rule: Option<&RuleGuards>) -> Option<Arc<Chain>> {
+        if self.listeners.is_empty() && rule.is_none() { None } else { self.find(listener, rule) }
     }
 
-    fn find(&self, listener: &str, rule: Option<&Guards>) -> Option<Arc<Chain>> {
-        let none = Guards::default();
-        let listener = self.config.listeners.get(listener).map_or(&none, |it| &it.guards);
-        let rule = rule.unwrap_or(&none);
-        if listener.is_empty() && rule.is_empty() {
-            return None;
-        }
-        let chains = self.chains.read().unwrap_or_else(PoisonError::into_inner);
-        if let Some(chain) = chains.get(listener).and_then(|it| it.get(rule)) {
+    fn find(&self, listener: &str, rule: Option<&RuleGuards>) -> Option<Arc<Chain>> {
+        let index = self.listeners.get(listener).copied();
+        let compile = || {
+            let none = Guards::default();
+            let listener = self.config.listeners.get(listener).map_or(&none, |it| &it.guards);
+            Arc::new(Chain::new(&self.config, &self.policies, listener, rule.map_or(&none, |it| &it.guards)))
+        };
+        let Some(rule) = rule else {
+            return Some(Arc::clone(self.of_listeners[index?].get_or_init(compile)));
+        };
+        let key = (index, rule.id);
+        if let Some(chain) = self.of_rules.read().unwrap_or_else(PoisonError::into_inner).get(&key) {
             return Some(Arc::clone(chain));
         }
-        drop(chains);
-        let chain = Arc::new(Chain::new(&self.config, &self.policies, listener, rule));
-        let mut chains = self.chains.write().unwrap_or_else(PoisonError::into_inner);
-        chains.entry(listener.clone()).or_default().insert(rule.clone(), Arc::clone(&chain));
+        let chain = compile();
+        self.of_rules.write().unwrap_or_else(PoisonError::into_inner).insert(key, Arc::clone(&chain));
         Some(chain)
     }
+}
+
+impl RuleGuards {
+    /// Returns `None` if `guards` names no policy.
+    pub(crate) fn new(guards: &Guards) -> Option<Box<Self>> {
+        static NEXT_ID: AtomicU64 = AtomicU64::new(0);
+        (!guards.is_empty())
+            .then(|| Box::new(Self { id: NEXT_ID.fetch_add(1, Ordering::Relaxed), guards: guards.clone() }))
+    }
+}
+
+/// Numbers the listeners that name a policy.
+fn guarded_listeners(config: &Config) -> HashMap<Box<str>, usize> {
+    let guarded = config.listeners.iter().filter(|(_, listener)| !listener.guards.is_empty());
+    guarded.enumerate().map(|(index, (name, _))| (name.as_str().into(), index)).collect()
 }
 
 fn login_ids(config: &Config) -> Option<Arc<HashSet<Vec<u8>>>> {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use http::HeaderMap;
 use postern_config::routing::{Layer4Table, ListenerTable, RouteTable};
-use postern_config::{AppProtocol, Config, Fault, Guards, Port, Retry, Scheme, SharedMap, Timeouts};
+use postern_config::{AppProtocol, Config, Fault, Port, Retry, Scheme, SharedMap, Timeouts};
 
 pub(crate) use self::destination::Destination;
 pub(crate) use self::shared::Shared;
@@ -18,8 +18,8 @@ use crate::backend::persistence::{Persistence, Session, SessionKeys};
 use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
-use crate::guards::GuardTable;
 use crate::guards::limits::LimitTable;
+use crate::guards::{GuardTable, RuleGuards};
 use crate::net::{Inbound, VerifiedCertificate};
 use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
@@ -67,7 +67,7 @@ pub(crate) struct Action {
     pub(crate) rule: Arc<RuleName>,
     pub(crate) behavior: Behavior,
     /// The AccessPolicies that the route and the rule name, if any.
-    pub(crate) guards: Option<Box<Guards>>,
+    pub(crate) guards: Option<Box<RuleGuards>>,
     /// Whether it does nothing but redirect to https.
     pub(crate) only_redirects_to_https: bool,
 }
@@ -107,7 +107,7 @@ pub(crate) struct Forwarding {
     /// The backends by weight. Connections are closed if none has a weight.
     pub(crate) backends: Weighted<Target>,
     /// The AccessPolicies that the route names, if any.
-    pub(crate) guards: Option<Box<Guards>>,
+    pub(crate) guards: Option<Box<RuleGuards>>,
 }
 
 /// The target of a backendRef.

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use postern_config::routing::{Layer4Table, RouteTable};
 use postern_config::{
-    self as config, BackendKey, CertificateKey, Config, Guards, Layer4Route, Protocol, RouteName, RouteRule,
+    self as config, BackendKey, CertificateKey, Config, Layer4Route, Protocol, RouteName, RouteRule,
     RuleAction, SessionPersistence,
 };
 
@@ -23,10 +23,10 @@ use crate::backend::resolver::HostAddresses;
 use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
-use crate::guards::GuardTable;
 use crate::guards::counters::Counters;
 use crate::guards::limits::LimitTable;
 use crate::guards::provider::Providers;
+use crate::guards::{GuardTable, RuleGuards};
 use crate::settings::Location;
 use crate::state::{
     Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
@@ -231,7 +231,7 @@ impl Compiler {
         Action {
             rule: self.rules.name(route, rule.index),
             behavior,
-            guards: guards(&rule.guards),
+            guards: RuleGuards::new(&rule.guards),
             only_redirects_to_https: rule.only_redirects_to_https(),
         }
     }
@@ -249,7 +249,7 @@ impl Compiler {
         let backends = route.backends.iter().map(|backend| (backend.weight, target(&backend.target, index)));
         let backends = Weighted::new(backends.collect::<Vec<_>>());
         // These routes have one rule.
-        Forwarding { rule: self.rules.name(name, 0), backends, guards: guards(&route.guards) }
+        Forwarding { rule: self.rules.name(name, 0), backends, guards: RuleGuards::new(&route.guards) }
     }
 
     fn tls(&mut self, config: &Config) -> HashMap<u16, TlsPort> {
@@ -287,11 +287,6 @@ fn has_rule(config: &Config, route: &RouteName, index: usize) -> bool {
 fn tcp(config: &Config) -> HashMap<u16, Arc<str>> {
     let listeners = config.listeners.iter().filter(|(_, listener)| listener.protocol == Protocol::Tcp);
     listeners.map(|(name, listener)| (listener.port.number, name.as_str().into())).collect()
-}
-
-/// Returns the policies that a rule names, if there are any.
-fn guards(guards: &Guards) -> Option<Box<Guards>> {
-    (!guards.is_empty()).then(|| Box::new(guards.clone()))
 }
 
 /// Compiles the target of a reference.

@@ -36,7 +36,7 @@ use tokio::time::{Instant, Sleep};
 use self::conclude::conclude;
 use self::exchange::ResponseOptions;
 use self::matched::guards::{self, Guarded};
-use self::matched::{MatchedRoute, limits, select};
+use self::matched::{MatchedRoute, select};
 use self::record::RequestRecord;
 use self::upload::Upload;
 use self::upstream_call::UpstreamCall;
@@ -161,10 +161,9 @@ async fn route(
     if let Some(jar) = state.guards.take_cookies(downstream.request_mut()) {
         filters.extensions.insert(jar);
     }
-    let guarded = state
-        .guards
-        .guards_listeners
-        .then(|| guards::enter_listener(downstream.request_mut(), context, &state));
+    if state.guards.writes_headers {
+        guards::enter_listener(downstream.request_mut(), context, &state);
+    }
     if let Some(identity) = filters.identity() {
         identity.write_into(downstream.request_mut());
     }
@@ -193,8 +192,7 @@ async fn route(
     }
     match select(downstream.request(), context, &state, &mut rewrites, filters, record) {
         Err(Fault::NoRoute) => {
-            let guarded =
-                guarded.flatten().or_else(|| limits::of_listener(downstream.request(), context, &state));
+            let guarded = guards::of_listener(downstream.request(), context, &state);
             let (listener, chain) = guarded.ok_or(Fault::NoRoute)?;
             record.listener = Some(listener);
             let state = &without_slot(state);

@@ -7,8 +7,8 @@ mod layer4;
 mod limits;
 pub(crate) mod program;
 mod refusals;
-mod tokens;
 mod spellings;
+mod tokens;
 
 use postern_dataplane::AccessLogOutput;
 use postern_dataplane_support::blocking::{Answer, Backend, Gateway, Log, config, rule};

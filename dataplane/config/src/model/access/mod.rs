@@ -66,6 +66,24 @@ impl AccessPolicy {
         })
     }
 
+    /// Returns whether it has no check besides `addresses`.
+    pub fn checks_only_addresses(&self) -> bool {
+        // Without `..`, so that a new check cannot be overlooked here.
+        let Self {
+            fault: _,
+            audits: _,
+            is_replaceable: _,
+            exempt: _,
+            written_headers: _,
+            addresses: _,
+            csrf,
+            authentication,
+            authorization,
+            external,
+        } = self;
+        csrf.is_none() && authentication.is_empty() && authorization.is_none() && external.is_none()
+    }
+
     /// Returns the backends that it asks.
     pub fn backends(&self) -> impl Iterator<Item = &BackendKey> {
         let providers = self.authentication.iter().filter_map(|it| it.method.provider()?.backend.as_ref());

@@ -46,16 +46,35 @@ pub(super) enum Stop {
     Reply(Box<LocalReply>),
 }
 
-/// Removes the headers that the policies of a request's listener write. Returns the listener with these policies, if it has any.
+/// Removes the headers that the policies of a request's listener write.
 pub(in crate::http::proxy) fn enter_listener(
     head: &mut RequestHeader,
     context: &ConnectionContext,
     state: &State,
+) {
+    if let Some(chain) = listener_name(head, context, state).and_then(|name| state.guards.chain(name, None)) {
+        chain.written_by_listener.iter().for_each(|name| remove_header(head, name));
+    }
+}
+
+/// Returns the listener of a request that matches no rule, with its policies. `None` if it has neither AccessPolicies nor limits.
+pub(in crate::http::proxy) fn of_listener(
+    head: &RequestHeader,
+    context: &ConnectionContext,
+    state: &State,
 ) -> Option<(Arc<str>, Arc<Chain>)> {
-    let listener = state.listener(&context.inbound, &routing::host(target::authority(head))).ok()?.name();
-    let chain = state.guards.chain(listener, None)?;
-    chain.written_by_listener.iter().for_each(|name| remove_header(head, name));
+    let listener = listener_name(head, context, state)?;
+    let chain =
+        state.guards.chain(listener, None).or_else(|| state.limits.as_ref()?.open_chain(listener, None))?;
     Some((Arc::clone(listener), chain))
+}
+
+fn listener_name<'s>(
+    head: &RequestHeader,
+    context: &ConnectionContext,
+    state: &'s State,
+) -> Option<&'s Arc<str>> {
+    Some(state.listener(&context.inbound, &routing::host(target::authority(head))).ok()?.name())
 }
 
 fn is_exempt(policy: &Policy, head: &RequestHeader, rewrites: &Rewrites) -> bool {
@@ -77,10 +96,12 @@ impl<'r, 'f> Guarded<'r, 'f> {
             if matched.is_grpc_route && self.context.shared.settings.grpc_web {
                 preflight = grpc_web::translate(self.downstream, self.filters, self.record)?;
             }
-            let (head, extensions) = (self.downstream.request_mut(), &mut self.filters.extensions);
-            let mut request =
-                FilteredRequest::new(head, Rewrites::default(), None, &self.context.inbound, extensions);
-            preflight = preflight.or_else(|| rule.filters.cors(&mut request));
+            if preflight.is_none() && rule.filters.has_cors() {
+                let (head, extensions) = (self.downstream.request_mut(), &mut self.filters.extensions);
+                let mut request =
+                    FilteredRequest::new(head, Rewrites::default(), None, &self.context.inbound, extensions);
+                preflight = rule.filters.cors(&mut request);
+            }
         }
         self.screen(chain, &matched.rewrites)?;
         // Browsers send no credentials with a preflight request, and must not be asked for them in cleartext.
@@ -91,7 +112,10 @@ impl<'r, 'f> Guarded<'r, 'f> {
         if let Some(usage) = &mut usage {
             self.limit(usage, Phase::Anonymous, &matched.rewrites, None).await?;
         }
-        if matched.action.only_redirects_to_https && self.context.inbound.scheme() == Scheme::Http {
+        let has_more = chain.reads_requests || usage.as_ref().is_some_and(|it| it.has(Phase::Identified));
+        if !has_more
+            || matched.action.only_redirects_to_https && self.context.inbound.scheme() == Scheme::Http
+        {
             return Ok(ControlFlow::Continue(matched.rewrites.clone()));
         }
         self.check_all(chain, usage.as_mut(), &matched.rewrites).await

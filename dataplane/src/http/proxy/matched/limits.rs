@@ -1,32 +1,15 @@
 //! Applies the RateLimitPolicies of a request, before and after its AccessPolicies.
 
-use std::sync::Arc;
-
 use bytes::Bytes;
-use postern_config::routing;
 use tokio::time::Instant;
 
 use super::guards::Guarded;
 use crate::codec::RequestHeader;
 use crate::codec::attributes::Attributes;
 use crate::codec::fault::Fault;
-use crate::codec::target::{self, Rewrites};
-use crate::guards::Chain;
+use crate::codec::target::Rewrites;
 use crate::guards::limits::{CountedRequest, Phase, Principal, Usage};
-use crate::http::context::ConnectionContext;
-use crate::state::State;
 use crate::telemetry::report::RuleName;
-
-/// Returns the listener of a request that matches no rule, with a chain without AccessPolicies, if the listener has limits.
-pub(in crate::http::proxy) fn of_listener(
-    head: &RequestHeader,
-    context: &ConnectionContext,
-    state: &State,
-) -> Option<(Arc<str>, Arc<Chain>)> {
-    let table = state.limits.as_ref()?;
-    let listener = state.listener(&context.inbound, &routing::host(target::authority(head))).ok()?.name();
-    Some((Arc::clone(listener), table.open_chain(listener, None)?))
-}
 
 impl<'r> Guarded<'r, '_> {
     /// Returns the limits of the request, of which it has taken nothing yet; `None` if it has none. `rule` has the name of the

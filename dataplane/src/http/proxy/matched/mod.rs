@@ -1,7 +1,7 @@
 //! Selects the rule for a request, with the policies that cover it.
 
 pub(super) mod guards;
-pub(super) mod limits;
+mod limits;
 mod login;
 
 use std::sync::Arc;
