@@ -151,7 +151,7 @@ def main(postern, program, stack):
     redis = start(stack, ["redis-server", "--port", "0", "--unixsocket", store, "--save", ""], cwd=work, stdout=subprocess.DEVNULL)
     wait_for("Redis", store.exists)
     grpc, web, debug = free_ports(3)
-    settings = {"REDIS_SOCKET_TYPE": "unix", "REDIS_URL": store, "USE_STATSD": "false", "LOG_LEVEL": "error"}
+    settings = {"REDIS_SOCKET_TYPE": "unix", "REDIS_URL": store, "DISABLE_STATS": "true", "LOG_LEVEL": "error"}
     settings |= {"RUNTIME_ROOT": work, "RUNTIME_SUBDIRECTORY": "runtime", "RUNTIME_WATCH_ROOT": "false"}
     for prefix, port in [("GRPC_", grpc), ("", web), ("DEBUG_", debug)]:
         settings |= {f"{prefix}HOST": "127.0.0.1", f"{prefix}PORT": port}
@@ -160,7 +160,7 @@ def main(postern, program, stack):
 
     def serve(stack):
         command = [postern, "serve", "-f", Path(__file__).with_name("gateway.yaml"), "--bind", "80=127.0.0.1:0"]
-        command += ["--backend", f"test/web=127.0.0.1:{origin.server_port}"]
+        command += ["--backend", f"test/web=http://127.0.0.1:{origin.server_port}"]
         command += ["--backend", f"test/ratelimit=h2c://127.0.0.1:{grpc}"]
         descriptor, output = tempfile.mkstemp(dir=work)
         start(stack, command, stdout=descriptor)

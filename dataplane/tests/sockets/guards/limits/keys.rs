@@ -1,8 +1,10 @@
 //! Which requests share a counter.
 
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use postern_dataplane::ClientAddress;
 use postern_dataplane_support::blocking::guards::{limiting_listener, on_listener, on_rule};
 use postern_dataplane_support::blocking::{Backend, Gateway};
+use ring::hmac;
 use serde_json::{Value, json};
 
 use super::{get, get_with, hourly, policy};
@@ -122,4 +124,30 @@ fn equal_names_of_different_policies_have_their_own_counters() {
     };
     assert_eq!(statuses("client.id"), [200, 200, 429]);
     assert_eq!(statuses("claim.absent"), [200, 429, 429]);
+}
+
+#[test]
+fn equal_claims_of_different_issuers_have_their_own_counters() {
+    const SECRET: &[u8] = b"a secret with at least 32 bytes in it";
+    let base64 = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
+    let keys = json!({ "keys": [{ "kty": "oct", "k": base64(SECRET) }] }).to_string();
+    let method = |issuer| {
+        let (provider, from) = (json!({ "issuer": issuer }), json!([{ "cookie": "token" }]));
+        let jwt = json!({ "provider": provider, "audiences": ["shop"], "keys": { "given": keys }, "from": from, "clockSkew": 0 });
+        json!({ "method": { "jwt": jwt } })
+    };
+    let (backend, [first, second]) = (Backend::echo(), ["https://a.test", "https://b.test"]);
+    let tokens = json!({ "authentication": [method(first), method(second)] });
+    let gateway = once_by(&["claim.org.id"], on_listener(two_rules(&backend), "shop/tokens", tokens));
+    let clients = [(first, "ada", 1), (first, "bob", 1), (first, "ada", 2), (second, "ada", 1)];
+    let statuses = clients.map(|(issuer, subject, id)| {
+        let claims =
+            json!({ "iss": issuer, "sub": subject, "aud": "shop", "exp": u32::MAX, "org": { "id": id } });
+        let message =
+            [json!({ "alg": "HS256" }), claims].map(|it| base64(it.to_string().as_bytes())).join(".");
+        let signature =
+            base64(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, SECRET), message.as_bytes()).as_ref());
+        send(&gateway, "GET /a", &format!("Cookie: token={message}.{signature}\r\n")).status
+    });
+    assert_eq!(statuses, [200, 429, 200, 200]);
 }
