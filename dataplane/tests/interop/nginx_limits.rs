@@ -28,8 +28,8 @@ fn drive(address: SocketAddr) -> (Vec<Instant>, usize) {
         due += Duration::from_micros(gap);
         thread::sleep(due.saturating_duration_since(Instant::now()));
         sent.push(Instant::now());
-        client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-        match client.answer().status {
+        client.send("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n");
+        match client.answer_to("HEAD").status {
             200 => admitted += 1,
             status => assert_eq!(status, 429),
         }
@@ -53,7 +53,11 @@ fn model(sent: &[Instant]) -> usize {
 #[test]
 #[ignore = "it keeps a schedule for 20 seconds, so it needs an idle machine"]
 fn postern_admits_as_many_requests_as_nginx_and_the_model() {
-    let backend = Backend::echo();
+    let backend = Backend::start(|mut peer| {
+        while peer.request().is_some() {
+            peer.send("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
+        }
+    });
     let limit = json!({
         "name": "client", "key": [{ "request": "client.address" }], "ipv4Prefix": 32, "ipv6Prefix": 64, "maxKeys": 1024,
         "quota": { "rate": { "requests": RATE, "per": 1000, "burst": BURST } },
