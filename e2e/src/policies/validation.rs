@@ -47,6 +47,9 @@ fn mistakes() -> Vec<(&'static str, Value, &'static str)> {
     let traffic = |spec, message| policy("TrafficPolicy", target("Gateway", "web"), spec, message);
     let backend = |spec, message| policy("BackendPolicy", target("Service", "echo"), spec, message);
     let access = |spec, message| policy("AccessPolicy", target("Gateway", "web"), spec, message);
+    let limits = |all: Value, message| {
+        policy("RateLimitPolicy", target("Gateway", "web"), json!({ "limits": all }), message)
+    };
     let errors = |bodies: Value| json!({ "errorResponses": [{ "statuses": [404], "bodies": bodies }] });
     // Few enough characters, but too many bytes.
     let long = "\u{20ac}".repeat(30_000);
@@ -84,6 +87,10 @@ fn mistakes() -> Vec<(&'static str, Value, &'static str)> {
         access(json!({ "exempt": [{}] }), "at least one of path, method"),
         access(json!({ "authentication": { "anyOf": [{}] } }), "exactly one of basic"),
         access(json!({ "external": { "backendRef": { "name": "a" } } }), "exactly one of forwardAuth"),
+        limits(json!([{ "name": "a" }]), "exactly one of requests and concurrent"),
+        limits(json!([{ "name": "a", "requests": 1 }]), "per must be set"),
+        limits(json!([{ "name": "a", "concurrent": 1, "burst": 1 }]), "burst can only be set"),
+        limits(json!([{ "name": "a", "concurrent": 1 }, { "name": "a", "concurrent": 2 }]), "must be unique"),
         ("HTTPFilter", json!({ "type": "Credential", "directResponse": {} }), "credential must be set"),
     ]
 }

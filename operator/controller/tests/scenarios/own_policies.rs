@@ -109,6 +109,39 @@ async fn access_policy_marks_its_route_and_waits_for_data_planes() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn rate_limit_policy_waits_for_data_planes_that_know_limits() {
+    let (cluster, running) = shop().await;
+    running.at_rest().await;
+    cluster.change("deployments", "shop", "web-postern", |it| it["status"] = json!({ "readyReplicas": 1 }));
+    cluster.change("services", "shop", "web-postern", |service| {
+        service["status"] = json!({ "loadBalancer": { "ingress": [{ "ip": "192.0.2.1" }] } });
+    });
+    cluster.put(
+        "{apiVersion: postern.dev/v1alpha1, kind: RateLimitPolicy, metadata: {name: edge, namespace: shop}, \
+         spec: {targetSelectors: [{kind: Gateway}], limits: [{name: all, requests: 10, per: 1s}]}}",
+    );
+    let status = |cluster: &Cluster| cluster.get("ratelimitpolicies", "shop", "edge")["status"].clone();
+    let programmed = |it: &Cluster| condition(&status(it)["ancestors"][0]["conditions"], "Programmed");
+    let mark = "postern.dev/RateLimitPolicyAffected";
+    running.until("the Gateway is marked", |it| gateway_is(it, mark, "True/PolicyAffected")).await;
+    running.until("it waits", |it| programmed(it) == "False/Reconciling").await;
+
+    let why = "its kind is not supported (data plane 0.1.0)".to_owned();
+    let refused =
+        [ResourceKey::RateLimitPolicy("shop/edge".into()), ResourceKey::ListenerLimits("http".into())];
+    acknowledge(&running, refused.map(|key| (key, why.clone())).into());
+    running.until("it names the older data plane", |it| status(it).to_string().contains(&why)).await;
+    running.at_rest().await;
+    assert_eq!(programmed(&cluster), "False/Reconciling");
+    assert!(gateway_is(&cluster, "Programmed", "True/Programmed"));
+
+    acknowledge(&running, BTreeMap::new());
+    running.until("it is programmed", |it| programmed(it) == "True/Programmed").await;
+    cluster.remove("ratelimitpolicies", "shop", "edge");
+    running.until("the mark is gone", |it| gateway_is(it, mark, "")).await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn page_outlives_its_config_map_until_the_operator_restarts() {
     let (cluster, running) = shop().await;
     cluster.put(PAGES);

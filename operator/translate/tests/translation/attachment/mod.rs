@@ -5,6 +5,7 @@ mod access;
 mod changes;
 mod gep_713;
 mod last_good;
+mod limits;
 mod reasons;
 
 use postern_config::{Config, ObjectKey};
