@@ -21,7 +21,7 @@ fn request(lines: impl IntoIterator<Item = HeaderValue>) -> RequestHeader {
 }
 
 fn take(request: &mut RequestHeader) -> Option<Jar> {
-    Jar::take(request, |id| id == ID.as_bytes())
+    Jar::take(request, |owner| ID.as_bytes().starts_with(owner))
 }
 
 /// Taking the cookies of a login leaves none behind and changes no other one. None of them opens, and none keeps a new session from

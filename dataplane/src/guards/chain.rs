@@ -22,6 +22,9 @@ pub(crate) struct Chain {
     pub(crate) may_wait: bool,
     /// Whether a policy checks more than the address of the client.
     pub(crate) reads_requests: bool,
+    /// Whether a login passes a token in `Authorization`, so that backends believe that header. Other methods may have to read the
+    /// client's header first, so it is not among the written ones.
+    pub(crate) writes_authorization: bool,
 }
 
 /// The policy that the access log names: the one that has refused, or else the first one that would have.
@@ -52,6 +55,9 @@ impl Chain {
         Self {
             may_wait: policies.iter().any(|it| it.may_wait()),
             reads_requests: policies.iter().any(|it| !it.settings.checks_only_addresses()),
+            writes_authorization: policies.iter().any(|it| {
+                !it.settings.audits && it.settings.login().is_some_and(|login| login.forwards.is_some())
+            }),
             policies,
             written_by_rule: written(rule, &written_by_listener),
             written_by_listener,

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 use foldhash::{HashMap, HashSet};
-use postern_config::{BackendKey, Config, Guards, PolicyName, SharedMap};
+use postern_config::{AccessPolicy, BackendKey, Config, Guards, PolicyName, SharedMap};
 
 use super::login::{self, Jar};
 use super::provider::Providers;
@@ -23,7 +23,7 @@ pub(crate) struct GuardTable {
     listeners: Arc<HashMap<Box<str>, usize>>,
     /// Whether any policy writes a header.
     pub(crate) writes_headers: bool,
-    /// The IDs of the cookies of all logins; `None` if there is none.
+    /// The [`login::owner`] of the cookies of each login; `None` if there is none.
     logins: Option<Arc<HashSet<Vec<u8>>>>,
     /// The chains for requests whose rule names no policy, once they were needed.
     of_listeners: Box<[OnceLock<Arc<Chain>>]>,
@@ -73,8 +73,8 @@ impl GuardTable {
             false => config.access_policies.values().any(|it| !it.written_headers.is_empty()),
         };
         let mut changes = self.config.access_policies.changes(&config.access_policies);
-        let logins = match changes.any(|it| it.old.into_iter().chain(it.new).any(|it| it.login().is_some())) {
-            true => login_ids(config),
+        let logins = match changes.any(|it| it.old.into_iter().chain(it.new).any(|it| may_log_in(it))) {
+            true => cookie_owners(config),
             false => self.logins.clone(),
         };
         Self {
@@ -93,7 +93,7 @@ impl GuardTable {
     #[inline]
     pub(crate) fn take_cookies(&self, request: &mut RequestHeader) -> Option<Jar> {
         let logins = self.logins.as_ref()?;
-        Jar::take(request, |id| logins.contains(id))
+        Jar::take(request, |owner| logins.contains(owner))
     }
 
     /// Returns the policies for a rule on a listener, or without a rule for what matches none. `None` if neither names a policy.
@@ -137,8 +137,13 @@ fn guarded_listeners(config: &Config) -> HashMap<Box<str>, usize> {
     guarded.enumerate().map(|(index, (name, _))| (name.as_str().into(), index)).collect()
 }
 
-fn login_ids(config: &Config) -> Option<Arc<HashSet<Vec<u8>>>> {
-    let ids = config.access_policies.iter().filter_map(|(name, it)| Some(login::id(name, it.login()?)));
-    let ids = HashSet::from_iter(ids.map(String::into_bytes));
-    (!ids.is_empty()).then(|| Arc::new(ids))
+/// A policy that cannot be honored has no methods, and browsers may still have the sessions that it will accept again.
+fn may_log_in(policy: &AccessPolicy) -> bool {
+    policy.login().is_some() || policy.fault.is_some()
+}
+
+fn cookie_owners(config: &Config) -> Option<Arc<HashSet<Vec<u8>>>> {
+    let policies = config.access_policies.iter().filter(|(_, policy)| may_log_in(policy));
+    let owners = HashSet::from_iter(policies.map(|(name, _)| login::owner(name).into_bytes()));
+    (!owners.is_empty()).then(|| Arc::new(owners))
 }

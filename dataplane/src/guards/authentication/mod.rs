@@ -232,6 +232,18 @@ impl Authenticator {
         }
     }
 
+    /// Returns whether a client has been verified by its `Authorization` header, and the backend is to get that.
+    pub(crate) fn forwards_authorization(&self, verified: &Verified) -> bool {
+        let Some(method) = self.methods.get(verified.method).filter(|it| it.forwards_credential) else {
+            return false;
+        };
+        let source = match method.sources() {
+            [only] => Some(only),
+            several => verified.source.and_then(|index| several.get(index)),
+        };
+        source.is_some_and(|it| it.header() == header::AUTHORIZATION)
+    }
+
     /// Writes the subject and the claims into the headers that the method that has accepted them names.
     pub(crate) fn write_identity(&self, verified: &Verified, request: &mut RequestHeader) {
         let Some(method) = self.methods.get(verified.method) else { return };

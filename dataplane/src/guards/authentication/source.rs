@@ -77,7 +77,8 @@ impl Source {
         }
     }
 
-    fn header(&self) -> &HeaderName {
+    /// Returns the header that holds the credential.
+    pub(super) fn header(&self) -> &HeaderName {
         static AUTHORIZATION: HeaderName = header::AUTHORIZATION;
         static COOKIE: HeaderName = header::COOKIE;
         match self {

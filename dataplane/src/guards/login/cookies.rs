@@ -21,6 +21,7 @@ const STEM: &str = "postern-login-";
 const HOST_PREFIX: &str = "__Host-";
 const SECURE_PREFIX: &str = "__Secure-";
 pub(super) const ID_LEN: usize = 12;
+const OWNER_LEN: usize = 6;
 
 /// The cookies of logins that a request came with, as the lines that held them.
 #[derive(Clone, Default)]
@@ -37,17 +38,27 @@ pub(crate) struct Cookies<'a> {
 
 /// Returns what tells the cookies of a policy from those of others. A browser would send cookies of an earlier domain next to the
 /// new ones, so these get other names.
-pub(in crate::guards) fn id(policy: &str, settings: &Oidc) -> String {
-    let digest = seal::digest([policy, settings.session.cookie_domain.as_deref().unwrap_or_default()]);
-    digest[..ID_LEN / 2].iter().map(|byte| format!("{byte:02x}")).collect()
+pub(super) fn id(policy: &str, settings: &Oidc) -> String {
+    owner(policy)
+        + &hexadecimal(policy, settings.session.cookie_domain.as_deref().unwrap_or_default())[OWNER_LEN..]
+}
+
+/// Returns the start of every ID that a policy can have. It identifies the cookies of an earlier domain too, and those of a policy
+/// that is broken for the moment.
+pub(in crate::guards) fn owner(policy: &str) -> String {
+    hexadecimal(policy, "")[..OWNER_LEN].into()
+}
+
+fn hexadecimal(policy: &str, domain: &str) -> String {
+    seal::digest([policy, domain])[..ID_LEN / 2].iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 impl Jar {
-    /// Removes the cookies of the logins whose ID `is_known` from a request. Returns `None` if it has none.
+    /// Removes the cookies of the logins whose [`owner`] `is_known` from a request. Returns `None` if it has none.
     ///
     /// Others stay, since they may belong to a gateway behind this one.
     pub(crate) fn take(request: &mut RequestHeader, is_known: impl Fn(&[u8]) -> bool) -> Option<Self> {
-        let is_ours = |cookie: &[u8]| id_of(cookie).is_some_and(&is_known);
+        let is_ours = |cookie: &[u8]| id_of(cookie).is_some_and(|id| is_known(&id[..OWNER_LEN]));
         let lines = request.headers.get_all(header::COOKIE).iter();
         let lines = Vec::from_iter(lines.filter(|line| split(line).any(is_ours)).cloned());
         if lines.is_empty() {

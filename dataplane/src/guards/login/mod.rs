@@ -18,14 +18,15 @@ use std::sync::{Arc, OnceLock};
 use http::{HeaderValue, StatusCode};
 use postern_config::access::Claims;
 use postern_config::{ForwardedToken, Oidc};
+use tokio::sync::Semaphore;
 
 use self::cookies::Cookies;
 pub(crate) use self::cookies::Jar;
-pub(super) use self::cookies::id;
+pub(super) use self::cookies::owner;
 use self::refresh::Refreshes;
 use self::seal::Sealer;
 pub(crate) use self::session::Session;
-use self::tokens::{Failure, MAX_HINT};
+use self::tokens::{Failure, MAX_HINT, MAX_REDEMPTIONS};
 pub(crate) use self::visit::Visit;
 use self::visit::now;
 use super::provider::{Provider, Providers, Verifier};
@@ -46,6 +47,8 @@ pub(crate) struct Login {
     verifier: Verifier,
     opened: OnceLock<session::Opened>,
     refreshes: Arc<Refreshes>,
+    /// For the codes of callbacks. Anyone can send one, so they must not hold up refreshes or other logins.
+    redemptions: Semaphore,
     log_limits: LogLimits,
 }
 
@@ -69,13 +72,14 @@ impl Login {
         let (provider, verifier) = providers.for_login(&settings.provider, &settings.client_id)?;
         Ok(Self {
             name: policy.into(),
-            id: id(policy, settings),
+            id: cookies::id(policy, settings),
             binding: binding(policy, settings),
             settings: settings.clone(),
             provider,
             verifier,
             opened: OnceLock::new(),
             refreshes: Arc::new(Refreshes::new()),
+            redemptions: Semaphore::new(MAX_REDEMPTIONS),
             log_limits: LogLimits::new(),
         })
     }
@@ -144,11 +148,11 @@ impl Login {
                 None => Err(Failure::Unavailable("too many sessions are being refreshed".into())),
             };
             match outcome {
-                Ok(next) => session = next,
+                Ok(next) if next.issued > session.issued => session = next,
                 Err(failure @ Failure::Unavailable(_)) if now() >= session.expires => {
                     return Err(self.fault(&failure));
                 }
-                Err(_) => break,
+                _ => break,
             }
             if !was_kept {
                 break;
@@ -173,6 +177,13 @@ impl Login {
             ("client_id", Some(&*self.settings.client_id)),
             ("id_token_hint", hint.filter(|it| it.len() <= MAX_HINT)),
             ("post_logout_redirect_uri", after.as_deref()),
+            // Amazon Cognito announces the endpoint, but knows that parameter only by this name.
+            (
+                "logout_uri",
+                after
+                    .as_deref()
+                    .filter(|_| self.settings.provider.issuer.starts_with("https://cognito-idp.")),
+            ),
         ];
         let pairs = pairs.into_iter().filter_map(|(name, value)| Some((name, value?)));
         pages::redirect(&pages::with_query(endpoint, pairs))
@@ -223,7 +234,6 @@ fn binding(policy: &str, settings: &Oidc) -> [u8; 32] {
     };
     let scopes = settings.scopes.join(" ");
     let fixed = [policy, &settings.provider.issuer, &settings.client_id, &scopes, forwards];
-    seal::digest(
-        fixed.into_iter().chain(settings.parameters.iter().flat_map(|(name, value)| [&**name, &**value])),
-    )
+    let parameters = settings.parameters.iter().flat_map(|(name, value)| [&**name, &**value]);
+    seal::digest(fixed.into_iter().chain(parameters).chain(settings.session.cookie_domain.as_deref()))
 }

@@ -14,9 +14,12 @@ use super::Login;
 use super::seal::sealed_length;
 use super::visit::{Visit, millis, now};
 use crate::codec::fault::Fault;
+use crate::guards::provider::object_size;
 
 /// The most bytes of a session before compression.
 const MAX_INFLATED: usize = 128 * 1024;
+/// The most bytes of a session in memory. Parsed claims can take a hundred times as much as their JSON.
+pub(super) const MAX_WEIGHT: usize = 1024 * 1024;
 /// The most bytes of opened sessions that a login keeps, so as not to parse them for each request.
 const MAX_CACHED: u64 = 2 * 1024 * 1024;
 /// The longest time after which a request is recorded in the cookie `seen`.
@@ -48,7 +51,7 @@ pub(crate) struct Session {
     /// Present if it is forwarded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) access_token: Option<String>,
-    /// About the bytes that it takes as JSON.
+    /// About the bytes that it takes in memory.
     #[serde(skip)]
     pub(super) weight: usize,
 }
@@ -84,7 +87,9 @@ impl Session {
 
     pub(crate) fn unpack(packed: &[u8]) -> Option<Self> {
         let json = zstd::bulk::decompress(packed, MAX_INFLATED).ok()?;
-        Some(Self { weight: json.len(), ..serde_json::from_slice(&json).ok()? })
+        let session: Self = serde_json::from_slice(&json).ok()?;
+        let weight = json.len() + session.claims.all().map_or(0, object_size);
+        (weight <= MAX_WEIGHT).then_some(Self { weight, ..session })
     }
 }
 

@@ -35,7 +35,7 @@ fn login_opens_the_cookies_of_earlier_releases() {
     let login = Login::new("shop/login", &settings, &Providers::default()).expect("a login");
     let mut head = RequestHeader::build(Method::GET, b"/", None).expect("a request");
     head.append_header(header::COOKIE, STORED.join("; ")).expect("a header");
-    let jar = Jar::take(&mut head, |id| id == login.id.as_bytes()).expect("cookies");
+    let jar = Jar::take(&mut head, |it| it == owner("shop/login").as_bytes()).expect("cookies");
     let visit = |scheme| Visit::new(&head, jar.clone(), scheme, Arc::default(), 65536);
     let opened = login.open(&visit(Scheme::Https)).expect("a session");
     let it = &opened.session;
@@ -52,6 +52,32 @@ fn login_session_inflates_only_to_its_limit() {
         let packed = zstd::bulk::compress(&serde_json::to_vec(&large).expect("JSON"), 1).expect("memory");
         assert_eq!([large.pack().is_ok(), Session::unpack(&packed).is_some()], [is_read; 2]);
     }
+}
+
+#[test]
+fn login_session_is_weighed_by_the_memory_of_its_claims() {
+    let with = |count| {
+        let claims = serde_json::Map::from_iter([("a".into(), vec![json!({ "": 0 }); count].into())]);
+        let session = Session { claims: Arc::new(Claims::of_token(claims)), ..session(1, 0) };
+        Session::unpack(&session.pack().expect("it is short enough")).map(|it| it.weight)
+    };
+    assert!(with(100).is_some_and(|weight| weight > 50_000));
+    assert_eq!(with(17_000), None);
+}
+
+#[tokio::test]
+async fn login_stops_refreshing_a_session_that_does_not_advance() {
+    let settings = json!({
+        "provider": { "issuer": "https://id.example", "backend": "shop/id:80" }, "clientId": "shop", "scopes": ["openid"],
+        "callbackPath": "/a", "logoutPath": "/b", "session": { "ttl": 1 },
+    });
+    let settings = serde_json::from_value(settings).expect("settings");
+    let login = Arc::new(Login::new("shop/login", &settings, &Providers::default()).expect("a login"));
+    let stuck = Arc::new(Session { issued: u64::MAX, expires: u64::MAX, ..session(1, 0) });
+    let flight = login.refreshes.join(&stuck, || std::future::ready(Ok(Arc::clone(&stuck))));
+    assert!(flight.expect("room").outcome(false).await.is_ok());
+    let began = std::time::Instant::now();
+    assert!(login.refreshed(stuck).await.is_ok() && began.elapsed() < Duration::from_secs(10));
 }
 
 #[test]

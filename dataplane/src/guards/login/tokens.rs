@@ -8,12 +8,16 @@ use postern_config::access::Claims;
 use serde_json::{Map, Value};
 
 use super::flow::Proof;
+use super::session::MAX_WEIGHT;
 use super::visit::now;
 use super::{Login, Session, seal};
-use crate::guards::provider::{Configuration, Rejection};
+use crate::guards::provider::{Configuration, Rejection, object_size};
 
 /// The longest ID token that is the hint of a logout, in bytes. Servers limit the length of URLs.
 pub(super) const MAX_HINT: usize = 4096;
+
+/// The most codes that one login exchanges for tokens at the same time.
+pub(super) const MAX_REDEMPTIONS: usize = 256;
 
 /// The claims that are about an ID token and not about its user. Sessions do not keep them.
 const OF_THE_TOKEN: [&str; 11] =
@@ -60,7 +64,7 @@ impl Login {
         let configuration = self.configuration().await?;
         let endpoint =
             configuration.token_endpoint.as_ref().and(configuration.authorization_endpoint.clone());
-        let cause = "its OpenID configuration lacks authorization_endpoint or token_endpoint";
+        let cause = "its OpenID configuration lacks authorization_endpoint or token_endpoint, or has one that is not an https URL";
         endpoint.ok_or_else(|| Failure::Unavailable(cause.into()))
     }
 
@@ -83,6 +87,8 @@ impl Login {
             ("redirect_uri", redirect_uri),
             ("code_verifier", &proof.verifier()),
         ];
+        let busy = |_| Failure::Unavailable("too many logins are being completed".into());
+        let _permit = self.redemptions.try_acquire().map_err(busy)?;
         let tokens = self.ask(&grant).await?;
         let Some(claims) = &tokens.claims else { return refused("the response has no ID token") };
         if claims.get("nonce").is_none_or(|it| *it != proof.nonce()) {
@@ -189,6 +195,10 @@ impl Login {
         session.weight = session.weight.max(2 * tokens.size);
         if let Some(mut claims) = tokens.claims {
             claims.retain(|name, _| !OF_THE_TOKEN.contains(&name.as_str()));
+            session.weight = session.weight.max(2 * tokens.size + object_size(&claims));
+            if session.weight > MAX_WEIGHT {
+                return refused("the claims of the ID token are too large");
+            }
             session.claims = Arc::new(Claims::of_token(claims));
             let is_kept = |token: &String| forwards == Some(ForwardedToken::Id) || token.len() <= MAX_HINT;
             session.id_token = text("id_token").filter(is_kept);

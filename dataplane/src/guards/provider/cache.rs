@@ -92,7 +92,7 @@ fn is_same(a: &[u8], b: &[u8]) -> bool {
 }
 
 /// Estimates the memory of an object, in bytes. A small token can have claims that take a hundred times as much.
-fn object_size(object: &Map<String, Value>) -> usize {
+pub(crate) fn object_size(object: &Map<String, Value>) -> usize {
     // A node of the tree has room for 11 entries, and at least 5 unless it is the only one.
     let nodes = object.len().div_ceil(5) * 12 * size_of::<(String, Value)>();
     nodes + object.iter().map(|(name, value)| name.len() + value_size(value)).sum::<usize>()

@@ -7,7 +7,6 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, Method, header};
 use postern_config::{self as config, BackendKey};
-use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use super::url::Url;
@@ -26,7 +25,6 @@ pub(crate) struct Client {
     pub(super) settings: config::Provider,
     way: Way,
     host: Option<Weak<dyn Host>>,
-    posts: Semaphore,
 }
 
 enum Way {
@@ -34,8 +32,6 @@ enum Way {
     Direct(HostTls),
 }
 
-/// How many forms are on their way to one provider at the same time. Any client can cause one.
-const MAX_POSTS: usize = 64;
 /// How many redirects a GET follows.
 const MAX_REDIRECTS: usize = 3;
 
@@ -46,11 +42,11 @@ impl Client {
             Some(backend) => Way::Backend(backend.clone()),
             None => Way::Direct(HostTls::new(settings.authorities.as_deref())?),
         };
-        Ok(Self { settings: settings.clone(), way, host, posts: Semaphore::new(MAX_POSTS) })
+        Ok(Self { settings: settings.clone(), way, host })
     }
 
     /// Posts a form, and returns the response whatever its status is. `basic` has the ID and the secret of a client, which are
-    /// encoded as RFC 6749 section 2.3.1 says.
+    /// encoded as RFC 6749 section 2.3.1 says. The caller limits how many are in progress.
     pub(crate) async fn post(
         &self,
         url: &str,
@@ -68,11 +64,7 @@ impl Client {
             headers.insert(header::AUTHORIZATION, value);
         }
         let body = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
-        self.in_time(&url, async {
-            let _permit = self.posts.acquire().await.map_err(|it| it.to_string())?;
-            self.send(Method::POST, &url, headers, body.into()).await
-        })
-        .await
+        self.in_time(&url, self.send(Method::POST, &url, headers, body.into())).await
     }
 
     /// Gets a document. Follows redirects within the same scheme, and fails unless the last status is 200.

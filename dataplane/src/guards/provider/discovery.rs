@@ -30,7 +30,8 @@ pub(super) fn url(issuer: &str) -> Result<Url, String> {
 }
 
 impl Configuration {
-    /// Reads the configuration of an issuer. Fails if it is that of another one, or names a URL that cannot be used.
+    /// Reads the configuration of an issuer. Fails if it is that of another one, or has no usable `jwks_uri`. Other endpoints that cannot
+    /// be used are left out.
     pub(crate) fn parse(json: &[u8], issuer: &str) -> Result<Self, String> {
         let document: Value =
             serde_json::from_slice(json).map_err(|_| "the OpenID configuration is not JSON")?;
@@ -52,15 +53,31 @@ impl Configuration {
                 Err(error) => Err(format!("{name}: {error}")),
             }
         };
-        let text = |name| endpoint(name).map(|found| found.map(|(text, _)| text));
+        // Tokens need only the keys. Amazon EKS, for one, has a URN as its `authorization_endpoint`.
+        let text = |name| Some(endpoint(name).ok()??.0);
         let methods = document["token_endpoint_auth_methods_supported"].as_array().into_iter().flatten();
         Ok(Self {
-            authorization_endpoint: text("authorization_endpoint")?,
-            token_endpoint: text("token_endpoint")?,
-            end_session_endpoint: text("end_session_endpoint")?,
+            authorization_endpoint: text("authorization_endpoint"),
+            token_endpoint: text("token_endpoint"),
+            end_session_endpoint: text("end_session_endpoint"),
             token_endpoint_auth_methods: methods.filter_map(Value::as_str).map(Into::into).collect(),
             names_issuer_in_response: document["authorization_response_iss_parameter_supported"] == true,
             jwks_uri: endpoint("jwks_uri")?.ok_or("the OpenID configuration has no jwks_uri")?.1,
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unusable_endpoints_of_a_login_do_not_hide_the_keys() {
+        let document = serde_json::json!({
+            "issuer": "https://id.example", "jwks_uri": "https://id.example/keys",
+            "authorization_endpoint": "urn:example:none", "token_endpoint": "http://id.example/token",
+        });
+        let read = Configuration::parse(document.to_string().as_bytes(), "https://id.example").expect("keys");
+        assert_eq!((read.authorization_endpoint, read.token_endpoint), (None, None));
     }
 }

@@ -22,6 +22,7 @@ use tokio::runtime::Handle;
 use tokio::task::AbortHandle;
 
 use self::cache::TokenCache;
+pub(crate) use self::cache::object_size;
 pub(crate) use self::client::Client;
 pub(crate) use self::discovery::Configuration;
 use self::keys::Keys;

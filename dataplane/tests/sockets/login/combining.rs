@@ -107,3 +107,35 @@ fn rules_read_the_claims_of_the_session() {
         assert_eq!(["/a", "/oauth2/logout"].map(|it| browser.open(&gateway, it).status), [status, 302]);
     }
 }
+
+#[test]
+fn cookies_reach_no_backend_while_their_policy_is_broken_or_has_another_domain() {
+    let world = World::new();
+    let guarded = |policy| on_rule(world.open(), 0, "shop/login", policy);
+    let login = |session| guarded(policy(json!({ "callbackPath": "/a/callback", "session": session })));
+    let mut gateway =
+        Gateway::with(|_| (), login(json!({ "ttl": 3_600_000, "cookieDomain": "shop.example" })));
+    let mut browser = world.logged_in(&gateway);
+    let broken = guarded(json!({ "fault": { "reason": "Invalid", "message": "a Secret is missing" } }));
+    for config in [broken, login(json!({ "ttl": 3_600_000 }))] {
+        gateway.apply(config);
+        assert_eq!(
+            (browser.open(&gateway, "/public").status, world.got("cookie")),
+            (200, vec!["a=b".into()])
+        );
+    }
+    // A session of the earlier domain is not valid under the new name either.
+    let name = world.logged_in(&gateway).cookies.into_keys().next().expect("a cookie");
+    browser.cookies = [(name, browser.cookies.into_values().next().expect("a cookie"))].into();
+    assert_eq!(browser.fetch(&gateway).status, 401);
+}
+
+#[test]
+fn login_that_forwards_a_token_removes_the_unchecked_one_of_the_client() {
+    let (world, mut login) = (World::new(), policy(json!({ "forwards": "id" })));
+    login["exempt"] = json!([{ "path": { "type": "PathPrefix", "value": "/public" } }]);
+    let gateway = Gateway::with(|_| (), on_listener(world.open(), "shop/login", login));
+    let answer =
+        Browser::default().send(gateway.address(80), "GET /public", "Authorization: Bearer forged\r\n");
+    assert_eq!((answer.status, world.got("authorization").len()), (200, 0));
+}

@@ -201,6 +201,12 @@ impl<'r, 'f> Guarded<'r, 'f> {
         all()
             .filter(|(policy, ..)| !policy.settings.audits)
             .for_each(|(_, methods, verified)| methods.remove_credentials(head, Some(verified)));
+        if chain.writes_authorization
+            && !all()
+                .any(|(policy, methods, it)| !policy.settings.audits && methods.forwards_authorization(it))
+        {
+            remove_header(head, &header::AUTHORIZATION);
+        }
         all().for_each(|(_, methods, verified)| methods.write_identity(verified, head));
         Ok(ControlFlow::Continue(rewrites))
     }
