@@ -23,10 +23,11 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
-use postern_config::{BackendKey, ExternalCheck, Filter, Scheme};
+use postern_config::{BackendKey, ClaimsFilter, ExternalCheck, Filter, Scheme};
 
 use self::compression::Compression;
 pub(crate) use self::external_auth::is_navigation;
+pub(crate) use self::fail::failing;
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub(crate) use self::request_mirror::MirrorCopy;
 use self::traffic::Traffic;
@@ -69,6 +70,9 @@ pub(crate) trait HttpFilter: Debug + Send + Sync {
     fn is_cors(&self) -> bool {
         false
     }
+
+    /// Keeps what it needs of a request from which AccessPolicies are about to remove credentials. Only for filters that wait.
+    fn before_policies(&self, _head: &RequestHeader, _extensions: &mut Extensions) {}
 
     /// Changes a response on its way to the client.
     fn response(&self, _response: &mut FilteredResponse<'_>) {}
@@ -225,14 +229,24 @@ fn compile(
         Filter::SetHeaders(headers) => Box::new(own::SetHeaders::new(headers)),
         Filter::ResponseRewrite(rewrite) => Box::new(own::ResponseRewrite::new(rewrite)),
         Filter::Credential(_) => return None,
+        Filter::Claims(_) => failing("a backendRef cannot have a Claims filter".into()),
         Filter::Fail(cause) => Box::new(fail::Fail::new(cause)),
     })
 }
 
 impl Filters {
     /// Compiles filters that translation has validated. `backend` finds the backends that filters have themselves.
-    pub(crate) fn compile(filters: &[Filter], backend: &mut dyn FnMut(&BackendKey) -> BackendIndex) -> Self {
-        Self::new(filters.iter().filter_map(|filter| compile(filter, backend)).collect())
+    /// `claims` compiles those that verify tokens, which takes a higher layer.
+    pub(crate) fn compile(
+        filters: &[Filter],
+        backend: &mut dyn FnMut(&BackendKey) -> BackendIndex,
+        claims: &dyn Fn(&ClaimsFilter) -> Box<dyn HttpFilter>,
+    ) -> Self {
+        let compiled = filters.iter().filter_map(|filter| match filter {
+            Filter::Claims(settings) => Some(claims(settings)),
+            _ => compile(filter, backend),
+        });
+        Self::new(compiled.collect())
     }
 
     /// Compiles the filters of a backendRef, followed by the credentials of its rule and then its own. Those come last, so that no
@@ -303,6 +317,11 @@ impl Filters {
     /// Shows a request to the CORS filter alone, if there is one. Returns its response to a preflight request.
     pub(crate) fn cors(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
         self.filters.iter().filter(|filter| filter.is_cors()).find_map(|filter| filter.request(request))
+    }
+
+    /// See [`HttpFilter::before_policies`].
+    pub(crate) fn before_policies(&self, head: &RequestHeader, extensions: &mut Extensions) {
+        self.filters.iter().for_each(|filter| filter.before_policies(head, extensions));
     }
 
     /// Applies the filters to a request that nobody has sent, without those that would have to wait.

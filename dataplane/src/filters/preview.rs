@@ -6,7 +6,7 @@ use http::request::Parts;
 use http::{Extensions, HeaderMap, header};
 use postern_config::{Filter, Scheme};
 
-use super::{FilteredRequest, Filters};
+use super::{FilteredRequest, Filters, failing};
 use crate::backend::BackendIndex;
 use crate::codec::target::{self, Rewrites};
 use crate::codec::{RequestHeader, raw_target};
@@ -58,7 +58,7 @@ pub fn normalized_path(target: &str) -> Option<String> {
     Some(target::normalize(head.uri.path()).into_owned())
 }
 
-/// Runs filters on a request that is not sent anywhere.
+/// Runs filters on a request that is not sent anywhere. A Claims filter answers 500, so callers replace it by what they assume.
 ///
 /// Returns `None` if the request could not be sent either, for example because its target is not a path.
 pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Preview> {
@@ -77,7 +77,8 @@ pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Previ
         extensions: &mut Extensions::new(),
     };
     // Nothing is sent, so that it does not matter which backends the filters have.
-    let reply = Filters::compile(filters, &mut |_| BackendIndex(0)).preview(&mut request);
+    let unverified = |_: &_| failing("a preview verifies no token".into());
+    let reply = Filters::compile(filters, &mut |_| BackendIndex(0), &unverified).preview(&mut request);
     // A credential can refuse a request. Its header is left out of the result.
     let headers = request.head.headers.clone();
     let reply = reply

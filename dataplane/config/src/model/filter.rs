@@ -5,8 +5,8 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    AppProtocol, BackendKey, Credential, DirectResponse, ExternalAuth, Fault, Hostname, RegexRedirect,
-    RegexRewrite, ResponseRewrite, SetHeaders,
+    AppProtocol, BackendKey, ClaimsFilter, Credential, DirectResponse, ExternalAuth, Fault, Hostname,
+    RegexRedirect, RegexRewrite, ResponseRewrite, SetHeaders,
 };
 
 /// A filter of a rule, of a backendRef or of a listener. Translation has validated it: names and values are legal in HTTP.
@@ -39,6 +39,8 @@ pub enum Filter {
     ResponseRewrite(ResponseRewrite),
     /// Sends a secret header to the backend.
     Credential(Credential),
+    /// Verifies a token, and writes its claims into headers.
+    Claims(Box<ClaimsFilter>),
     /// Answers 500. It stands for a filter of a listener that cannot be honored: without that, no request may pass.
     Fail(Fault),
 }
@@ -193,6 +195,7 @@ impl Filter {
             Self::SetHeaders(settings) => ("SetHeaders", settings),
             Self::ResponseRewrite(settings) => ("ResponseRewrite", settings),
             Self::Credential(settings) => ("Credential", settings),
+            Self::Claims(settings) => ("Claims", settings),
             Self::Fail(fault) => ("answers 500", &fault.reason),
         }
     }
@@ -202,6 +205,7 @@ impl Filter {
         match self {
             Self::RequestMirror(mirror) => Some(&mirror.backend),
             Self::ExternalAuth(auth) => Some(&auth.backend),
+            Self::Claims(claims) => claims.jwt.provider.backend.as_ref(),
             _ => None,
         }
     }

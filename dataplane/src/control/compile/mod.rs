@@ -23,6 +23,7 @@ use crate::backend::resolver::HostAddresses;
 use crate::backend::{Backend, BackendIndex, Weighted};
 use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
+use crate::guards::authentication::claims_filter;
 use crate::guards::counters::Counters;
 use crate::guards::limits::LimitTable;
 use crate::guards::provider::Providers;
@@ -209,7 +210,8 @@ impl Compiler {
             RuleAction::Fail(fault) => Behavior::Fail(fault.clone()),
             RuleAction::Forward { filters, backends, timeouts, retry } => {
                 let index = &mut |key: &BackendKey| self.backends.index(key);
-                let rule_filters = Filters::compile(filters, index);
+                let rule_filters =
+                    Filters::compile(filters, index, &|it| claims_filter::compile(it, &self.providers));
                 let backend_ref = |backend: &config::BackendRef| {
                     let target = target(&backend.target, index);
                     let filters = Filters::of_backend_ref(&backend.filters, filters, index);
@@ -238,9 +240,10 @@ impl Compiler {
 
     fn listener_filters(&mut self, config: &Config) -> ListenerFilters {
         let index = &mut |key: &BackendKey| self.backends.index(key);
+        let claims = &|it: &_| claims_filter::compile(it, &self.providers);
         let filtered = config.listeners.iter().filter(|(_, listener)| !listener.filters.is_empty());
         filtered
-            .map(|(name, it)| (name.as_str().into(), Arc::new(Filters::compile(&it.filters, index))))
+            .map(|(name, it)| (name.as_str().into(), Arc::new(Filters::compile(&it.filters, index, claims))))
             .collect()
     }
 

@@ -2,6 +2,7 @@
 
 mod api_key;
 pub(crate) mod basic;
+pub(crate) mod claims_filter;
 pub(crate) mod hashes;
 mod jwt;
 mod pool;

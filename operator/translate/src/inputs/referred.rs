@@ -142,6 +142,13 @@ impl Referred {
                     after && !before
                 })
             }
+            "HTTPFilter" => {
+                let both = before.own_filters.get(key).zip(after.own_filters.get(key));
+                // A new one need not hurry: what names it fails closed while it is left out.
+                both.is_some_and(|(before, after)| {
+                    after.spec.claims.is_some() && before.spec.claims != after.spec.claims
+                })
+            }
             "ListenerSet" => {
                 let both = before.listener_sets.get(key).zip(after.listener_sets.get(key));
                 both.is_some_and(|(before, after)| {
@@ -224,6 +231,7 @@ fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)
         "HTTPFilter" => {
             if let Some(spec) = objects.own_filters.get(key).map(|it| &it.spec) {
                 spec.credential.iter().for_each(|it| found.add(SECRET, None, &it.secret_ref.name));
+                spec.claims.iter().for_each(|it| found.tokens(&it.jwt));
                 let bodies = spec.direct_response.iter().flat_map(|it| &it.bodies);
                 bodies.flat_map(|it| &it.config_map_ref).for_each(|it| found.add(CONFIG_MAP, None, &it.name));
             }

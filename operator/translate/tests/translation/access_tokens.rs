@@ -1,7 +1,7 @@
 //! The methods `jwt` and `oidc`: each mistake closes the policy and names its field, and Secrets stay out of statuses and dumps.
 
 use postern_config::{AccessPolicy, ObjectKey, with_secrets_exposed};
-use postern_translate::{Translation, translate};
+use postern_translate::{Referred, Translation, translate};
 use postern_translate_support::given;
 use serde_json::json;
 use sha2::{Digest, Sha256};
@@ -21,7 +21,7 @@ spec: {ports: [{port: 80}]}
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: ca, namespace: shop}
-data: {ca.crt: "-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n"}
+data: {ca.crt: "-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n", root.pem: "@certificate ca.example"}
 ---
 apiVersion: v1
 kind: Secret
@@ -139,4 +139,33 @@ fn only_data_planes_get_the_values_of_secrets() {
     let digest = |name| Sha256::digest(format!("MARKED-{name}-with-32-bytes-or-more")).to_vec();
     assert_eq!(sent[1]["method"]["oidc"]["session"]["keys"], json!([digest("current"), digest("before")]));
     assert!(!format!("{translation:?} {}", json!(policy(&translation))).contains("MARKED"));
+}
+
+#[test]
+fn login_names_its_secrets_and_trusts_the_certificates_of_its_config_map() {
+    let login = oidc(
+        "clientSecretRef: {name: values}, session: {secretRef: {name: sessions}}, \
+         provider: {caCertificateRef: {name: ca, key: root.pem}}",
+    );
+    let snapshot = given::snapshot(&format!("{OBJECTS}  authentication: {{anyOf: [{login}]}}\n"));
+    let named = Referred::named_by(&snapshot.objects, &("AccessPolicy", ObjectKey::new("shop", "staff")));
+    let expected = [("ConfigMap", "ca"), ("Secret", "sessions"), ("Secret", "values")];
+    assert_eq!(Vec::from_iter(named), expected.map(|(kind, name)| (kind, ObjectKey::new("shop", name))));
+    let translation = translate(&snapshot);
+    let provider = policy(&translation).authentication[0].method.provider().expect("a provider");
+    assert_eq!(provider.authorities.iter().flat_map(|it| it.matches("BEGIN CERTIFICATE")).count(), 1);
+}
+
+#[test]
+fn edited_claims_filter_does_not_wait_for_its_secret() {
+    let [old, new] = ["old", "new"].map(|secret| {
+        let text = format!(
+            "apiVersion: postern.dev/v1alpha1\nkind: HTTPFilter\nmetadata: {{name: plan, namespace: shop}}\n\
+             spec: {{type: Claims, claims: {}}}",
+            jwt(&format!("keys: {{secretRef: {{name: {secret}}}}}"))
+        );
+        given::snapshot(&text).objects
+    });
+    let name = ("HTTPFilter", ObjectKey::new("shop", "plan"));
+    assert!(Referred::adds_guard(&old, &new, &name) && !Referred::adds_guard(&new, &new, &name));
 }

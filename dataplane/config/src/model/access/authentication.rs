@@ -1,6 +1,7 @@
 //! The credentials that an AccessPolicy accepts.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
@@ -85,4 +86,14 @@ pub enum CredentialSource {
     },
     /// The cookie of this name.
     Cookie(String),
+}
+
+/// Writes `header authorization` or `cookie token`.
+impl fmt::Display for CredentialSource {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Header { name, .. } => write!(f, "header {name}"),
+            Self::Cookie(name) => write!(f, "cookie {name}"),
+        }
+    }
 }

@@ -1,5 +1,6 @@
 //! The methods of authentication that rely on an identity provider.
 
+use std::fmt;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -124,4 +125,37 @@ pub enum ForwardedToken {
     Id,
     /// The access token.
     Access,
+}
+
+/// Writes `https://login.example`, and ` by auth/login:80` if a backend gets the requests to it.
+impl fmt::Display for Provider {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.issuer)?;
+        self.backend.iter().try_for_each(|backend| write!(f, " by {backend}"))
+    }
+}
+
+/// Writes `tokens of https://login.example for shop or api in header authorization`, and never a key.
+impl fmt::Display for Jwt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let audiences =
+            if self.audiences.is_empty() { "any audience".into() } else { self.audiences.join(" or ") };
+        let places = Vec::from_iter(self.from.iter().map(ToString::to_string)).join(" or ");
+        write!(f, "tokens of {} for {audiences} in {places}", self.provider)?;
+        if !self.algorithms.is_empty() {
+            write!(f, ", signed with {}", self.algorithms.join(" or "))?;
+        }
+        match &self.keys {
+            KeySource::Discovered => Ok(()),
+            KeySource::Url(url) => write!(f, ", keys at {url}"),
+            KeySource::Given(_) => f.write_str(", keys in a Secret"),
+        }
+    }
+}
+
+/// Writes `claim sub in x-user`.
+impl fmt::Display for ClaimHeader {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "claim {} in {}", self.claim, self.header)
+    }
 }

@@ -2,7 +2,9 @@
 
 use std::fmt::{Display, Formatter, Result};
 
-use super::{Credential, DirectResponse, RegexRedirect, RegexRewrite, ResponseRewrite, SetHeaders};
+use super::{
+    ClaimsFilter, Credential, DirectResponse, RegexRedirect, RegexRewrite, ResponseRewrite, SetHeaders,
+};
 
 /// Writes `^/api/(.*) to /\1`.
 impl Display for RegexRewrite {
@@ -64,5 +66,14 @@ impl Display for ResponseRewrite {
 impl Display for Credential {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "{} from {}", self.header, self.origin)
+    }
+}
+
+/// Writes `optional tokens of https://login.example for shop in header authorization, claim plan in x-plan`.
+impl Display for ClaimsFilter {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        write!(f, "{}{}", if self.is_optional { "optional " } else { "" }, self.jwt)?;
+        self.claim_headers.iter().try_for_each(|it| write!(f, ", {it}"))?;
+        f.write_str(if self.forwards_credential { ", credential forwarded" } else { "" })
     }
 }

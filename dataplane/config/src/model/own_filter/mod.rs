@@ -4,7 +4,7 @@ mod display;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Body, HeaderValue, RequestAttribute, SecretText};
+use crate::{Body, ClaimHeader, HeaderValue, Jwt, RequestAttribute, SecretText};
 
 /// A rewrite of the path that earlier filters have left. [`Rewriter`](crate::routing::Rewriter) applies it.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -101,4 +101,21 @@ pub struct Credential {
     pub value: SecretText,
     /// Where the value is from, for people: `key token of Secret shop/api`.
     pub origin: String,
+}
+
+/// The verification of a JSON Web Token. A request with a bad token gets 401.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ClaimsFilter {
+    /// The tokens that are accepted.
+    pub jwt: Jwt,
+    /// The claims that become headers. The client's headers of those names are removed, also from a request without a token.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claim_headers: Vec<ClaimHeader>,
+    /// Whether the backend gets the token, too. Later AccessPolicies and Claims filters can verify it either way.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub forwards_credential: bool,
+    /// Whether a request without a token passes, instead of getting 401.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_optional: bool,
 }

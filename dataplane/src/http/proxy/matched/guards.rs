@@ -18,6 +18,7 @@ use crate::codec::local_reply::LocalReply;
 use crate::codec::sanitize::remove_header;
 use crate::codec::target::{self, Rewrites, routed};
 use crate::filters::{FilteredRequest, Filters, PassedFilters};
+use crate::guards::authentication::claims_filter::RemovedTokens;
 use crate::guards::authentication::{Attempt, Verified};
 use crate::guards::limits::{Phase, Principal, Usage};
 use crate::guards::{Chain, Policy};
@@ -101,6 +102,9 @@ impl<'r, 'f> Guarded<'r, 'f> {
                 let mut request =
                     FilteredRequest::new(head, Rewrites::default(), None, &self.context.inbound, extensions);
                 preflight = rule.filters.cors(&mut request);
+            }
+            if rule.filters.wait() {
+                rule.filters.before_policies(self.downstream.request(), &mut self.filters.extensions);
             }
         }
         self.screen(chain, &matched.rewrites)?;
@@ -225,7 +229,14 @@ impl<'r, 'f> Guarded<'r, 'f> {
         {
             return Err(Stop::Fault(Fault::CsrfDenied));
         }
-        let verified = self.authenticate(policy).await?;
+        if self.filters.listener.is_some() {
+            RemovedTokens::lend(&mut self.filters.extensions, self.downstream.request_mut());
+        }
+        let verified = self.authenticate(policy).await;
+        if self.filters.listener.is_some() {
+            RemovedTokens::take_back(&self.filters.extensions, self.downstream.request_mut());
+        }
+        let verified = verified?;
         if policy.settings.authorization.is_some() {
             let claims = verified.as_ref().map(Verified::claims);
             let head = self.downstream.request();

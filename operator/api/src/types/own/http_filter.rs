@@ -4,7 +4,7 @@ use kube_derive::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BodyVariant, KeyReference, NamedValue, rules, values};
+use super::{BodyVariant, JwtSettings, KeyReference, NamedValue, rules, values};
 use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, UnknownFields};
 
 /// One filter. `type` names the one other field that is set.
@@ -40,7 +40,7 @@ use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, UnknownFields}
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
 )]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::REGEX_REWRITE, rules::REGEX_REDIRECT, rules::DIRECT_RESPONSE, rules::SET_HEADERS, rules::RESPONSE_REWRITE, rules::CREDENTIAL]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::REGEX_REWRITE, rules::REGEX_REDIRECT, rules::DIRECT_RESPONSE, rules::SET_HEADERS, rules::RESPONSE_REWRITE, rules::CREDENTIAL, rules::CLAIMS]))]
 pub struct OwnFilterSpec {
     /// The kind of filter.
     pub r#type: OwnFilterType,
@@ -63,6 +63,10 @@ pub struct OwnFilterSpec {
     /// Sends a credential from a Secret to the backend. It replaces the client's header of that name. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub credential: Option<CredentialSettings>,
+    /// Verifies a JSON Web Token, and writes its claims into headers. In the `filters` of a listener, rules can match those
+    /// headers. It is not allowed in a backendRef. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub claims: Option<ClaimsSettings>,
     /// Fields of a newer API.
     #[serde(flatten)]
     #[schemars(skip)]
@@ -84,6 +88,8 @@ pub enum OwnFilterType {
     ResponseRewrite,
     /// `credential`
     Credential,
+    /// `claims`
+    Claims,
 }
 
 /// A rewrite of the path. The query is kept.
@@ -207,6 +213,19 @@ pub struct CredentialSettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::header_text", extend("maxLength" = 4096))]
     pub prefix: Option<String>,
+}
+
+/// The verification of a JSON Web Token. A request with a bad token gets 401.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ClaimsSettings {
+    /// The tokens that are accepted, and the headers for their claims. AccessPolicies and other Claims filters can verify the
+    /// same token. The backend gets it only if none of them removes it.
+    pub jwt: JwtSettings,
+    /// Whether a request without a token passes, without the headers, instead of getting 401. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub optional: Option<bool>,
 }
 
 impl Kind for OwnFilterSpec {

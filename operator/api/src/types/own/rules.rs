@@ -104,4 +104,5 @@ rules! {
         "responseRewrite must be set if type is ResponseRewrite, and only then";
     CREDENTIAL = "(self.type == 'Credential') == has(self.credential)",
         "credential must be set if type is Credential, and only then";
+    CLAIMS = "(self.type == 'Claims') == has(self.claims)", "claims must be set if type is Claims, and only then";
 }

@@ -13,6 +13,7 @@ use postern_config::{Filter, ObjectKey, RegexRedirect, RegexRewrite, with_secret
 
 pub(crate) use self::reference::{Extensions, check_fields, check_order, extensions, named};
 use crate::inputs::{Changes, Inputs, Memo};
+use crate::policy::access::claims_filter;
 use crate::refusal::{Reason, Refusal};
 use crate::stage::{Context, Stage};
 
@@ -45,7 +46,7 @@ impl Stage for OwnFilters {
 #[derive(Debug)]
 pub(crate) struct TranslatedFilter {
     /// The filter as data planes get it, or why it cannot be used. The reason is `ReferenceUnresolved` if that is because of a
-    /// Secret or a ConfigMap.
+    /// Secret, a ConfigMap or a backend.
     pub(crate) filter: Result<Filter, Refusal>,
     /// Why the earlier content of a ConfigMap is in use.
     pub(crate) stale: Option<Refusal>,
@@ -75,6 +76,7 @@ fn check(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Result<(
         (OwnFilterType::SetHeaders, spec.set_headers.is_some()),
         (OwnFilterType::ResponseRewrite, spec.response_rewrite.is_some()),
         (OwnFilterType::Credential, spec.credential.is_some()),
+        (OwnFilterType::Claims, spec.claims.is_some()),
     ];
     if let Some((other, _)) =
         present.into_iter().find(|(kind, is_present)| *is_present && *kind != spec.r#type)
@@ -123,6 +125,9 @@ fn translate(
             let wanted = spec.credential.as_ref().ok_or_else(missing)?;
             Filter::Credential(credential::translate(inputs, namespace, wanted)?)
         }
+        OwnFilterType::Claims => Filter::Claims(
+            claims_filter(inputs, namespace, spec.claims.as_ref().ok_or_else(missing)?)?.into(),
+        ),
     })
 }
 
@@ -135,6 +140,7 @@ fn field(kind: OwnFilterType) -> &'static str {
         OwnFilterType::SetHeaders => "setHeaders",
         OwnFilterType::ResponseRewrite => "responseRewrite",
         OwnFilterType::Credential => "credential",
+        OwnFilterType::Claims => "claims",
     }
 }
 

@@ -2,13 +2,41 @@
 
 use std::time::Duration;
 
-use postern_api::types::{JwtSettings, SignatureAlgorithm};
-use postern_config::{CredentialSource, Jwt, KeySource};
+use postern_api::types::{ClaimsSettings, JwtSettings, Kind, OwnFilterSpec, SignatureAlgorithm};
+use postern_config::{ClaimsFilter, CredentialSource, Jwt, KeySource};
 
-use super::{Draft, authentication, each, provider, secrets};
+use super::{Draft, authentication, each, headers, provider, secrets};
+use crate::inputs::Inputs;
 use crate::policy::backend::values::duration;
+use crate::refusal::{Reason, Refusal, joined};
 
 const DEFAULT_CLOCK_SKEW: Duration = Duration::from_secs(60);
+
+/// Translates an HTTPFilter in `namespace`. Fails with the reason `Invalid`, or else with `ReferenceUnresolved`.
+pub(crate) fn claims_filter(
+    inputs: &Inputs<'_>,
+    namespace: &str,
+    wanted: &ClaimsSettings,
+) -> Result<ClaimsFilter, Refusal> {
+    const FIELD: &str = "claims.jwt";
+    let mut draft = Draft::new(inputs, OwnFilterSpec::KIND, namespace);
+    let claim_headers = authentication::claim_headers(&mut draft, FIELD, &wanted.jwt.claims_to_headers);
+    let jwt = translate(&mut draft, FIELD, &wanted.jwt);
+    if let Some(name) = jwt.as_ref().and_then(|it| headers::written_source(&draft, &it.from)) {
+        draft.refuse(format!("the filter writes the header `{name}`, from which it also reads tokens: use two different headers"));
+    }
+    match (joined(&draft.invalid), jwt) {
+        (Some(refusal), _) => Err(refusal),
+        (None, None) => Err(Reason::ReferenceUnresolved
+            .because(joined(&draft.unresolved).map(|it| it.message).unwrap_or_default())),
+        (None, Some(jwt)) => Ok(ClaimsFilter {
+            jwt,
+            claim_headers,
+            forwards_credential: wanted.jwt.forward_credential == Some(true),
+            is_optional: wanted.optional == Some(true),
+        }),
+    }
+}
 
 /// Returns the tokens that are accepted; `None` only if `draft` has the reason.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, field: &str, wanted: &JwtSettings) -> Option<Jwt> {

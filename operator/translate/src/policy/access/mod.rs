@@ -20,6 +20,7 @@ use postern_api::types::{AccessPolicy, AccessPolicySpec, GuardMode, Kind};
 use postern_config::{self as config, ObjectKey, RouteKind};
 
 pub(super) use self::clients::network;
+pub(crate) use self::jwt::claims_filter;
 pub(super) use self::requests::request_match;
 use super::{Merge, Policy};
 use crate::inputs::targets::ObjectKind;

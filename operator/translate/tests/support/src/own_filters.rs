@@ -16,6 +16,9 @@ pub(crate) fn objects() -> impl Strategy<Value = Vec<Value>> {
         json!({ "type": "DirectResponse", "directResponse": { "statusCode": 503, "bodies": [page] } }),
         json!({ "type": "SetHeaders", "setHeaders": { "request": [{ "name": "x", "from": "url.path" }] } }),
         json!({ "type": "ResponseRewrite", "responseRewrite": { "location": [{ "from": "/", "to": "/one/" }] } }),
+        json!({ "type": "Claims", "claims": { "jwt": {
+            "issuer": "http://login.example", "provider": { "backendRef": { "name": "s0", "port": 80 } },
+        } } }),
         json!({ "type": "Credential", "credential": { "secretRef": { "name": "token", "key": "token" } } }),
     ];
     let filter = (select(NAMES), select(specs)).prop_map(|(name, spec)| {

@@ -93,6 +93,7 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::REGEX_REDIRECT, |spec| member(spec, "RegexRedirect", "regexRedirect")),
     (cel::DIRECT_RESPONSE, |spec| member(spec, "DirectResponse", "directResponse")),
     (cel::SET_HEADERS, |spec| member(spec, "SetHeaders", "setHeaders")),
+    (cel::CLAIMS, |spec| member(spec, "Claims", "claims")),
     (cel::RESPONSE_REWRITE, |spec| member(spec, "ResponseRewrite", "responseRewrite")),
     (cel::CREDENTIAL, |spec| member(spec, "Credential", "credential")),
 ];

@@ -104,6 +104,9 @@ HTTPFilter:
 - [spec.setHeaders, setHeaders must be set, {type: DirectResponse, directResponse: {}, setHeaders: {}}]
 - [spec.responseRewrite, responseRewrite must be set, {type: ResponseRewrite}]
 - [spec.credential, credential must be set, {type: Credential}]
+- [spec.claims, claims must be set, {type: Claims}]
+- [spec.claims.jwt, is required, {type: Claims, claims: {optional: true}}]
+- [spec.claims.jwt.keys, exactly one of url, {type: Claims, claims: {jwt: {issuer: a, keys: {}}}}]
 - [spec.regexRedirect.statusCode, unsupported value, {type: RegexRedirect, regexRedirect: {pattern: a, location: /, statusCode: 200}}]
 - ["spec.directResponse.bodies[0].text", at most 65536 bytes,
    {type: DirectResponse, directResponse: {bodies: [{contentType: text/plain, text: "@65538 bytes"}]}}]

@@ -178,6 +178,31 @@ spec:
   credential: {secretRef: {name: api, key: token}, header: X-Api-Key, prefix: "Bearer "}
 ---
 apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: claims, namespace: shop}
+spec:
+  type: Claims
+  claims:
+    optional: true
+    jwt:
+      issuer: https://login.example.com
+      audiences: [shop]
+      algorithms: [EdDSA]
+      keys: {url: "https://login.example.com/keys"}
+      provider: {backendRef: {group: "", kind: Service, name: login, namespace: auth, port: 443}}
+      from: [{header: X-Token, prefix: "Bearer "}, {cookie: token}]
+      clockSkew: 30s
+      claimsToHeaders: [{claim: plan, header: X-Plan}]
+      forwardCredential: true
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata: {name: given-keys, namespace: shop}
+spec:
+  type: Claims
+  claims: {jwt: {issuer: batch, keys: {secretRef: {name: batch, key: jwks}}, provider: {caCertificateRef: {name: ca, key: ca.crt}}}}
+---
+apiVersion: postern.dev/v1alpha1
 kind: AccessPolicy
 metadata: {name: http, namespace: shop}
 spec:

@@ -1,0 +1,173 @@
+//! The filter `Claims`: verifies a JSON Web Token, and writes its claims into headers, by which rules can then match.
+
+use std::fmt;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
+use postern_config::{Authentication, ClaimsFilter, CredentialSource, Method};
+
+use super::source::{Found, Source};
+use super::{Attempt, Authenticator, header_name};
+use crate::codec::RequestHeader;
+use crate::codec::fault::Fault;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::sanitize::remove_header;
+use crate::filters::{FilterContext, FilteredRequest, HttpFilter, failing};
+use crate::guards::provider::Providers;
+
+struct Claims {
+    authenticator: Authenticator,
+    places: Vec<Arc<Place>>,
+    written: Vec<HeaderName>,
+    forwards_credential: bool,
+    is_optional: bool,
+}
+
+/// A place for a token, with what it takes to put one back.
+struct Place {
+    source: Source,
+    header: HeaderName,
+    /// What comes before the token in a line of that header.
+    prefix: String,
+}
+
+/// The tokens that filters or policies remove. Later AccessPolicies and Claims filters borrow them while they authenticate,
+/// so that no backend, mirror or authorization service has to get a token for their sake.
+#[derive(Clone, Default)]
+pub(crate) struct RemovedTokens(Vec<RemovedToken>);
+
+#[derive(Clone)]
+struct RemovedToken {
+    place: Arc<Place>,
+    line: HeaderValue,
+    is_lent: bool,
+}
+
+/// Compiles the filter. One whose settings cannot be used answers 500.
+pub(crate) fn compile(settings: &ClaimsFilter, providers: &Providers) -> Box<dyn HttpFilter> {
+    match Claims::new(settings, providers) {
+        Ok(filter) => Box::new(filter),
+        Err(cause) => failing(format!("a Claims filter cannot be used: {cause}")),
+    }
+}
+
+impl Claims {
+    fn new(settings: &ClaimsFilter, providers: &Providers) -> Result<Self, String> {
+        let ClaimsFilter { jwt, claim_headers, forwards_credential, is_optional } = settings.clone();
+        let places = jwt.from.iter().map(|it| Place::new(it).map(Arc::new)).collect::<Result<_, _>>()?;
+        let written = claim_headers.iter().map(|it| header_name(&it.header)).collect::<Result<_, _>>()?;
+        let method = Authentication {
+            method: Method::Jwt(jwt.into()),
+            header: None,
+            claim_headers,
+            forwards_credential,
+        };
+        let authenticator = Authenticator::new(&[method], providers)?;
+        Ok(Self { authenticator, places, written, forwards_credential, is_optional })
+    }
+
+    /// Returns the first place at which a request has something, which is the one that decides.
+    fn find<'h>(&self, headers: &'h HeaderMap) -> Option<(&Arc<Place>, Found<'h>)> {
+        self.places.iter().find_map(|place| Some((place, place.source.find(headers)?)))
+    }
+
+    /// Keeps the token of a request, which is about to lose it.
+    fn remember(&self, head: &RequestHeader, extensions: &mut Extensions) {
+        if let Some((place, Found::One(token))) = self.find(&head.headers)
+            && let Ok(mut line) = HeaderValue::from_bytes(&[place.prefix.as_bytes(), token].concat())
+        {
+            line.set_sensitive(true);
+            let removed = RemovedToken { place: Arc::clone(place), line, is_lent: false };
+            extensions.get_or_insert_default::<RemovedTokens>().0.push(removed);
+        }
+    }
+
+    async fn verify(&self, request: &mut FilteredRequest<'_>) -> Result<Option<LocalReply>, Fault> {
+        RemovedTokens::lend(request.extensions, request.head);
+        let is_excused = self.is_optional && self.find(&request.head.headers).is_none();
+        let verified = match self.authenticator.attempt(request.head, None) {
+            Attempt::Verified(verified) => Ok(Some(verified)),
+            Attempt::Refused => Ok(None),
+            Attempt::Pending(verifying) => verifying.await,
+        };
+        let refusal = (matches!(verified, Ok(None)) && !is_excused).then(|| {
+            let headers = &request.head.headers;
+            let mut reply = LocalReply::fault(&Fault::Unauthenticated, StatusCode::UNAUTHORIZED, headers);
+            self.authenticator.challenges(headers, &mut reply.headers);
+            reply
+        });
+        RemovedTokens::take_back(request.extensions, request.head);
+        let Some(verified) = verified? else { return Ok(refusal) };
+        if !self.forwards_credential {
+            self.remember(request.head, request.extensions);
+        }
+        self.authenticator.remove_credentials(request.head, Some(&verified));
+        self.authenticator.write_identity(&verified, request.head);
+        Ok(None)
+    }
+}
+
+impl HttpFilter for Claims {
+    fn request(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
+        self.written.iter().for_each(|name| remove_header(request.head, name));
+        None
+    }
+
+    fn request_async<'a>(
+        &'a self,
+        request: &'a mut FilteredRequest<'_>,
+        _: &'a FilterContext<'_>,
+    ) -> Option<BoxFuture<'a, Result<Option<LocalReply>, Fault>>> {
+        Some(Box::pin(self.verify(request)))
+    }
+
+    fn before_policies(&self, head: &RequestHeader, extensions: &mut Extensions) {
+        self.remember(head, extensions);
+    }
+
+    fn waits(&self) -> bool {
+        true
+    }
+}
+
+impl fmt::Debug for Claims {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Claims").field("written", &self.written).finish_non_exhaustive()
+    }
+}
+
+impl Place {
+    fn new(source: &CredentialSource) -> Result<Self, String> {
+        let (header, prefix) = match source {
+            CredentialSource::Header { name, prefix } => (header_name(name)?, prefix.clone()),
+            CredentialSource::Cookie(name) => (header::COOKIE, format!("{name}=")),
+        };
+        Ok(Self { source: Source::new(source)?, header, prefix })
+    }
+
+    fn is_vacant(&self, headers: &HeaderMap) -> bool {
+        match self.source {
+            Source::Cookie(_) => self.source.find(headers).is_none(),
+            Source::Scheme(_) | Source::Header(..) => !headers.contains_key(&self.header),
+        }
+    }
+}
+
+impl RemovedTokens {
+    /// Puts the tokens back into a request, except where a later filter has written something else.
+    pub(crate) fn lend(extensions: &mut Extensions, head: &mut RequestHeader) {
+        for RemovedToken { place, line, is_lent } in
+            extensions.get_mut::<Self>().into_iter().flat_map(|it| &mut it.0)
+        {
+            *is_lent = place.is_vacant(&head.headers)
+                && head.append_header(place.header.clone(), line.clone()).is_ok();
+        }
+    }
+
+    /// Undoes [`RemovedTokens::lend`].
+    pub(crate) fn take_back(extensions: &Extensions, head: &mut RequestHeader) {
+        let lent = extensions.get::<Self>().into_iter().flat_map(|it| &it.0).filter(|it| it.is_lent);
+        lent.for_each(|it| it.place.source.remove(head));
+    }
+}
