@@ -1,6 +1,7 @@
 //! Removes request headers that only a proxy may send, before rules, filters and backends can take them for the truth.
 
 use http::{HeaderName, HeaderValue, header};
+use postern_config::access::spelling::{self, fold};
 
 use super::fault::Fault;
 use super::headers::{connection_options, is_hop_by_hop};
@@ -150,13 +151,7 @@ pub(crate) fn set_header(request: &mut RequestHeader, name: &HeaderName, value: 
 
 /// Returns whether a backend could take one name for the other.
 pub(crate) fn is_same(name: &HeaderName, other: &HeaderName) -> bool {
-    let (name, other) = (name.as_str(), other.as_str());
-    name.len() == other.len() && name.bytes().map(fold).eq(other.bytes().map(fold))
-}
-
-/// Returns a byte of a name as backends may read it: PHP takes `.` for `_`, too, and lighttpd's CGI every sign.
-fn fold(byte: u8) -> u8 {
-    if byte.is_ascii_alphanumeric() { byte } else { b'-' }
+    spelling::is_same(name.as_str(), other.as_str())
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ mod claims;
 mod csrf;
 pub mod key_set;
 pub mod limits;
+pub mod spelling;
 
 use std::net::IpAddr;
 

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use postern_config::access::{Checks, Claims};
+use postern_config::access::{Checks, Claims, spelling};
 use postern_config::{Config, Guard, Guards, RouteRule};
 use serde::{Deserialize, Serialize};
 
@@ -139,9 +139,11 @@ impl Judged {
 /// Removes the headers that these policies write, in every spelling, so that no match or exemption sees the client's.
 pub fn without_written_headers(config: &Config, guards: &Guards, request: &ExplainRequest) -> ExplainRequest {
     let policies = guards.levels.iter().flatten().filter_map(|name| config.access_policies.get(name));
-    let written = Vec::from_iter(policies.flat_map(|it| &it.written_headers).map(|it| it.replace('_', "-")));
+    let written = Vec::from_iter(policies.flat_map(|it| &it.written_headers));
     let mut stripped = request.clone();
-    for name in request.headers.keys().filter(|name| written.contains(&name.as_str().replace('_', "-"))) {
+    for name in
+        request.headers.keys().filter(|name| written.iter().any(|it| spelling::is_same(it, name.as_str())))
+    {
         stripped.headers.remove(name);
     }
     stripped

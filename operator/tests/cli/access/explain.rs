@@ -52,8 +52,10 @@ fn addresses_of_all_policies_come_before_credentials() {
 #[test]
 fn header_that_a_policy_writes_exempts_nobody() {
     let exempt = "exempt: [{path: {type: Exact, value: /admin/health}}]";
-    let input = edited(&[(exempt, "exempt: [{headers: [{name: x_user, value: ann}]}]")]);
-    assert_eq!(verdicts("http://shop.test/admin -H 'X_User: ann'", &input).1, 401);
+    for name in ["x_user", "x.user"] {
+        let input = edited(&[(exempt, &format!("exempt: [{{headers: [{{name: {name}, value: ann}}]}}]"))]);
+        assert_eq!(verdicts(&format!("http://shop.test/admin -H '{name}: ann'"), &input).1, 401, "{name}");
+    }
 }
 
 #[test]

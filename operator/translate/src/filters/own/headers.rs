@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_api::types::{HeaderFromAttribute, SetHeadersSettings};
+use postern_config::access::spelling;
 use postern_config::{AttributeHeader, SetHeaders};
 
 use super::{entries, invalid, text};
@@ -44,7 +45,7 @@ pub(super) fn name(field: &str, name: &str) -> Result<String, Refusal> {
         ));
     };
     // Backends read `content_length` as `content-length`, so data planes replace all spellings of a name.
-    let folded = parsed.as_str().replace(|it: char| !it.is_ascii_alphanumeric(), "-");
+    let folded = spelling::folded(parsed.as_str());
     if is_framing(&folded) || NOT_FORWARDED.contains(&folded.as_str()) {
         let fix = if folded == "host" { "use a URLRewrite filter" } else { "use another header" };
         return invalid(format!("`{field}` is `{name}`, which an HTTPFilter cannot set: {fix}"));

@@ -6,6 +6,7 @@ use postern_api::types::{
     ApiKeySettings, AuthenticationMethod, AuthenticationSettings, BasicSettings, ClaimHeaderSettings,
     CredentialLocation,
 };
+use postern_config::access::spelling::folded;
 use postern_config::{ApiKeys, Authentication, BasicUsers, ClaimHeader, CredentialSource, Method, Secret};
 
 use super::{Draft, each, headers, jwt, oidc, secrets};
@@ -91,7 +92,7 @@ pub(super) fn claim_headers(
     let translate = |(index, ClaimHeaderSettings { claim, header }): (usize, &ClaimHeaderSettings)| {
         let field = format!("{field}.claimsToHeaders[{index}].header");
         let name = draft.valid(identity_header(&field, header))?;
-        if !seen.insert(headers::folded(&name)) {
+        if !seen.insert(folded(&name)) {
             draft.refuse(format!("`{field}` repeats `{header}`: give each claim its own header"));
         }
         draft.written.insert(name.clone());

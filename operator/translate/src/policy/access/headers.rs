@@ -1,5 +1,6 @@
 //! Checks the names of the headers that an AccessPolicy reads and writes.
 
+use postern_config::access::spelling::{folded, is_same};
 use postern_config::{Authentication, CredentialSource, HttpAuthService, Method};
 
 use super::Draft;
@@ -60,13 +61,8 @@ pub(super) fn check_credentials(draft: &mut Draft<'_, '_>, methods: &[Authentica
 pub(super) fn written_source<'s>(draft: &Draft<'_, '_>, from: &'s [CredentialSource]) -> Option<&'s String> {
     from.iter().find_map(|source| match source {
         CredentialSource::Header { name, .. } => {
-            draft.written.iter().any(|written| folded(written) == folded(name)).then_some(name)
+            draft.written.iter().any(|written| is_same(written, name)).then_some(name)
         }
         CredentialSource::Cookie(_) => None,
     })
-}
-
-/// Returns the spelling that stands for all names that a backend could take for this one.
-pub(super) fn folded(name: &str) -> String {
-    name.replace(|it: char| !it.is_ascii_alphanumeric(), "-")
 }
