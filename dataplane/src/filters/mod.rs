@@ -26,7 +26,7 @@ use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_config::{BackendKey, ClaimsFilter, ExternalCheck, Filter, Scheme};
 
 use self::compression::Compression;
-pub(crate) use self::external_auth::is_navigation;
+pub use self::external_auth::is_navigation;
 pub(crate) use self::fail::failing;
 pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
 pub(crate) use self::request_mirror::MirrorCopy;

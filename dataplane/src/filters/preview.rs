@@ -47,6 +47,8 @@ pub struct PreviewResponse {
     pub status: u16,
     /// The `Location` header.
     pub location: Option<String>,
+    /// The reason in the access log, if the response reports a fault.
+    pub reason: Option<&'static str>,
 }
 
 /// Returns the path that rules match and backends get, for a path and query as a client sends them.
@@ -87,6 +89,7 @@ pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Previ
     let path_and_query = path_and_query.map(|changed| raw_target::as_sent_text(&built, &changed));
     let response = reply.map(|reply| PreviewResponse {
         status: reply.status.as_u16(),
+        reason: reply.reason,
         location: reply.headers.get(header::LOCATION).and_then(|url| Some(url.to_str().ok()?.to_owned())),
     });
     Some(Preview { response, host, path_and_query, headers })

@@ -21,7 +21,7 @@ pub enum Protection {
     Restricted,
     /// An authorization service, of a policy or of an ExternalAuth filter.
     External,
-    /// Credentials, for a policy or for a listener that requires a client certificate.
+    /// Credentials, for a policy, a Claims filter, or a listener that requires a client certificate.
     Login,
     /// A policy is invalid or missing, so that everything is refused.
     Closed,
@@ -110,13 +110,29 @@ impl<'c> Place<'c> {
             AccessPolicy { addresses: Some(_), .. } => Protection::Restricted,
             _ => Protection::Open,
         };
-        let mut filters = self.listener.filters.iter().chain(self.rule.into_iter().flat_map(super::filters));
-        let asks = filters.any(|it| matches!(it, Filter::ExternalAuth(_))).then_some(Protection::External);
+        let filters = self.listener.filters.iter().chain(self.rule.into_iter().flat_map(super::filters));
+        let asks =
+            filters.clone().any(|it| matches!(it, Filter::ExternalAuth(_))).then_some(Protection::External);
+        let lets_nothing_out = |it: &&Filter| {
+            !matches!(
+                it,
+                Filter::RequestRedirect(_)
+                    | Filter::RegexRedirect(_)
+                    | Filter::DirectResponse(_)
+                    | Filter::RequestMirror(_)
+            )
+        };
+        let token = filters.take_while(lets_nothing_out).any(requires_token).then_some(Protection::Login);
         let validation = self.listener.protocol.termination().and_then(|(_, validation)| validation);
         let certificate = validation.filter(|it| !it.insecure_fallback).map(|_| Protection::Login);
         let policies = self.enforced().filter(|it| !is_exempt(it)).map(|it| of_policy(it.policy));
-        policies.chain(asks).chain(certificate).max().unwrap_or_default()
+        policies.chain(asks).chain(token).chain(certificate).max().unwrap_or_default()
     }
+}
+
+/// Returns whether a filter refuses the requests that have no token.
+pub fn requires_token(filter: &Filter) -> bool {
+    matches!(filter, Filter::Claims(it) if !it.is_optional)
 }
 
 /// Returns the hostnames of a route on a listener: its own, or else that of the listener.

@@ -22,7 +22,7 @@ use self::forward::ForwardService;
 use self::grpc_headers::AddedResponseHeaders;
 use self::grpc_service::GrpcService;
 use self::http_service::HttpService;
-pub(crate) use self::sign_in::is_navigation;
+pub use self::sign_in::is_navigation;
 use super::{FilterContext, FilteredRequest, FilteredResponse, HttpFilter};
 use crate::backend::BackendIndex;
 use crate::codec::fault::Fault;

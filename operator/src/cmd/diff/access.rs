@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::effect::{Effect, flatten};
 use super::view::Example;
-use crate::describe::access::Protection;
+use crate::describe::access::{Protection, requires_token};
 use crate::describe::policy::Policies;
 use crate::describe::policy::access::{Access, Checked};
 use crate::describe::sample::{self, Sample};
@@ -109,8 +109,12 @@ pub fn compare(
 
 fn has_guards(config: &Config) -> bool {
     !config.access_policies.is_empty()
-        || config.listeners.values().any(|it| !it.guards.is_empty())
-        || config.routes.values().flat_map(|it| &it.rules).any(|it| !it.guards.is_empty())
+        || config.listeners.values().any(|it| !it.guards.is_empty() || it.filters.iter().any(requires_token))
+        || config
+            .routes
+            .values()
+            .flat_map(|it| &it.rules)
+            .any(|it| !it.guards.is_empty() || describe::filters(it).iter().any(requires_token))
 }
 
 /// Builds the tables of some listeners of one class. Comparing such tables also finds the requests that move to a rule with another

@@ -53,8 +53,13 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             add(&format!("spec.exempt[{index}]"), fact, hint);
         }
         if let Some(listeners) = cleartext.get(name) {
-            let fact =
-                format!("clients send their credentials in cleartext to listener {}", first_few(listeners));
+            let listeners = first_few(listeners);
+            let fact = match policy.login() {
+                Some(_) => format!(
+                    "browsers send their sessions in cleartext to listener {listeners}, and most providers refuse its http redirect URI"
+                ),
+                None => format!("clients send their credentials in cleartext to listener {listeners}"),
+            };
             let hint = "attach the routes to an HTTPS listener and only redirect on this one, unless a load balancer in front terminates TLS";
             add("spec.authentication", fact, hint);
         }

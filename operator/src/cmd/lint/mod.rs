@@ -12,6 +12,7 @@ mod open;
 mod policies;
 mod sessions;
 mod ties;
+mod tokens;
 mod unverified_tls;
 
 use postern_config::routing::RouteTable;
@@ -101,6 +102,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut findings = matches::check(&linted, &audited);
     findings.extend(ties::check(&linted, &audited));
+    findings.extend(tokens::check(&linted, &audited));
     let others: [fn(&Linted) -> Vec<Finding>; 9] = [
         access::check,
         limits::check,

@@ -10,7 +10,7 @@ use postern_dataplane::{Preview, PreviewResponse};
 
 use super::guards::{Judged, without_written_headers};
 use super::limits;
-use super::listener_filters::Filtered;
+use super::listener_filters::{Filtered, UNAUTHENTICATED};
 use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
 use crate::describe::access::Place;
@@ -117,6 +117,11 @@ pub fn explain(
 }
 
 fn filter_answer(response: &PreviewResponse) -> Answer {
+    if response.reason == Some(UNAUTHENTICATED) {
+        let because =
+            "a Claims filter needs a token of its issuer and audience: set --claim or --user to assume one";
+        return Answer { reason: Some(UNAUTHENTICATED.into()), ..Answer::new(response.status, because) };
+    }
     let is_redirect = response.location.is_some() && (300..400).contains(&response.status);
     Answer::new(response.status, if is_redirect { describe::REDIRECTED } else { FILTER_RESPONDS })
 }

@@ -2,11 +2,12 @@
 
 use std::net::IpAddr;
 
-use postern_config::access::{Checks, Claims, spelling};
+use postern_config::access::{Checks, spelling};
 use postern_config::{Config, Guard, Guards, RouteRule};
 use serde::{Deserialize, Serialize};
 
 use super::request::ExplainRequest;
+use super::tokens;
 use crate::describe::Answer;
 use crate::describe::access::{Place, Protection};
 use crate::output::columns::Columns;
@@ -31,7 +32,9 @@ pub enum Verdict {
     DependsOnAddress,
     /// The other checks pass, and an authorization service is asked.
     DependsOnService,
-    /// It asks for credentials, and no user is given.
+    /// Its login answers the request, which is for the callback or the logout.
+    AnsweredByLogin,
+    /// It asks for credentials, and the request has no valid ones.
     CredentialsRequired,
     /// A check fails, or the policy is invalid.
     Refused,
@@ -69,12 +72,14 @@ impl Judgment {
     }
 
     fn refused(policy: &str, status: u16, reason: &'static str, because: impl Into<String>) -> Self {
-        let verdict = if status == 401 { Verdict::CredentialsRequired } else { Verdict::Refused };
+        let verdict =
+            if reason == "unauthenticated" { Verdict::CredentialsRequired } else { Verdict::Refused };
         Self { status: Some(status), reason: Some(reason), ..Self::new(policy, verdict, because) }
     }
 
+    /// Returns whether the request ends with this policy.
     fn refuses(&self) -> bool {
-        self.verdict >= Verdict::CredentialsRequired
+        self.verdict >= Verdict::AnsweredByLogin
     }
 
     fn short(&self) -> String {
@@ -88,6 +93,7 @@ impl Judgment {
             Verdict::Admitted => paint(GOOD, "admitted"),
             Verdict::DependsOnAddress => paint(WARN, "depends on the address"),
             Verdict::DependsOnService => paint(WARN, "depends on the service"),
+            Verdict::AnsweredByLogin => paint(GOOD, "answered by the login"),
             Verdict::CredentialsRequired => paint(BAD, "credentials required"),
             Verdict::Refused => paint(BAD, format!("refused{status}")),
         }
@@ -118,10 +124,15 @@ impl Judged {
         self.policies.is_empty()
     }
 
-    /// Returns the refusal, if there is one.
+    /// Returns the refusal or the response of a login, if there is one.
     pub fn answer(&self) -> Option<Answer> {
-        let Judgment { policy, status, reason, .. } = self.policies.iter().find(|it| it.refuses())?;
-        let because = format!("refused by AccessPolicy {policy}");
+        let Judgment { policy, verdict, status, reason, .. } =
+            self.policies.iter().find(|it| it.refuses())?;
+        let because = match (verdict, status) {
+            (Verdict::AnsweredByLogin, _) => format!("from the login of AccessPolicy {policy}"),
+            (_, Some(302)) => format!("sent to log in by AccessPolicy {policy}"),
+            _ => format!("refused by AccessPolicy {policy}"),
+        };
         Some(Answer { status: *status, reason: reason.map(Into::into), because })
     }
 
@@ -198,7 +209,10 @@ fn begin(
         Ok(checks) => checks,
         Err(error) => return invalid(&error),
     };
-    if request.is_some_and(|request| checks.is_exempt(&request.routed())) {
+    // A login answers its own paths even if they are exempt.
+    let answers =
+        |request| login_step(guard, request).is_some() && client.is_none_or(|it| checks.admits_address(it));
+    if request.is_some_and(|request| checks.is_exempt(&request.routed()) && !answers(request)) {
         return (Judgment::new(name, Verdict::Exempt, ""), None);
     }
     if let Some(fault) = &policy.fault {
@@ -228,18 +242,26 @@ fn finish(place: &Place<'_>, guard: &Guard<'_>, checks: &Checks, request: &Expla
     if place.is_redirect_to_https() {
         return Judgment::new(name, Verdict::Admitted, "a redirect to HTTPS needs no credentials");
     }
+    if let Some(step) = login_step(guard, request) {
+        return Judgment { status: Some(302), ..Judgment::new(name, Verdict::AnsweredByLogin, step) };
+    }
     let routed = request.routed();
     if !checks.admits_origin(&routed, &request.authority) {
         return Judgment::refused(name, 403, "csrf_denied", "the request comes from another origin");
     }
-    let user = match (&policy.authentication[..], &request.user) {
-        ([], _) => None,
-        (_, Some(user)) => Some(user),
-        (_, None) => {
-            return Judgment::refused(name, 401, "unauthenticated", "set --user to assume valid ones");
-        }
-    };
-    if let Err(denied) = checks.authorize(&routed, user.map(|user| Claims::of_subject(user)).as_ref()) {
+    let methods = &policy.authentication;
+    let claims =
+        match (!methods.is_empty()).then(|| tokens::identity(methods, place.listener, request)).transpose() {
+            Ok(claims) => claims,
+            Err(because) => {
+                let is_navigation = matches!(request.method.as_str(), "GET" | "HEAD")
+                    && postern_dataplane::is_navigation(&request.headers);
+                let status =
+                    if is_navigation && policy.login().is_some() && !policy.audits { 302 } else { 401 };
+                return Judgment::refused(name, status, "unauthenticated", because);
+            }
+        };
+    if let Err(denied) = checks.authorize(&routed, claims.as_ref()) {
         return Judgment::refused(name, 403, "forbidden", denied.to_string());
     }
     match &policy.external {
@@ -247,7 +269,18 @@ fn finish(place: &Place<'_>, guard: &Guard<'_>, checks: &Checks, request: &Expla
             Judgment::new(name, Verdict::DependsOnService, format!("{} is asked", service.backend()))
         }
         None => {
+            let user = claims.as_ref().map(|it| it.subject()).filter(|it| !it.is_empty());
             Judgment::new(name, Verdict::Admitted, user.map_or(String::new(), |user| format!("as {user}")))
         }
     }
+}
+
+/// Returns what the login of a policy does with a request for one of its own paths.
+fn login_step(guard: &Guard<'_>, request: &ExplainRequest) -> Option<&'static str> {
+    let login = guard.policy.login().filter(|_| !guard.policy.audits)?;
+    let steps = [
+        (&login.callback_path, "the callback completes a login that this browser has begun"),
+        (&login.logout_path, "the logout ends the session, with 200 if there is nowhere to redirect to"),
+    ];
+    steps.into_iter().find_map(|(path, step)| (*path == request.path).then_some(step))
 }

@@ -5,6 +5,10 @@ use postern_config::routing::Candidate;
 use postern_dataplane::{Preview, PreviewRequest, PreviewResponse};
 
 use super::request::ExplainRequest;
+use super::tokens;
+
+/// The reason of a 401 response.
+pub const UNAUTHENTICATED: &str = "unauthenticated";
 
 /// A request that has passed the filters of its listener.
 pub struct Filtered<'a> {
@@ -39,5 +43,10 @@ impl<'a> Filtered<'a> {
 fn preview(filters: &[Filter], request: &ExplainRequest, after_prefix: Option<usize>) -> Option<Preview> {
     let (head, target) = (&request.head()?, &request.target());
     let (scheme, port) = (request.scheme, request.port);
-    postern_dataplane::preview(filters, &PreviewRequest { head, target, scheme, port, after_prefix })
+    let (filters, is_refused) = tokens::assumed(filters, request);
+    let mut preview =
+        postern_dataplane::preview(&filters, &PreviewRequest { head, target, scheme, port, after_prefix })?;
+    let refusal = PreviewResponse { status: 401, location: None, reason: Some(UNAUTHENTICATED) };
+    preview.response = preview.response.or(is_refused.then_some(refusal));
+    Some(preview)
 }

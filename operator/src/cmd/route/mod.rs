@@ -7,6 +7,7 @@ mod limits;
 mod listener_filters;
 pub mod request;
 mod settings;
+mod tokens;
 pub mod view;
 
 use std::net::IpAddr;
@@ -18,6 +19,7 @@ use postern_config::{Config, ObjectKey, Port};
 use self::connection::ExplainConnection;
 use self::explain::{connection_refused, explain};
 use self::request::{ExplainRequest, Header};
+use self::tokens::Claim;
 use self::view::{Asked, Explained};
 use crate::describe::policy::Policies;
 use crate::input::Input;
@@ -31,8 +33,9 @@ const HELP: &str = "\
 No request is sent. The output lists each candidate rule with the reason why it matches or not, and then the filters, backends \
 and policy settings of the winner. The exit code is 1 unless the request is forwarded or redirected.
 
-Each AccessPolicy that covers the request is listed with its verdict. Credentials in headers are not checked: use --user. A \
-check that depends on an authorization service, or on an address that you do not give, is assumed to pass.
+Each AccessPolicy that covers the request is listed with its verdict. Credentials in headers are not checked: use --user or \
+--claim. A login answers 302 to a browser that navigates (-H 'accept: text/html'), and 401 to other clients. A check that \
+depends on an authorization service, or on an address that you do not give, is assumed to pass.
 
 Each limit of a RateLimitPolicy that counts the request is listed too. The request is assumed to be within it.
 
@@ -41,6 +44,8 @@ Examples:
   postern route -f quickstart.yaml POST http://cafe.localhost/menu -H 'x-beta: please'
   # What AccessPolicies make of a user from one address
   postern route -f manifests/ https://shop.test/admin --user ann --client 10.1.2.3
+  # Where a token with these claims gets
+  postern route -f manifests/ https://shop.test/api --claim groups=staff --claim plan=gold
   # A TLS connection in a cluster
   postern route --cluster --sni db.example.com";
 
@@ -78,6 +83,10 @@ pub struct Args {
     /// Assume that the request has valid credentials of this user, API key name or certificate principal
     #[arg(long, value_name = "NAME", conflicts_with_all = ["tcp", "udp", "sni"])]
     user: Option<String>,
+    /// Assume that the request has a valid token or login with this claim. Can be repeated, and a repeated name is a list. `sub` is
+    /// --user, and `iss` and `aud` are the expected ones, unless you set them
+    #[arg(long = "claim", value_name = "NAME=VALUE", conflicts_with_all = ["tcp", "udp", "sni"])]
+    claims: Vec<Claim>,
     /// Gateway to use, as NAME or NAMESPACE/NAME. Needed if several Gateways have a listener for the port and host
     #[arg(long)]
     gateway: Option<GatewayName>,
@@ -132,7 +141,8 @@ impl Args {
         }
         let method = method.or_else(|| self.request.clone()).unwrap_or(Method::GET);
         let request = ExplainRequest::new(method, url, &self.headers).map_err(usage)?;
-        Ok(Some(ExplainRequest { client: self.client, user: self.user.clone(), ..request }))
+        let claims = tokens::payload(&self.claims);
+        Ok(Some(ExplainRequest { client: self.client, user: self.user.clone(), claims, ..request }))
     }
 }
 

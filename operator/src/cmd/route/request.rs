@@ -7,6 +7,7 @@ use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, header};
 use postern_config::Scheme;
 use postern_config::routing::{self, Request};
+use serde_json::{Map, Value};
 
 use crate::input::authority;
 
@@ -38,6 +39,8 @@ pub struct ExplainRequest {
     pub client: Option<IpAddr>,
     /// The subject as which the request is assumed to be authenticated.
     pub user: Option<String>,
+    /// The claims of the valid token that the request is assumed to carry.
+    pub claims: Map<String, Value>,
 }
 
 /// A `NAME: VALUE` argument.
@@ -105,6 +108,7 @@ impl ExplainRequest {
             headers,
             client: None,
             user: None,
+            claims: Map::new(),
         })
     }
 

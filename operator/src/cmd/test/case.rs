@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use http::Method;
 use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::{access, limits, settings};
 use crate::cmd::route::guards::Verdict;
@@ -30,6 +30,9 @@ pub struct Case {
     pub client: Option<IpAddr>,
     /// The subject as which the request is assumed to be authenticated.
     pub user: Option<String>,
+    /// The claims of the valid token that the request is assumed to carry.
+    #[serde(default)]
+    pub claims: Map<String, Value>,
     /// What is expected. Everything else may be as it is.
     pub expect: Expected,
 }
@@ -88,7 +91,12 @@ impl Case {
         let name: Method = method(name)?;
         let headers = self.headers.iter().map(|(name, value)| format!("{name}: {value}").parse::<Header>());
         let request = ExplainRequest::new(name, url.trim(), &headers.collect::<Result<Vec<_>, _>>()?)?;
-        Ok(ExplainRequest { client: self.client, user: self.user.clone(), ..request })
+        Ok(ExplainRequest {
+            client: self.client,
+            user: self.user.clone(),
+            claims: self.claims.clone(),
+            ..request
+        })
     }
 }
 

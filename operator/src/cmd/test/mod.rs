@@ -38,10 +38,11 @@ tests is a YAML list, and each test needs at least one field under `expect`:
       status: 301                            # a redirect or error from the Gateway itself
       location: http://cafe.localhost/menu   # the target of the redirect
 
-For AccessPolicies, a test can have `client`, an IP address, and `user`, whose credentials are assumed to be valid. Under \
-`expect`, `protection` is open, restricted, external, login or closed. `verdict` is admitted, refused, credentialsRequired, \
-dependsOnAddress or dependsOnService. `policies` has the verdicts of single policies, such as `{cafe/staff: exempt}`; these can \
-also be exempt, replaced, audit, notReached, or null for a policy that does not cover the request.
+For AccessPolicies, a test can have `client`, an IP address, and `user`, whose credentials are assumed to be valid. `claims`, \
+such as `{groups: [staff]}`, are those of a valid token or login. Under `expect`, `protection` is open, restricted, external, \
+login or closed. `verdict` is admitted, refused, credentialsRequired, answeredByLogin, dependsOnAddress or dependsOnService. \
+`policies` has the verdicts of single policies, such as `{cafe/staff: exempt}`; these can also be exempt, replaced, audit, \
+notReached, or null for a policy that does not cover the request.
 
 `limits` lists all limits of RateLimitPolicies that count the request, each as NAMESPACE/POLICY/LIMIT. `[]` expects none.
 

@@ -3,14 +3,15 @@
 use std::sync::Arc;
 
 use postern_config::{
-    AccessPolicy, Authentication, AuthorizationRule, CredentialSource, ExternalCheck, Filter, Guard, Method,
-    ObjectKey, PolicyName, RouteName, RouteRule,
+    AccessPolicy, Authentication, AuthorizationRule, ExternalCheck, Filter, ForwardedToken, Guard, Method,
+    ObjectKey, Oidc, PolicyName, RouteName, RouteRule,
 };
-use postern_translate::api::AuthenticationMethod;
+use postern_translate::api::{AuthenticationMethod, EntryReference, OidcSettings};
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::Policies;
+use super::value::duration;
 use crate::describe;
 use crate::describe::access::{Place, Protection};
 
@@ -112,6 +113,12 @@ impl Policies<'_> {
                 let exempt = if is_layer4 { Vec::new() } else { exempt };
                 policy = AccessPolicy { fault, audits, exempt, addresses, ..AccessPolicy::default() };
             }
+            // The number of keys is part of a Secret's content.
+            for method in &mut policy.authentication {
+                if let Method::Oidc(login) = &mut method.method {
+                    login.session.keys.truncate(1);
+                }
+            }
             let object =
                 guard.name.parse::<ObjectKey>().ok().and_then(|key| self.objects.access_policies.get(&key));
             let methods = object.and_then(|it| it.spec.authentication.as_ref()).map(|it| &it.any_of[..]);
@@ -160,19 +167,44 @@ fn method(authentication: &Authentication, written: Option<&AuthenticationMethod
             let secrets =
                 written.and_then(|it| it.api_key.as_ref()).into_iter().flat_map(|it| &it.secret_refs);
             let secrets = Vec::from_iter(secrets.map(|it| it.name.as_str())).join(", ");
-            let places = keys.from.iter().map(|source| match source {
-                CredentialSource::Header { name, .. } => format!("header {name}"),
-                CredentialSource::Cookie(name) => format!("cookie {name}"),
-            });
+            let places = keys.from.iter().map(ToString::to_string);
             format!("API keys of Secret {secrets} in {}", Vec::from_iter(places).join(" or "))
         }
         Method::ClientCertificate => "client certificates".into(),
-        Method::Jwt(jwt) => format!("tokens of {}", jwt.provider.issuer),
-        Method::Oidc(oidc) => format!("login at {}", oidc.provider.issuer),
+        Method::Jwt(jwt) => {
+            let keys = written.and_then(|it| it.jwt.as_ref()?.keys.as_ref()?.secret_ref.as_ref());
+            format!("{jwt}{}", keys.map_or(String::new(), |it| format!(" ({})", entry(it))))
+        }
+        Method::Oidc(oidc) => login(oidc, written.and_then(|it| it.oidc.as_ref())),
     };
-    let header = authentication.header.as_ref().map_or(String::new(), |name| format!(", name in {name}"));
+    let mut header = authentication.header.as_ref().map_or(String::new(), |name| format!(", name in {name}"));
+    header.extend(authentication.claim_headers.iter().map(|it| format!(", {it}")));
     let forwarded = if authentication.forwards_credential { ", credential forwarded" } else { "" };
     format!("accept {credential}{header}{forwarded}")
+}
+
+/// Returns `logins at https://login.example as client shop, scopes openid email, callback /oauth2/callback` and so on.
+fn login(login: &Oidc, written: Option<&OidcSettings>) -> String {
+    let Oidc { provider, client_id, callback_path, logout_path, session, .. } = login;
+    let mut parts = vec![format!("logins at {provider} as client {client_id}")];
+    let secret = written.and_then(|it| it.client_secret_ref.as_ref());
+    parts.extend(secret.map(|it| format!("client secret of Secret {}", entry(it))));
+    parts.push(format!("scopes {}, callback {callback_path}, logout {logout_path}", login.scopes.join(" ")));
+    parts.push(format!("sessions of {}", duration(session.ttl)));
+    parts.extend(session.idle.map(|idle| format!("idle for at most {}", duration(idle))));
+    parts.extend(session.cookie_domain.iter().map(|domain| format!("cookies for {domain}")));
+    let keys = written.and_then(|it| it.session.as_ref()?.secret_ref.as_ref());
+    parts.extend(keys.map(|it| format!("session keys of Secret {}", it.name)));
+    parts.extend(login.forwards.map(|token| match token {
+        ForwardedToken::Id => "ID token forwarded".into(),
+        ForwardedToken::Access => "access token forwarded".into(),
+    }));
+    parts.join(", ")
+}
+
+/// Returns `client` or `client, key secret`.
+fn entry(EntryReference { name, key }: &EntryReference) -> String {
+    key.as_ref().map_or_else(|| name.clone(), |key| format!("{name}, key {key}"))
 }
 
 /// Returns `sub ann or bob, method GET, PathPrefix /admin`.

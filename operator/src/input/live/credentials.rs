@@ -1,11 +1,12 @@
-//! Stands in for the passwords and API keys of AccessPolicies, because no Secret of a cluster is read.
+//! Stands in for the passwords, keys and client secrets of AccessPolicies and Claims filters, because no Secret of a cluster is read.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use postern_config::ObjectKey;
-use postern_translate::api::{Condition, ConditionStatus};
+use postern_translate::AUTHORITY_ENTRY;
+use postern_translate::api::{Condition, ConditionStatus, JwtSettings, PolicyStatus, ProviderSettings};
 use postern_translate::kinds::ObjectSet;
 use serde_json::json;
 
@@ -14,54 +15,114 @@ use super::stand_ins;
 /// An htpasswd file with a bcrypt hash of the right form, which is not that of any known password.
 const PASSWORDS: &str = "unread:$2y$10$.....................................................";
 
-/// The entries that each Secret needs: the name of an htpasswd file, or `None` for API keys.
-pub struct Needed(BTreeMap<ObjectKey, BTreeSet<Option<String>>>);
+/// A key set with a key that nothing is verified with.
+const KEY_SET: &str =
+    r#"{"keys": [{"kty": "oct", "k": "a-key-that-was-not-read-from-the-secret-of-a-cluster"}]}"#;
+/// A client secret, which is long enough for a session key too.
+const UNREAD: &str = "a-value-that-was-not-read-from-the-secret";
+
+/// The entries that have to be made up.
+#[derive(Default)]
+pub struct Needed {
+    /// The values of the entries of each Secret.
+    secrets: BTreeMap<ObjectKey, BTreeMap<String, String>>,
+    /// The entries with the CAs of providers, in ConfigMaps that are not at hand.
+    authorities: Vec<(ObjectKey, String)>,
+}
+
+/// Collects what one object needs.
+struct Finder<'a> {
+    needed: &'a mut Needed,
+    objects: &'a ObjectSet,
+    namespace: &'a str,
+    /// What the cluster says is wrong with the object.
+    problems: Vec<&'a Condition>,
+}
+
+impl Finder<'_> {
+    fn secret(&mut self, name: &str, entry: &str, value: &str) {
+        let secret = ObjectKey::new(self.namespace, name);
+        let is_blamed = self.problems.iter().any(|it| names_secret(&it.message, name));
+        if !is_blamed && !self.objects.secrets.contains_key(&secret) {
+            self.needed.secrets.entry(secret).or_default().insert(entry.into(), value.into());
+        }
+    }
+
+    fn provider(&mut self, settings: Option<&ProviderSettings>) {
+        let Some(wanted) = settings.and_then(|it| it.ca_certificate_ref.as_ref()) else { return };
+        let map = ObjectKey::new(self.namespace, &wanted.name);
+        if !self.objects.config_maps.contains_key(&map) {
+            self.needed.authorities.extend(wanted.key.clone().map(|entry| (map, entry)));
+        }
+    }
+
+    fn tokens(&mut self, settings: &JwtSettings) {
+        self.provider(settings.provider.as_ref());
+        for it in settings.keys.iter().flat_map(|it| &it.secret_ref) {
+            self.secret(&it.name, it.key.as_deref().unwrap_or("jwks"), KEY_SET);
+        }
+    }
+}
 
 impl Needed {
-    /// Finds the Secrets that policies name, unless they are at hand or the cluster says that they cannot be used.
+    /// Finds the Secrets that policies and filters name, unless they are at hand or the cluster says that they cannot be used.
     pub fn find(objects: &ObjectSet) -> Self {
-        let mut needed: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        let mut needed = Self::default();
         for (key, policy) in &objects.access_policies {
-            let conditions = policy.status.iter().flat_map(|it| &it.ancestors).flat_map(|it| &it.conditions);
-            let is_problem = |it: &&Condition| {
-                it.status == ConditionStatus::False && it.observed_generation == policy.metadata.generation
-            };
-            let problems = Vec::from_iter(conditions.filter(is_problem));
+            let problems = problems(policy.status.as_ref(), policy.metadata.generation);
+            let mut finder = Finder { needed: &mut needed, objects, namespace: &key.namespace, problems };
             for method in policy.spec.authentication.iter().flat_map(|it| &it.any_of) {
-                let files = method.basic.iter().map(|it| &it.secret_ref);
-                let files = files.map(|it| (&it.name, Some(it.key.clone().unwrap_or_else(|| "auth".into()))));
-                let keys = method.api_key.iter().flat_map(|it| &it.secret_refs).map(|it| (&it.name, None));
-                for (name, entry) in files.chain(keys) {
-                    let secret = ObjectKey::new(&key.namespace, name);
-                    let is_blamed = problems.iter().any(|it| names_secret(&it.message, name));
-                    if !is_blamed && !objects.secrets.contains_key(&secret) {
-                        needed.entry(secret).or_default().insert(entry);
+                for it in method.basic.iter().map(|it| &it.secret_ref) {
+                    finder.secret(&it.name, it.key.as_deref().unwrap_or("auth"), PASSWORDS);
+                }
+                // No two clients may have the same name or the same key.
+                for name in method.api_key.iter().flat_map(|it| &it.secret_refs).map(|it| &it.name) {
+                    finder.secret(name, name, &format!("a-key-that-was-not-read-from-the-secret-{name}"));
+                }
+                method.jwt.iter().for_each(|it| finder.tokens(it));
+                if let Some(login) = &method.oidc {
+                    finder.provider(login.provider.as_ref());
+                    if let Some(it) = &login.client_secret_ref {
+                        finder.secret(&it.name, it.key.as_deref().unwrap_or("client-secret"), UNREAD);
                     }
+                    let keys = login.session.iter().flat_map(|it| &it.secret_ref);
+                    keys.for_each(|it| finder.secret(&it.name, "current", UNREAD));
                 }
             }
         }
-        Self(needed)
+        for (key, filter) in &objects.own_filters {
+            let problems = problems(filter.status.as_ref(), filter.metadata.generation);
+            let mut finder = Finder { needed: &mut needed, objects, namespace: &key.namespace, problems };
+            filter.spec.claims.iter().for_each(|it| finder.tokens(&it.jwt));
+        }
+        needed
     }
 
-    /// Adds the Secrets, or the entries to those that already stand in for a certificate or a Credential.
+    /// Adds the Secrets, or the entries to the objects that already stand in for a certificate, a CA or a Credential.
     pub fn add(self, objects: &mut ObjectSet) {
-        for (key, entries) in self.0 {
+        for (key, entries) in self.secrets {
             let metadata = json!({ "namespace": key.namespace, "name": key.name });
             let present = objects.secrets.get(&key).map(|secret| json!(secret));
             let mut secret = present.unwrap_or_else(|| json!({ "metadata": metadata, "type": "Opaque" }));
-            for entry in entries {
-                // No two clients may have the same name or the same key.
-                let (entry, value) = match entry {
-                    Some(entry) => (entry, PASSWORDS.to_owned()),
-                    None => {
-                        (key.name.clone(), format!("a-key-that-was-not-read-from-the-secret-{}", key.name))
-                    }
-                };
+            for (entry, value) in entries {
                 secret["data"][entry] = STANDARD.encode(value).into();
             }
             stand_ins::insert(objects, "Secret", &secret);
         }
+        for (key, entry) in self.authorities {
+            let Some(mut map) = objects.config_maps.get(&key).map(|map| json!(map)) else { continue };
+            map["data"][entry] = map["data"][AUTHORITY_ENTRY].clone();
+            stand_ins::insert(objects, "ConfigMap", &map);
+        }
     }
+}
+
+/// Returns the conditions that are false for the current generation of an object.
+fn problems(status: Option<&PolicyStatus>, generation: Option<i64>) -> Vec<&Condition> {
+    let conditions = status.into_iter().flat_map(|it| &it.ancestors).flat_map(|it| &it.conditions);
+    conditions
+        .filter(|it| it.status == ConditionStatus::False && it.observed_generation == generation)
+        .collect()
 }
 
 fn names_secret(message: &str, name: &str) -> bool {

@@ -7,9 +7,10 @@ use postern_translate::kinds::{KindInfo, Scope};
 use serde_json::Value;
 
 /// The fields that hold one reference or several, with the kind that is meant where they name none.
-const FIELDS: [(&str, &str); 6] = [
+const FIELDS: [(&str, &str); 7] = [
     ("backendRef", "Service"),
     ("backendRefs", "Service"),
+    ("caCertificateRef", "ConfigMap"),
     ("caCertificateRefs", "ConfigMap"),
     ("certificateRefs", "Secret"),
     ("clientCertificateRef", "Secret"),

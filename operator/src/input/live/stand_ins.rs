@@ -47,7 +47,9 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
             _ => continue,
         };
         for entry in entries.remove(&(kind, key)).unwrap_or_default() {
-            object["data"][entry] = "".into();
+            if object["data"][entry].is_null() {
+                object["data"][entry] = "".into();
+            }
             if kind == "Secret" {
                 // A credential cannot be empty, or be in a Secret for TLS.
                 (object["type"], object["data"][entry]) = ("Opaque".into(), STANDARD.encode("unread").into());

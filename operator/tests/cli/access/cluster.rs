@@ -7,6 +7,11 @@ use super::{edited, json, seen};
 use crate::cluster::Cluster;
 
 fn start(name: &str, edits: &[(&str, &str)], permits: fn(&str) -> bool) -> (Cluster, String) {
+    serving(name, &edited(edits), permits)
+}
+
+/// Starts a cluster with these objects, and returns the options that lead to it.
+pub(super) fn serving(name: &str, objects: &str, permits: fn(&str) -> bool) -> (Cluster, String) {
     let installed = format!(
         "---
 {{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {{name: gateways.gateway.networking.k8s.io}}}}
@@ -14,7 +19,7 @@ fn start(name: &str, edits: &[(&str, &str)], permits: fn(&str) -> bool) -> (Clus
 {{apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: {{name: postern}}, spec: {{controllerName: {CONTROLLER_NAME}}}}}
 "
     );
-    let cluster = Cluster::start(name, &(edited(edits) + &installed), permits);
+    let cluster = Cluster::start(name, &[objects, &installed].concat(), permits);
     let options = format!("--cluster --kubeconfig {}", cluster.kubeconfig.display());
     (cluster, options)
 }

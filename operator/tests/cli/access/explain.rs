@@ -59,6 +59,12 @@ fn header_that_a_policy_writes_exempts_nobody() {
 }
 
 #[test]
+fn nobody_has_a_certificate_for_a_listener_that_asks_for_none() {
+    let input = edited(&[("{apiKey: {secretRefs: [{name: clients}]}}", "{clientCertificate: {}}")]);
+    assert_eq!(verdicts("http://shop.test/api --user ann", &input).1, 401);
+}
+
+#[test]
 fn invalid_or_unmet_policy_refuses_with_500() {
     let broken = edited(&[("secretRef: {name: users}", "secretRef: {name: gone}")]);
     assert_eq!(verdicts("http://shop.test/admin --user ann", &broken).1, 500);

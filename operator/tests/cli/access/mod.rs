@@ -3,6 +3,7 @@
 mod changes;
 mod cluster;
 mod explain;
+mod tokens;
 
 use postern_support::run::changed;
 use postern_support::transcript::{run, transcript};
