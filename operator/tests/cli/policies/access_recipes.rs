@@ -1,4 +1,4 @@
-//! Runs the recipes of `docs/guides/access.md`, from the YAML on that page, against the Gateway of the quickstart.
+//! Runs the recipes of the guides to access control and rate limits, from the YAML on those pages, against the Gateway of the quickstart.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -91,4 +91,13 @@ fn admin_path_for_the_office() {
 
     let inside = Cafe::start("recipe-inside", &manifests.replace("192.0.2.0/24", "127.0.0.0/8"), &["--dev"]);
     assert_eq!(inside.get("/menu/admin", &[]).status, 200);
+}
+
+#[test]
+fn limit_for_each_client() {
+    let manifests = recipe_of("../docs/guides/rate-limits.md", "Limit each client");
+    let cafe = Cafe::start("recipe-limit", &manifests, &["--dev"]);
+    assert_eq!(cafe.get("/menu", &[]).header("ratelimit-policy"), "\"per-client\";q=600;w=60");
+    let refused = (1..5000).find(|_| cafe.get("/menu", &[]).status == 429);
+    assert!(refused.is_some_and(|admitted| admitted >= 100), "{refused:?}");
 }

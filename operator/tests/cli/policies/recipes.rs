@@ -31,7 +31,7 @@ fn recipe(heading: &str) -> String {
 /// Returns the YAML below a heading of a page.
 pub(super) fn recipe_of(page: &str, heading: &str) -> String {
     let page = fs::read_to_string(page).expect("the page exists");
-    let (_, section) = page.split_once(&format!("\n### {heading}\n")).expect("the page has the recipe");
+    let (_, section) = page.split_once(&format!("# {heading}\n")).expect("the page has the recipe");
     let (_, yaml) = section.split_once("```yaml\n").expect("the recipe has YAML");
     yaml.split_once("```").expect("the block ends").0.to_owned()
 }
