@@ -3307,7 +3307,7 @@ spec:
                 - None
                 type: string
               limits:
-                description: The limits. A request that one of them refuses uses up none of the others.
+                description: The limits. A request that one of them refuses uses up none of the others. What a `service` has counted stays counted, though. It is asked about the limits with a key first, and about those without one only if these admit the request.
                 items:
                   description: One limit. It has either `requests` and `per`, or `concurrent`.
                   properties:
@@ -3328,7 +3328,7 @@ spec:
                           type: integer
                       type: object
                     burst:
-                      description: "The number of requests that a key may send at once after a pause. Default: `requests`."
+                      description: "The number of requests that a key may send at once after a pause. A `service` ignores it. Default: `requests`."
                       format: int32
                       maximum: 1000000000
                       minimum: 1
@@ -3348,7 +3348,7 @@ spec:
                       maxItems: 1024
                       type: array
                     key:
-                      description: "What requests are counted by: request attributes such as `client.address` or `http.request.header.NAME`, `client.id` for the name that an AccessPolicy has verified, or `claim.NAME`. Requests that lack a value share one counter. Default: one counter for all requests."
+                      description: "What requests are counted by: request attributes such as `client.address` or `http.request.header.NAME`, `client.id` for the name that an AccessPolicy has verified, or `claim.NAME`. Requests that lack a value share one counter. So do those that repeat a header, cookie or query parameter with different values. Default: one counter for all requests."
                       items:
                         maxLength: 512
                         minLength: 1
@@ -3446,7 +3446,7 @@ spec:
                       maxItems: 16
                       type: array
                     maxKeys:
-                      description: "The number of keys that each data plane remembers, at 16 bytes each. Beyond it, the keys that are furthest from the limit are forgotten. The limits of one namespace may have 4194304 keys in total at each Gateway. Default: `65536`."
+                      description: "The number of keys that each data plane remembers, at 16 bytes each. Beyond it, the keys that are furthest from the limit are forgotten. The limits of one namespace may have 4194304 keys in total at each Gateway. Each limit counts as at least 32768. Default: `65536`."
                       format: int32
                       maximum: 4194304
                       minimum: 64
@@ -3499,7 +3499,7 @@ spec:
                 - Replica
                 type: string
               service:
-                description: "A service with Envoy's rate limit protocol, which counts the limits with `requests` instead of the data planes. Default: none."
+                description: "A service with Envoy's rate limit protocol, which counts the limits with `requests` instead of the data planes. It is told the numbers only of limits without a key and with a period of 1s, 1m, 1h or 24h. The others need a descriptor in its configuration, or the data planes count them. Default: none."
                 properties:
                   backendRef:
                     description: The service, which speaks gRPC.

@@ -14,6 +14,8 @@ use crate::telemetry::metrics::Metrics;
 #[derive(Default)]
 pub(crate) struct Chain {
     pub(crate) policies: Box<[Arc<Policy>]>,
+    /// How many of them are those of the listener. They come first.
+    pub(crate) of_listener: usize,
     /// The headers that the policies of the listener write, also those that are replaced.
     pub(crate) written_by_listener: Box<[HeaderName]>,
     /// The further ones that the policies of the route and the rule write.
@@ -52,7 +54,9 @@ impl Chain {
             covering.flat_map(|it| &it.written_headers).filter(|it| !known.contains(it)).cloned().collect()
         };
         let written_by_listener: Box<[_]> = written(listener, &[]);
+        let is_of_listener = |name: &str| listener.levels.iter().flatten().any(|it| it == name);
         Self {
+            of_listener: policies.iter().take_while(|it| is_of_listener(&it.name)).count(),
             may_wait: policies.iter().any(|it| it.may_wait()),
             reads_requests: policies.iter().any(|it| !it.settings.checks_only_addresses()),
             writes_authorization: policies.iter().any(|it| {

@@ -20,7 +20,7 @@ import http_sfv
 
 QUOTA = 500
 DAY = 86_400
-# Limits with a period of a second, a minute, an hour or a day need no entry here.
+# Limits without a key need no entry here if their period is a second, a minute, an hour or a day.
 SERVICE_CONFIG = """
 domain: test
 descriptors:
@@ -33,6 +33,21 @@ descriptors:
     - key: target
       rate_limit: {unit: day, requests_per_unit: 3}
 """
+SERVICE_CONFIG += "".join(
+    f"""
+- key: policy
+  value: test/{policy}
+  descriptors:
+  - key: limit
+    value: daily
+    descriptors:
+    - key: target
+      descriptors:
+      - key: http.request.header.x-key
+        rate_limit: {{unit: day, requests_per_unit: {requests}}}
+"""
+    for policy, requests in [("deny", QUOTA), ("allow", 2), ("local", 2)]
+)
 
 
 class Origin(http.server.BaseHTTPRequestHandler):

@@ -112,6 +112,12 @@ impl Rate {
         }
     }
 
+    /// Returns the number of keys whose requests are due.
+    pub(super) fn count_due(&self) -> Result<usize, Overflow> {
+        let due = lock(&self.due);
+        if due.has_overflowed { Err(Overflow) } else { Ok(due.requests.len()) }
+    }
+
     /// Removes up to `max` keys whose requests are due, and returns them with the number of those.
     pub(super) fn take_due(&self, max: usize) -> Result<Vec<(u64, i32)>, Overflow> {
         let mut due = lock(&self.due);

@@ -3,35 +3,29 @@
 use std::borrow::Cow;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
+use http::{HeaderMap, HeaderValue, header};
 use postern_config::access::limits::{path_in_key, query_in_key};
 use postern_config::{KeyPart, Limit, RequestAttribute, routing};
 
+use super::clients::Clients;
 use super::policy::{Attached, CompiledLimit};
+use crate::codec::RequestHeader;
 use crate::codec::attributes::Attributes;
 use crate::codec::target::{Rewrites, routed};
-use crate::guards::authentication::Verified;
 
 /// A request as limits see it: with its credentials, and before any authorization service has changed it.
 #[derive(Clone, Copy)]
 pub(crate) struct CountedRequest<'a> {
     pub(crate) attributes: Attributes<'a>,
     pub(crate) rewrites: &'a Rewrites,
-    pub(crate) principal: Option<Principal<'a>>,
-}
-
-/// A client that an AccessPolicy has authenticated.
-#[derive(Clone, Copy)]
-pub(crate) struct Principal<'a> {
-    /// The name of that policy.
-    pub(crate) policy: &'a str,
-    pub(crate) verified: &'a Verified,
+    pub(crate) clients: Clients<'a>,
 }
 
 /// The value of one part of a key.
 pub(super) enum Value<'a> {
     /// The first address of the client's network, and the length of the prefix.
     Network(IpAddr, u8),
-    /// It is empty if the request lacks it.
+    /// It is empty if the request lacks it, or has several that differ.
     Bytes(Cow<'a, [u8]>),
 }
 
@@ -45,13 +39,13 @@ impl<'a> CountedRequest<'a> {
         let mut key = limit.counter.key();
         key.write(&attached.target_digest);
         for part in &limit.settings.key {
-            match self.value(part, &limit.settings) {
+            match self.value(part, attached, &limit.settings) {
                 Value::Network(IpAddr::V4(address), _) => key.write(&address.octets()),
                 Value::Network(IpAddr::V6(address), _) => key.write(&address.octets()),
                 Value::Bytes(bytes) => key.write(&bytes),
             }
         }
-        for part in self.authority(&limit.settings).iter().flatten() {
+        for part in self.authority(attached, &limit.settings).iter().flatten() {
             key.write(part.as_bytes());
         }
         key.finish()
@@ -59,23 +53,24 @@ impl<'a> CountedRequest<'a> {
 
     /// Returns the AccessPolicy and the issuer that vouch for the identity in the key; `None` if the key has no such value. The
     /// issuer alone would not do, since any policy can name any issuer with keys of its own.
-    pub(super) fn authority(&self, limit: &Limit) -> Option<[String; 2]> {
-        let Principal { policy, verified } = self.principal?;
+    pub(super) fn authority(&self, attached: &Attached, limit: &Limit) -> Option<[String; 2]> {
+        let (policy, verified) = self.clients.principal(attached)?;
         let is_identity = |part: &KeyPart| {
             !matches!(part, KeyPart::Request(_))
-                && matches!(self.value(part, limit), Value::Bytes(it) if !it.is_empty())
+                && matches!(self.value(part, attached, limit), Value::Bytes(it) if !it.is_empty())
         };
         let issuer = || verified.claims().issuer().unwrap_or_default().to_owned();
-        limit.key.iter().any(is_identity).then(|| [policy.to_owned(), issuer()])
+        limit.key.iter().any(is_identity).then(|| [policy.name.to_string(), issuer()])
     }
 
     /// Returns the value of a part of the key of `limit`. Different spellings of a path or a query have the same value.
-    pub(super) fn value(&self, part: &KeyPart, limit: &Limit) -> Value<'a> {
-        let verified = self.principal.map(|it| it.verified);
+    pub(super) fn value(&self, part: &KeyPart, attached: &Attached, limit: &Limit) -> Value<'a> {
+        let verified = || self.clients.principal(attached).map(|(_, it)| it);
+        let headers = &self.attributes.head.headers;
         let bytes = match part {
-            KeyPart::ClientId => verified.map(|it| Cow::Borrowed(it.subject.as_bytes())),
+            KeyPart::ClientId => verified().map(|it| Cow::Borrowed(it.subject.as_bytes())),
             KeyPart::Claim(name) => {
-                verified.and_then(|it| Some(it.claims().text(name)?.as_bytes().to_vec().into()))
+                verified().and_then(|it| Some(it.claims().text(name)?.as_bytes().to_vec().into()))
             }
             KeyPart::Request(RequestAttribute::ClientAddress) => {
                 return network(self.attributes.client.ip, limit);
@@ -86,18 +81,54 @@ impl<'a> CountedRequest<'a> {
                 Some(self.routed(|it| [path(it), query(it)].join(&b'?')).into())
             }
             KeyPart::Request(RequestAttribute::QueryParameter(name)) => self.routed(|it| {
-                query_in_key(it)
-                    .find(|(found, _)| **found == *name.as_bytes())
-                    .map(|it| it.1.into_owned().into())
+                let values = query_in_key(it).filter(|(found, _)| **found == *name.as_bytes());
+                only(values.map(|it| it.1)).map(|it| it.into_owned().into())
             }),
+            // HTTP/2 may send each cookie in a line of its own, so those lines are one value.
+            KeyPart::Request(RequestAttribute::Header(name)) if name != header::COOKIE => {
+                only(headers.get_all(name).into_iter().map(HeaderValue::as_bytes)).map(Cow::Borrowed)
+            }
+            KeyPart::Request(RequestAttribute::Cookie(name)) => {
+                only(cookies(headers, name)).map(Cow::Borrowed)
+            }
             KeyPart::Request(attribute) => self.attributes.get(attribute),
         };
         Value::Bytes(bytes.unwrap_or_default())
     }
 
+    /// Returns its head without the credentials for AccessPolicies of other namespaces than that of `attached`. A rate limit
+    /// service may belong to a tenant, who could guess the passwords of the Gateway's users from their digests.
+    pub(super) fn head_for_service(&self, attached: &Attached) -> Cow<'a, RequestHeader> {
+        let mut head = Cow::Borrowed(self.attributes.head);
+        for policy in &self.clients.chain.policies {
+            if let Some(methods) = &policy.authenticator
+                && !policy.settings.audits
+                && !attached.is_in_namespace_of(policy)
+                && !self.routed(|it| policy.checks.is_exempt(it))
+            {
+                methods.remove_credentials(head.to_mut(), None);
+            }
+        }
+        head
+    }
+
     fn routed<T>(&self, read: impl FnOnce(&routing::Request<'_>) -> T) -> T {
         routed(self.attributes.head, self.rewrites, read)
     }
+}
+
+/// Returns the value that all of these have. A backend may read any of them, so an invented one must not make a new key.
+fn only<T: PartialEq>(mut values: impl Iterator<Item = T>) -> Option<T> {
+    values.next().filter(|first| values.all(|it| it == *first))
+}
+
+/// Returns the values of all cookies of a name.
+fn cookies<'h>(headers: &'h HeaderMap, name: &str) -> impl Iterator<Item = &'h [u8]> {
+    let lines = headers.get_all(header::COOKIE).into_iter();
+    lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';')).filter_map(move |cookie| {
+        let rest = cookie.trim_ascii().strip_prefix(name.as_bytes())?;
+        rest.trim_ascii_start().strip_prefix(b"=").map(<[u8]>::trim_ascii_start)
+    })
 }
 
 fn network(address: IpAddr, limit: &Limit) -> Value<'static> {

@@ -11,6 +11,7 @@ use siphasher::sip::SipHasher13;
 use super::headers;
 use super::service::Service;
 use crate::backend::BackendIndex;
+use crate::guards::Policy;
 use crate::guards::counters::{Counter, Counters};
 
 /// When a limit is applied, which follows from its key.
@@ -53,6 +54,8 @@ pub(super) struct Attached {
     pub(super) target: Box<str>,
     /// Stands for `target` in keys. It is the same in all replicas.
     pub(super) target_digest: [u8; 8],
+    /// Whether the target is above routes.
+    pub(super) is_of_listener: bool,
 }
 
 impl LimitPolicy {
@@ -100,13 +103,18 @@ impl LimitPolicy {
 }
 
 impl Attached {
-    pub(super) fn new(policy: &Arc<LimitPolicy>, target: &str) -> Self {
+    pub(super) fn new(policy: &Arc<LimitPolicy>, target: &str, is_of_listener: bool) -> Self {
         let mut digest = SipHasher13::new();
         digest.write(target.as_bytes());
         Self {
             policy: Arc::clone(policy),
             target: target.into(),
             target_digest: digest.finish().to_le_bytes(),
+            is_of_listener,
         }
+    }
+
+    pub(super) fn is_in_namespace_of(&self, policy: &Policy) -> bool {
+        self.policy.name.split('/').next() == policy.name.split('/').next()
     }
 }

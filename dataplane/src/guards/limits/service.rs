@@ -17,6 +17,7 @@ use super::headers::{self, Standing};
 use super::key::{CountedRequest, Value};
 use super::policy::{Attached, CompiledLimit};
 use crate::backend::BackendIndex;
+use crate::codec::attributes::Attributes;
 use crate::filters::FilterContext;
 use crate::filters::callout::Callout;
 use crate::net::LogLimit;
@@ -81,7 +82,10 @@ impl Service {
         request: &CountedRequest<'_>,
         context: &FilterContext<'_>,
     ) -> Option<Vec<Decision<'t>>> {
-        let descriptors = limits.iter().map(|it| descriptor(attached, it, request)).collect();
+        let head = request.head_for_service(attached);
+        let told =
+            CountedRequest { attributes: Attributes { head: &head, ..request.attributes }, ..*request };
+        let descriptors = limits.iter().map(|it| descriptor(attached, it, &told)).collect();
         let message = RateLimitRequest { domain: self.domain.clone(), descriptors, hits_addend: 1 };
         let decided = self.call(&message, request, context).await.and_then(|it| decisions(it, limits));
         let (policy, domain) = (&*attached.policy.name, &self.domain);
@@ -94,7 +98,8 @@ impl Service {
                     policy,
                     domain,
                     "the rate limit service does not know a limit, so the data planes count it: add the domain to the \
-                     service's configuration, and descriptors for periods other than 1s, 1m, 1h and 24h"
+                     service's configuration, and a descriptor for each limit that has a key or a period other than 1s, 1m, 1h \
+                     and 24h"
                 );
             }
             _ => {}
@@ -130,7 +135,7 @@ fn descriptor(
         entry("target", attached.target.to_string()),
     ];
     for part in &settings.key {
-        let value = match request.value(part, settings) {
+        let value = match request.value(part, attached, settings) {
             Value::Network(address, prefix) => format!("{address}/{prefix}"),
             Value::Bytes(bytes) => text(&bytes, may_be_credential(part)),
         };
@@ -138,15 +143,16 @@ fn descriptor(
     }
     if settings.needs_identity() {
         let [policy, issuer] =
-            request.authority(settings).unwrap_or_default().map(|it| text(it.as_bytes(), false));
+            request.authority(attached, settings).unwrap_or_default().map(|it| text(it.as_bytes(), false));
         entries.extend([entry("client.policy", policy), entry("client.issuer", issuer)]);
     }
     let numbers = match settings.quota {
-        Quota::Rate { requests, per, .. } => {
+        // envoyproxy/ratelimit keeps statistics for ever for each descriptor that comes with numbers, and clients can invent keys.
+        Quota::Rate { requests, per, .. } if settings.key.is_empty() => {
             (UNITS.iter().find(|(_, seconds)| per == Duration::from_secs(*seconds)))
                 .map(|(unit, _)| RateLimit { requests_per_unit: requests, unit: (*unit).into() })
         }
-        Quota::Concurrent(_) => None,
+        _ => None,
     };
     RateLimitDescriptor { entries, limit: numbers }
 }

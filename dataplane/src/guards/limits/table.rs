@@ -69,18 +69,21 @@ impl LimitTable {
             };
         }
         // A policy that this data plane has refused is missing, and the others still hold.
-        let attach = |own: &[AttachedLimits], above: &[AttachedLimits]| -> Box<[Attached]> {
+        let attach = |own: &[AttachedLimits], above: &[AttachedLimits], is_of_listener| -> Box<[Attached]> {
             let new =
                 own.iter().enumerate().filter(|(at, it)| !above.contains(it) && !own[..*at].contains(it));
-            new.filter_map(|(_, it)| Some(Attached::new(policies.get(&it.policy)?, &it.target))).collect()
+            new.filter_map(|(_, it)| {
+                Some(Attached::new(policies.get(&it.policy)?, &it.target, is_of_listener))
+            })
+            .collect()
         };
         let of_route = |it: &RouteLimits| OfRoute {
-            route: attach(&it.route, &[]),
-            rules: it.rules.iter().map(|(index, own)| (*index, attach(own, &it.route))).collect(),
+            route: attach(&it.route, &[], false),
+            rules: it.rules.iter().map(|(index, own)| (*index, attach(own, &it.route, false))).collect(),
         };
         let (listeners, routes) = (config.listener_limits.iter(), config.route_limits.iter());
         Some(Arc::new(Self {
-            listeners: listeners.map(|(name, it)| (name.as_str().into(), attach(it, &[]))).collect(),
+            listeners: listeners.map(|(name, it)| (name.as_str().into(), attach(it, &[], true))).collect(),
             routes: routes.map(|(name, it)| (name.to_string().into(), of_route(it))).collect(),
             open: Arc::default(),
             may_wait: policies.values().any(|it| it.service.is_some()),

@@ -68,7 +68,8 @@ impl<'t> Usage<'t> {
         self.covering.iter().any(|it| it.policy.limits(phase).next().is_some())
     }
 
-    /// Applies the limits of a phase that services count, with one call for each policy on each target.
+    /// Applies the limits of a phase that services count, for each policy on each target. A service counts all limits of a call
+    /// even if one refuses, so those without a key get a second call: a client that is over its own limit must not use up the total.
     pub(crate) async fn ask_services(
         &mut self,
         phase: Phase,
@@ -78,7 +79,7 @@ impl<'t> Usage<'t> {
     ) -> Result<(), Fault> {
         for attached in self.covering.iter() {
             let policy = &*attached.policy;
-            let limits =
+            let mut limits =
                 Vec::from_iter(policy.limits(phase).filter(|it| it.is_remote && request.is_counted_by(it)));
             if limits.is_empty() {
                 continue;
@@ -88,24 +89,29 @@ impl<'t> Usage<'t> {
                 self.refuse(policy, Fault::InvalidLimit, None, refusal)?;
                 continue;
             };
-            let Some(decisions) = service.ask(attached, &limits, request, context).await else {
-                self.metrics.limit_service_failed(&policy.name);
-                match service.on_failure {
-                    OnFailure::Local => {
-                        limits.iter().try_for_each(|it| self.count(attached, it, request, refusal))?
+            limits.sort_by_key(|it| it.settings.key.is_empty());
+            let mut open = limits.as_slice();
+            for asked in limits.chunk_by(|a, b| a.settings.key.is_empty() == b.settings.key.is_empty()) {
+                let Some(decisions) = service.ask(attached, asked, request, context).await else {
+                    self.metrics.limit_service_failed(&policy.name);
+                    match service.on_failure {
+                        OnFailure::Local => {
+                            open.iter().try_for_each(|it| self.count(attached, it, request, refusal))?
+                        }
+                        OnFailure::Allow => {}
+                        OnFailure::Deny => self.refuse(policy, Fault::LimitService, None, refusal)?,
                     }
-                    OnFailure::Allow => {}
-                    OnFailure::Deny => self.refuse(policy, Fault::LimitService, None, refusal)?,
-                }
-                continue;
-            };
-            for (limit, decision) in limits.into_iter().zip(decisions) {
-                match decision {
-                    Decision::Admitted(standing) => self.admit(policy, standing, None),
-                    Decision::Refused(standing) => {
-                        self.exceed(policy, Fault::RateLimited, &standing, refusal)?
+                    break;
+                };
+                open = &open[asked.len()..];
+                for (limit, decision) in asked.iter().zip(decisions) {
+                    match decision {
+                        Decision::Admitted(standing) => self.admit(policy, standing, None),
+                        Decision::Refused(standing) => {
+                            self.exceed(policy, Fault::RateLimited, &standing, refusal)?
+                        }
+                        Decision::NoLimit => self.count(attached, limit, request, refusal)?,
                     }
-                    Decision::NoLimit => self.count(attached, limit, request, refusal)?,
                 }
             }
         }

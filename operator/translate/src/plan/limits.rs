@@ -22,6 +22,8 @@ use crate::stage::{Context, Stage};
 
 /// The largest sum of `maxKeys` in the limits that one namespace has at one Gateway. At 16 bytes a key, this is 64 MiB in each pod.
 pub(crate) const MAX_NAMESPACE_KEYS: u64 = 4_194_304;
+/// The keys that a limit counts as at least. Each limit takes time and room in messages, so their number needs a bound too.
+pub(crate) const LEAST_CHARGED_KEYS: u32 = 32_768;
 
 /// The RateLimitPolicies of the Gateways that have any.
 #[derive(Debug, Default)]
@@ -158,7 +160,7 @@ impl LimitPlan {
         for (name, policy) in policies {
             let mut settings = policy.settings.clone();
             let sums = settings.limits.iter().map(|limit| {
-                keys += u64::from(limit.max_keys);
+                keys += u64::from(limit.max_keys.max(LEAST_CHARGED_KEYS));
                 keys
             });
             let room = sums.filter(|sum| *sum <= MAX_NAMESPACE_KEYS).count();

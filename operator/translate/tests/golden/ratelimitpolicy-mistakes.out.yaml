@@ -150,7 +150,7 @@ policies:
   RateLimitPolicy shop/latest:
   - ancestor: Gateway shop/full
     conditions:
-      Accepted: "False/QuotaExceeded: There is no room for `all`, because the `maxKeys` of the limits that namespace `shop` has at this Gateway add up to more than 4194304, and the oldest come first: lower `maxKeys`, or remove limits. No limit of the policy is in force"
+      Accepted: "False/QuotaExceeded: There is no room for `all`, because the `maxKeys` of the limits that namespace `shop` has at this Gateway add up to more than 4194304, with at least 32768 for each, and the oldest come first: lower `maxKeys`, or remove limits. No limit of the policy is in force"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   RateLimitPolicy shop/newer:
   - ancestor: Gateway shop/web
@@ -160,7 +160,7 @@ policies:
   RateLimitPolicy shop/next:
   - ancestor: Gateway shop/full
     conditions:
-      Accepted: "False/QuotaExceeded: There is no room for `beyond`, because the `maxKeys` of the limits that namespace `shop` has at this Gateway add up to more than 4194304, and the oldest come first: lower `maxKeys`, or remove limits. The limit `fits` is in force"
+      Accepted: "False/QuotaExceeded: There is no room for `beyond`, because the `maxKeys` of the limits that namespace `shop` has at this Gateway add up to more than 4194304, with at least 32768 for each, and the oldest come first: lower `maxKeys`, or remove limits. The limit `fits` is in force"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   - ancestor: Gateway shop/web
     conditions:

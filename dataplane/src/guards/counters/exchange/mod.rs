@@ -17,19 +17,28 @@ use super::{Counter, Counters, Counts, lock};
 const MAX_LEVELS: usize = 16_384;
 /// The room in a message, in keys, that a limit needs for itself.
 const HEADING: usize = 2;
+/// The number of limits whose requests one message tells, so that each has room for some keys.
+const LIMITS_PER_MESSAGE: usize = MAX_TOLD_KEYS / 8;
+/// The room for levels in a message is this divided by the square of the replicas that are present, since all of them send to all.
+/// With 20 messages a second and 16 bytes a key, the operator then relays 4 MiB a second, which is a quarter of what it allows.
+const LEVEL_ROOM: usize = 13_000;
+/// The least room for levels, however many replicas there are.
+const LEAST_LEVEL_ROOM: usize = HEADING + 4;
 
 /// One stay of this replica in a group.
 pub(crate) struct Exchange {
     counters: Arc<Counters>,
     /// The limits and their keys whose levels are still to be told.
     levels: Vec<(u64, Vec<u64>)>,
+    /// Where the next message begins among the limits, if they are too many for one.
+    turn: usize,
 }
 
 impl Exchange {
     /// Begins a stay. What was due in an earlier one is part of the levels.
     pub(crate) fn new(counters: Arc<Counters>) -> Self {
         counters.shared_rates().iter().filter_map(|(_, it)| it.shared_rate()).for_each(Rate::forget_due);
-        Self { counters, levels: Vec::new() }
+        Self { counters, levels: Vec::new(), turn: 0 }
     }
 
     /// Makes the next messages tell the levels of the keys that owe the most.
@@ -45,16 +54,31 @@ impl Exchange {
     /// Fails if so much has waited that requests were lost. The stay has to end then.
     pub(crate) fn outgoing(&mut self, now: Instant) -> Result<Message, Overflow> {
         let (mut limits, mut room) = (Vec::new(), MAX_TOLD_KEYS);
-        for (limit, counter) in self.counters.shared_rates() {
-            let Some(rate) = counter.shared_rate() else { continue };
+        let (rates, mut due) = (self.counters.shared_rates(), Vec::new());
+        for (limit, rate) in rates.iter().filter_map(|(id, it)| Some((*id, it.shared_rate()?))) {
+            due.extend(Some((rate.count_due()?, limit, rate)).filter(|(keys, ..)| *keys > 0));
+        }
+        let is_cut = due.len() > LIMITS_PER_MESSAGE;
+        if is_cut {
+            let first = self.turn % due.len();
+            due.rotate_left(first);
+            due.truncate(LIMITS_PER_MESSAGE);
+            self.turn = first + LIMITS_PER_MESSAGE;
+        }
+        // Each limit gets an equal part of the room, and what the smaller ones leave goes to the larger ones.
+        due.sort_unstable_by_key(|(keys, ..)| *keys);
+        for (at, &(_, limit, rate)) in due.iter().enumerate() {
+            let part = room / (due.len() - at);
             let (keys, requests): (Vec<_>, _) =
-                rate.take_due(room.saturating_sub(HEADING))?.into_iter().unzip();
+                rate.take_due(part.saturating_sub(HEADING))?.into_iter().unzip();
             if !keys.is_empty() {
                 room -= HEADING + keys.len();
                 limits.push(LimitCounts { limit, keys, requests, ..LimitCounts::default() });
             }
         }
         // Levels come last, since they include the requests above.
+        let present = self.counters.group().share(now).present as usize;
+        room = if is_cut { 0 } else { room.min((LEVEL_ROOM / present.pow(2)).max(LEAST_LEVEL_ROOM)) };
         while room > HEADING
             && let Some((limit, mut keys)) = self.levels.pop()
         {

@@ -149,7 +149,7 @@ fn joining_replica_gets_the_heaviest_levels_and_counts_nothing_twice() {
     old.set(2, 2);
     old.exchange.tell_levels(now);
     assert!(old.counter.take(KEY, now).is_admitted);
-    assert_eq!(old.tell(&new, now), MAX_LEVELS / MAX_TOLD_KEYS + 1);
+    assert_eq!(old.tell(&new, now), MAX_LEVELS.div_ceil(LEVEL_ROOM / 4 - HEADING));
     assert_eq!(exhaust(&new.counter, KEY, now), 3);
 }
 
@@ -165,4 +165,32 @@ fn keys_that_do_not_fit_wait_and_too_many_end_the_stay() {
     assert!((0..=MAX_DUE_KEYS).all(|_| one.counter.take(random.u64(..), now).is_admitted));
     assert_eq!(one.exchange.outgoing(now), Err(Overflow));
     assert_eq!(Exchange::new(one.exchange.counters).outgoing(now), Ok(Message::default()));
+}
+
+#[test]
+fn levels_of_a_large_group_stay_within_a_part_of_what_the_operator_relays() {
+    let (mut replica, now) = (Replica::new(per_minute(10), 1, 1), Instant::now());
+    let mut random = fastrand::Rng::with_seed(1);
+    assert!((0..1000).all(|_| replica.counter.take(random.u64(..), now).is_admitted));
+    for present in [16, 32] {
+        replica.set(present, present);
+        replica.exchange.tell_levels(now);
+        let size = wire::encode_counts(&replica.exchange.outgoing(now).expect("no overflow")).len();
+        assert!((1..=4 << 20).contains(&(size * present * present * 1000 / TICK)), "{present}: {size}");
+    }
+}
+
+#[test]
+fn busy_limits_leave_room_for_the_others() {
+    for (busy, keys, messages) in [(8, MAX_TOLD_KEYS, 1), (LIMITS_PER_MESSAGE + 50, 20, 2)] {
+        let (mut replica, now) = (Replica::new(per_minute(1), 2, 2), Instant::now());
+        let mut random = fastrand::Rng::with_seed(1);
+        for name in (0..busy).map(|it| format!("tenant/{it}")) {
+            let counter = replica.exchange.counters.counter(&name, &limit(per_minute(1), 64), true);
+            (0..keys).for_each(|_| _ = counter.take(random.u64(..), now));
+        }
+        assert!(replica.counter.take(KEY, now).is_admitted);
+        let told = (0..messages).flat_map(|_| replica.exchange.outgoing(now).expect("no overflow").limits);
+        assert_eq!(std::collections::BTreeSet::from_iter(told.map(|it| it.limit)).len(), busy + 1);
+    }
 }

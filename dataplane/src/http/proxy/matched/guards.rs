@@ -20,7 +20,7 @@ use crate::codec::target::{self, Rewrites, routed};
 use crate::filters::{FilteredRequest, Filters, PassedFilters};
 use crate::guards::authentication::claims_filter::RemovedTokens;
 use crate::guards::authentication::{Attempt, Verified};
-use crate::guards::limits::{Phase, Principal, Usage};
+use crate::guards::limits::{Clients, Phase, Usage};
 use crate::guards::{Chain, Policy};
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::grpc_web;
@@ -114,7 +114,7 @@ impl<'r, 'f> Guarded<'r, 'f> {
         }
         let mut usage = self.usage(Some((&matched.listener, &matched.action.rule)));
         if let Some(usage) = &mut usage {
-            self.limit(usage, Phase::Anonymous, &matched.rewrites, None).await?;
+            self.limit(usage, Phase::Anonymous, &matched.rewrites, Clients::unknown(chain)).await?;
         }
         let has_more = chain.reads_requests || usage.as_ref().is_some_and(|it| it.has(Phase::Identified));
         if !has_more
@@ -134,7 +134,7 @@ impl<'r, 'f> Guarded<'r, 'f> {
         self.screen(chain, rewrites)?;
         let mut usage = self.usage(None);
         if let Some(usage) = &mut usage {
-            self.limit(usage, Phase::Anonymous, rewrites, None).await?;
+            self.limit(usage, Phase::Anonymous, rewrites, Clients::unknown(chain)).await?;
         }
         self.check_all(chain, usage.as_mut(), rewrites).await?.break_value().ok_or(Fault::NoRoute)
     }
@@ -169,7 +169,7 @@ impl<'r, 'f> Guarded<'r, 'f> {
             let (reason, outcome) =
                 match self.check(policy, &chain.policies[..index], rewrites, &mut changed).await {
                     Ok(verified) => {
-                        earlier.extend(verified.and_then(|it| latest.replace((policy, it))));
+                        earlier.extend(verified.and_then(|it| latest.replace((&**policy, it))));
                         continue;
                     }
                     Err(Stop::Fault(Fault::ClientGone)) => return Err(Fault::ClientGone),
@@ -183,10 +183,8 @@ impl<'r, 'f> Guarded<'r, 'f> {
             }
         }
         if let Some(usage) = usage.filter(|it| it.has(Phase::Identified)) {
-            // The highest policy decides, or a tenant could choose the counter in a limit of the Gateway's owner.
-            let highest = earlier.iter().chain(&latest).find(|(policy, _)| !policy.settings.audits);
-            let principal = highest.map(|(policy, verified)| Principal { policy: &policy.name, verified });
-            self.limit(usage, Phase::Identified, rewrites, principal).await?;
+            let clients = Clients { chain, earlier: &earlier, latest: latest.as_ref() };
+            self.limit(usage, Phase::Identified, rewrites, clients).await?;
         }
         let head = self.downstream.request_mut();
         let rewrites = match changed {

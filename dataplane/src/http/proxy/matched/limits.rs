@@ -8,7 +8,7 @@ use crate::codec::RequestHeader;
 use crate::codec::attributes::Attributes;
 use crate::codec::fault::Fault;
 use crate::codec::target::Rewrites;
-use crate::guards::limits::{CountedRequest, Phase, Principal, Usage};
+use crate::guards::limits::{Clients, CountedRequest, Phase, Usage};
 use crate::telemetry::report::RuleName;
 
 impl<'r> Guarded<'r, '_> {
@@ -29,12 +29,12 @@ impl<'r> Guarded<'r, '_> {
         usage: &mut Usage<'r>,
         phase: Phase,
         rewrites: &Rewrites,
-        principal: Option<Principal<'_>>,
+        clients: Clients<'_>,
     ) -> Result<(), Fault> {
-        let request = self.counted(self.downstream.request(), rewrites, principal);
+        let request = self.counted(self.downstream.request(), rewrites, clients);
         let limited = match usage.take(phase, &request, &mut self.record.refusal) {
             // Boxed: few policies have a service, and this future would enlarge that of every connection.
-            Ok(true) => Box::pin(self.ask_services(usage, phase, rewrites, principal)).await,
+            Ok(true) => Box::pin(self.ask_services(usage, phase, rewrites, clients)).await,
             taken => taken.map(drop),
         };
         usage.tell(&mut self.filters.limit_headers);
@@ -51,11 +51,11 @@ impl<'r> Guarded<'r, '_> {
         usage: &mut Usage<'r>,
         phase: Phase,
         rewrites: &Rewrites,
-        principal: Option<Principal<'_>>,
+        clients: Clients<'_>,
     ) -> Result<(), Fault> {
         // A copy, because watching the client takes all of its session.
         let head = self.downstream.request().clone();
-        let request = self.counted(&head, rewrites, principal);
+        let request = self.counted(&head, rewrites, clients);
         let context = self.context.for_filters(self.state, Bytes::new(), &self.record.trace);
         let limited = tokio::select! {
             biased;
@@ -70,11 +70,11 @@ impl<'r> Guarded<'r, '_> {
         &self,
         head: &'a RequestHeader,
         rewrites: &'a Rewrites,
-        principal: Option<Principal<'a>>,
+        clients: Clients<'a>,
     ) -> CountedRequest<'a> {
         let inbound = &self.context.inbound;
         let client = self.filters.identity().map_or_else(|| inbound.client.into(), |it| it.client);
         let attributes = Attributes { head, client, scheme: inbound.scheme(), port: inbound.port };
-        CountedRequest { attributes, rewrites, principal }
+        CountedRequest { attributes, rewrites, clients }
     }
 }

@@ -2,7 +2,7 @@
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use postern_dataplane::ClientAddress;
-use postern_dataplane_support::blocking::guards::{limiting_listener, on_listener, on_rule};
+use postern_dataplane_support::blocking::guards::{limiting_listener, limiting_route, on_listener, on_rule};
 use postern_dataplane_support::blocking::{Backend, Gateway};
 use ring::hmac;
 use serde_json::{Value, json};
@@ -150,4 +150,39 @@ fn equal_claims_of_different_issuers_have_their_own_counters() {
         send(&gateway, "GET /a", &format!("Cookie: token={message}.{signature}\r\n")).status
     });
     assert_eq!(statuses, [200, 429, 200, 200]);
+}
+
+#[test]
+fn repeating_a_value_gets_no_new_counter() {
+    let (backend, statuses) = (Backend::echo(), [200, 429, 200, 429, 429]);
+    let values = [&["1"][..], &["1", "1"], &["1", "2"], &["1", "3"], &["4", "1"]];
+    for (part, start, before, after) in [
+        ("http.request.header.x-a", "GET /a", "X-A: ", "\r\n"),
+        ("http.request.cookie.a", "GET /a", "Cookie: b=0; a=", "\r\n"),
+        ("url.query.a", "GET /a?", "a=", "&"),
+    ] {
+        let gateway = once_by(&[part], two_rules(&backend));
+        let found = values.map(|values| {
+            let text = values.iter().flat_map(|it| [before, it, after]).collect::<String>();
+            match start.ends_with('?') {
+                true => send(&gateway, &format!("{start}{text}"), "").status,
+                false => send(&gateway, start, &text).status,
+            }
+        });
+        assert_eq!(found, statuses, "{part}");
+    }
+}
+
+#[test]
+fn limit_of_a_route_takes_the_identity_from_its_own_namespace() {
+    let backend = Backend::echo();
+    for (namespace, statuses) in [("shop", [200, 200, 429]), ("other", [200, 429, 429])] {
+        let mut config = on_listener(two_rules(&backend), "infra/key", api_key());
+        for (index, name) in ["a", "b"].into_iter().enumerate() {
+            config = on_rule(config, index, &format!("{namespace}/{name}"), tenant(name));
+        }
+        let config = limiting_route(config, None, "shop/p", policy([hourly("one", &["client.id"], 1)]));
+        let (gateway, keys) = (Gateway::with(|_| (), config), format!("{KEY}{TENANT_KEY}"));
+        assert_eq!(["GET /a", "GET /b", "GET /b"].map(|it| send(&gateway, it, &keys).status), statuses);
+    }
 }

@@ -87,10 +87,11 @@ fn described(call: &RateLimitRequest) -> Vec<String> {
 }
 
 #[test]
-fn service_gets_one_call_for_each_phase_and_no_credential() {
+fn service_gets_calls_for_each_phase_no_credential_and_numbers_only_without_a_key() {
     let (backend, service) = (Backend::echo(), responding(Code::Ok, &[]));
     let odd = json!({ "rate": { "requests": 5, "per": 10_000, "burst": 5 } });
     let limits = policy([
+        hourly("total", &[], 8),
         hourly("network", &["client.address", "url.path"], 7),
         limit("key", &["http.request.header.x-api-key", "http.request.cookie.id"], odd),
         limit("local", &[], json!({ "concurrent": 1 })),
@@ -104,11 +105,9 @@ fn service_gets_one_call_for_each_phase_and_no_credential() {
     let digest = "http.request.header.x-api-key=d16a80956c32f3f5fb979bea408abac8c3eef6c54ecb234279e337146cf87b47 \
                   http.request.cookie.id=-";
     let expected = [
-        vec![
-            descriptor("network", "client.address=127.0.0.1/32 url.path=/a/b 7/Hour"),
-            descriptor("key", digest),
-        ],
-        vec![descriptor("user", "client.id=alice client.policy=shop/key client.issuer=- 9/Hour")],
+        vec![descriptor("network", "client.address=127.0.0.1/32 url.path=/a/b"), descriptor("key", digest)],
+        vec![descriptor("total", "8/Hour")],
+        vec![descriptor("user", "client.id=alice client.policy=shop/key client.issuer=-")],
     ];
     assert_eq!(Vec::from_iter(calls.iter().map(described)), expected);
 }
@@ -210,4 +209,29 @@ fn calls_that_wait_are_bounded() {
         service.asked.recv_timeout(postern_dataplane_support::blocking::TIMEOUT).expect("a call");
     }
     assert_eq!(get(&gateway, ["/a"]), [503]);
+}
+
+#[test]
+fn service_gets_no_digest_of_a_credential_for_another_namespace() {
+    let (backend, service) = (Backend::echo(), responding(Code::Ok, &[]));
+    let header = "http.request.header.x-api-key";
+    let limits = policy([hourly("before", &[header], 1), hourly("after", &[header, "client.id"], 1)]);
+    let config = on_listener(asking(&backend, service.address, limits, "deny"), "infra/key", api_key());
+    assert_eq!(send(&Gateway::with(|_| (), config), "GET /a", KEY).status, 200);
+    let entries = service.asked.try_iter().flat_map(|it| it.descriptors).flat_map(|it| it.entries);
+    assert_eq!(Vec::from_iter(entries.filter(|it| it.key == header).map(|it| it.value)), ["-", "-"]);
+}
+
+#[test]
+fn total_is_not_asked_about_after_a_refusal_or_a_failure_for_a_key() {
+    let backend = Backend::echo();
+    let limits = policy([hourly("total", &[], 1), hourly("client", &["client.address"], 9)]);
+    for (service, statuses) in
+        [(responding(Code::OverLimit, &[]), [429, 429]), (service(Some(Vec::new())), [200, 429])]
+    {
+        let gateway = Gateway::with(|_| (), asking(&backend, service.address, limits.clone(), "local"));
+        assert_eq!(get(&gateway, ["/a", "/a"]), statuses);
+        let asked = Vec::from_iter(service.asked.try_iter().flat_map(|it| described(&it)));
+        assert_eq!(asked, ["policy=shop/p limit=client target=Gateway/web client.address=127.0.0.1/32"; 2]);
+    }
 }

@@ -59,13 +59,16 @@ pub struct RateLimitPolicySpec {
     /// Whether requests over a limit are refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<GuardMode>,
-    /// The limits. A request that one of them refuses uses up none of the others.
+    /// The limits. A request that one of them refuses uses up none of the others. What a `service` has counted stays counted,
+    /// though. It is asked about the limits with a key first, and about those without one only if these admit the request.
     #[schemars(with = "Vec<LimitSettings>", length(min = 1, max = 16), extend("x-kubernetes-validations" = [rules::UNIQUE_LIMITS]))]
     pub limits: Vec<Part<LimitSettings>>,
     /// What the numbers of the limits apply to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scope: Option<RateLimitScope>,
-    /// A service with Envoy's rate limit protocol, which counts the limits with `requests` instead of the data planes. Default: none.
+    /// A service with Envoy's rate limit protocol, which counts the limits with `requests` instead of the data planes.
+    /// It is told the numbers only of limits without a key and with a period of 1s, 1m, 1h or 24h. The others need a descriptor in
+    /// its configuration, or the data planes count them. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<LimitServiceSettings>")]
     pub service: Option<Part<LimitServiceSettings>>,
@@ -98,7 +101,8 @@ pub struct LimitSettings {
     #[schemars(length(max = 1024), inner(length(min = 2, max = 49)))]
     pub exempt_addresses: Vec<String>,
     /// What requests are counted by: request attributes such as `client.address` or `http.request.header.NAME`, `client.id` for the
-    /// name that an AccessPolicy has verified, or `claim.NAME`. Requests that lack a value share one counter. Default: one counter
+    /// name that an AccessPolicy has verified, or `claim.NAME`. Requests that lack a value share one counter.
+    /// So do those that repeat a header, cookie or query parameter with different values. Default: one counter
     /// for all requests.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8), inner(length(min = 1, max = 512)))]
@@ -114,7 +118,7 @@ pub struct LimitSettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::timeout")]
     pub per: Option<String>,
-    /// The number of requests that a key may send at once after a pause. Default: `requests`.
+    /// The number of requests that a key may send at once after a pause. A `service` ignores it. Default: `requests`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub burst: Option<u32>,
@@ -123,7 +127,8 @@ pub struct LimitSettings {
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub concurrent: Option<u32>,
     /// The number of keys that each data plane remembers, at 16 bytes each. Beyond it, the keys that are furthest from the limit are
-    /// forgotten. The limits of one namespace may have 4194304 keys in total at each Gateway. Default: `65536`.
+    /// forgotten. The limits of one namespace may have 4194304 keys in total at each Gateway.
+    /// Each limit counts as at least 32768. Default: `65536`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 64, max = 4_194_304))]
     pub max_keys: Option<u32>,

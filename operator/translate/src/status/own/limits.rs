@@ -8,7 +8,7 @@ use postern_config::{ObjectKey, Quota, ResourceKey, RouteName};
 use super::OwnPolicy;
 use super::findings::{Finding, Findings, places, without_http};
 use crate::inputs::targets::{ObjectKind, Target};
-use crate::plan::{LimitPlans, MAX_NAMESPACE_KEYS};
+use crate::plan::{LEAST_CHARGED_KEYS, LimitPlans, MAX_NAMESPACE_KEYS};
 use crate::policy::rate_limit::{RateLimitPolicies, TranslatedLimits};
 use crate::policy::{Attached, effective};
 use crate::refusal::{Reason, joined, quoted};
@@ -52,7 +52,8 @@ impl OwnPolicy for RateLimitPolicy {
         if !beyond.is_empty() {
             refusals.push(Reason::QuotaExceeded.because(format!(
                 "there is no room for {}, because the `maxKeys` of the limits that namespace `{}` has at this Gateway add up to \
-                 more than {MAX_NAMESPACE_KEYS}, and the oldest come first: lower `maxKeys`, or remove limits",
+                 more than {MAX_NAMESPACE_KEYS}, with at least {LEAST_CHARGED_KEYS} for each, and the oldest come first: \
+                 lower `maxKeys`, or remove limits",
                 quoted(beyond.iter().map(|it| &it.name)),
                 key.namespace
             )));

@@ -66,3 +66,15 @@ fn one_namespace_takes_no_keys_from_another() {
     let policies = config(&translation, "web").rate_limit_policies.values();
     assert_eq!(Vec::from_iter(policies.map(|it| it.limits.len())), [1, 1]);
 }
+
+#[test]
+fn small_limits_are_bounded_in_number() {
+    let mut snapshot = shop();
+    for number in 0..129 {
+        add(&mut snapshot, limit(&format!("p{number:03}"), &["HTTPRoute/app"], 64));
+    }
+    let translation = translate(&snapshot);
+    let policies = config(&translation, "web").rate_limit_policies.values();
+    assert_eq!(policies.map(|it| it.limits.len()).sum::<usize>(), 128);
+    assert_says(&translation, "p128", "Accepted", "False/QuotaExceeded", &["at least 32768"]);
+}
