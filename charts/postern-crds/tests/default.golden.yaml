@@ -1769,6 +1769,203 @@ spec:
           spec:
             description: One filter. `type` names the one other field that is set.
             properties:
+              claims:
+                description: "Verifies a JSON Web Token, and writes its claims into headers. In the `filters` of a listener, rules can match those headers. It is not allowed in a backendRef. Default: none."
+                properties:
+                  jwt:
+                    description: >-
+                      The tokens that are accepted, and the headers for their claims. AccessPolicies
+                      and other Claims filters can verify the same token. The backend gets it only if
+                      none of them removes it.
+                    properties:
+                      algorithms:
+                        description: "The accepted signature algorithms. Default: those that fit the keys."
+                        items:
+                          description: A signature algorithm of JSON Web Tokens.
+                          enum:
+                          - RS256
+                          - RS384
+                          - RS512
+                          - PS256
+                          - PS384
+                          - PS512
+                          - ES256
+                          - ES384
+                          - EdDSA
+                          - HS256
+                          - HS384
+                          - HS512
+                          type: string
+                        maxItems: 16
+                        type: array
+                      audiences:
+                        description: "The audiences, one of which the claim `aud` must name. Default: any, so tokens for the issuer's other applications pass too."
+                        items:
+                          maxLength: 1024
+                          minLength: 1
+                          type: string
+                        maxItems: 32
+                        type: array
+                      claimsToHeaders:
+                        description: "Claims that the backend gets as headers. Headers of those names from the client are always removed. Default: none."
+                        items:
+                          description: A claim that the backend gets as a header.
+                          properties:
+                            claim:
+                              description: >-
+                                The name of the claim. Dots lead into nested objects, as in
+                                `realm_access.roles`. A list is joined with commas.
+                              maxLength: 256
+                              minLength: 1
+                              type: string
+                            header:
+                              description: The name of the header.
+                              maxLength: 256
+                              pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                              type: string
+                          required:
+                          - claim
+                          - header
+                          type: object
+                        maxItems: 32
+                        type: array
+                      clockSkew:
+                        description: "The tolerance for clocks that differ, when `exp` and `nbf` are checked. Default: `60s`."
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                      forwardCredential:
+                        description: "Whether the backend also gets the token. Default: `false`."
+                        type: boolean
+                      from:
+                        description: "Where requests carry the token. Default: the header `Authorization`, after `Bearer `."
+                        items:
+                          description: >-
+                            A place for a credential in a request. Exactly one of `header` and `cookie`
+                            must be set.
+                          properties:
+                            cookie:
+                              description: "The name of a cookie. Default: none."
+                              maxLength: 256
+                              pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                              type: string
+                            header:
+                              description: "The name of a header. Default: none."
+                              maxLength: 256
+                              pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                              type: string
+                            prefix:
+                              description: "Text in front of the credential in that header, such as `Bearer ` with its space. Its case does not matter. Default: none."
+                              maxLength: 64
+                              minLength: 1
+                              type: string
+                          type: object
+                          x-kubernetes-validations:
+                          - message: exactly one of header and cookie must be set
+                            rule: has(self.header) != has(self.cookie)
+                          - message: prefix cannot be set together with cookie
+                            rule: "!(has(self.prefix) && has(self.cookie))"
+                        maxItems: 8
+                        type: array
+                      issuer:
+                        description: >-
+                          The value that the claim `iss` must have. Without `keys`, it is also the URL at
+                          which the keys are discovered.
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      keys:
+                        description: "Where the keys are. Default: at the `jwks_uri` of the issuer's OpenID configuration."
+                        properties:
+                          secretRef:
+                            description: "The Secret that holds it, by default under the key `jwks`. Default: none."
+                            properties:
+                              key:
+                                description: "The key in its data. Default: the key that the enclosing field names."
+                                maxLength: 253
+                                pattern: ^[-._a-zA-Z0-9]+$
+                                type: string
+                              name:
+                                description: The name of the object.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          url:
+                            description: "The URL from which data planes fetch it. Default: none."
+                            maxLength: 2048
+                            minLength: 1
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: exactly one of url and secretRef must be set
+                          rule: has(self.url) != has(self.secretRef)
+                      provider:
+                        description: "How data planes reach the issuer. Default: by the hostnames of its URLs, trusting the public CAs."
+                        properties:
+                          backendRef:
+                            description: "The backend that gets all requests of data planes to the provider, whatever host their URLs name. A BackendTLSPolicy turns on TLS. Default: none."
+                            properties:
+                              group:
+                                description: "The API group. Default: the empty group of Services."
+                                maxLength: 253
+                                pattern: ^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                type: string
+                              kind:
+                                description: "The kind. Default: `Service`."
+                                maxLength: 63
+                                pattern: ^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$
+                                type: string
+                              name:
+                                description: The name.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              namespace:
+                                description: "The namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                                maxLength: 63
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                type: string
+                              port:
+                                description: "The port, which a Service needs. Default: none."
+                                format: int32
+                                maximum: 65535
+                                minimum: 1
+                                type: integer
+                            required:
+                            - name
+                            type: object
+                          caCertificateRef:
+                            description: "The ConfigMap with the CAs that are trusted instead of the public ones, by default under the key `ca.crt`. Default: none."
+                            properties:
+                              key:
+                                description: "The key in its data. Default: the key that the enclosing field names."
+                                maxLength: 253
+                                pattern: ^[-._a-zA-Z0-9]+$
+                                type: string
+                              name:
+                                description: The name of the object.
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                            required:
+                            - name
+                            type: object
+                        type: object
+                        x-kubernetes-validations:
+                        - message: "caCertificateRef cannot be set together with backendRef: give the backend a BackendTLSPolicy"
+                          rule: "!(has(self.backendRef) && has(self.caCertificateRef))"
+                    required:
+                    - issuer
+                    type: object
+                  optional:
+                    description: "Whether a request without a token passes, without the headers, instead of getting 401. Default: `false`."
+                    type: boolean
+                required:
+                - jwt
+                type: object
               credential:
                 description: "Sends a credential from a Secret to the backend. It replaces the client's header of that name. Default: none."
                 properties:
@@ -2049,6 +2246,7 @@ spec:
                 - SetHeaders
                 - ResponseRewrite
                 - Credential
+                - Claims
                 type: string
             required:
             - type
@@ -2066,6 +2264,8 @@ spec:
               rule: (self.type == 'ResponseRewrite') == has(self.responseRewrite)
             - message: credential must be set if type is Credential, and only then
               rule: (self.type == 'Credential') == has(self.credential)
+            - message: claims must be set if type is Claims, and only then
+              rule: (self.type == 'Claims') == has(self.claims)
           status:
             description: The state of the object, as controllers report it.
             properties:
