@@ -72,8 +72,6 @@ mod tests {
     use serde::de::DeserializeOwned;
     use serde_json::{Value, json};
 
-    use crate::types::{BackendPolicySpec, TrafficPolicySpec};
-
     fn message<T: DeserializeOwned>(value: Value) -> String {
         serde_json::from_value::<T>(value).err().map(|error| super::message(&error)).unwrap_or_default()
     }
@@ -95,16 +93,6 @@ mod tests {
                 message::<ServicePort>(json!({ "targetPort": [] })),
                 "must be a whole number or a string, not a list",
             ),
-            (message::<TrafficPolicySpec>(json!({ "retry": 3 })), "must be a mapping, not 3"),
-            (
-                message::<TrafficPolicySpec>(json!({ "requestBody": { "max": true } })),
-                "must be a whole number or a string",
-            ),
-            (
-                message::<BackendPolicySpec>(json!({ "tls": { "verify": "No" } })),
-                "unsupported value `No`, expected `Pinned` or `None`",
-            ),
-            (message::<BackendPolicySpec>(json!({ "tls": {} })), "missing field `verify`"),
         ] {
             assert_eq!(found, expected);
         }

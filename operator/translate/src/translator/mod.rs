@@ -1,5 +1,6 @@
 //! Lists the stages of translation and runs them in order.
 
+mod own_filters;
 #[cfg(test)]
 mod policy_tests;
 

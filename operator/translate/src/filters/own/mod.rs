@@ -6,16 +6,14 @@ mod reference;
 mod response;
 
 use postern_api::types::{
-    Kind, OwnFilter, OwnFilterSpec, OwnFilterType, RegexRedirectSettings, RegexRewriteSettings,
+    ClaimsSettings, Kind, OwnFilterSpec, OwnFilterType, RegexRedirectSettings, RegexRewriteSettings,
 };
 use postern_config::routing::{InvalidRewrite, Redirector, Rewriter};
-use postern_config::{Filter, ObjectKey, RegexRedirect, RegexRewrite, with_secrets_exposed};
+use postern_config::{ClaimsFilter, Filter, ObjectKey, RegexRedirect, RegexRewrite, with_secrets_exposed};
 
 pub(crate) use self::reference::{Extensions, check_fields, check_order, extensions, named};
-use crate::inputs::{Changes, Inputs, Memo};
-use crate::policy::access::claims_filter;
+use crate::inputs::{Inputs, Memo};
 use crate::refusal::{Reason, Refusal};
-use crate::stage::{Context, Stage};
 
 /// The most entries of each list in a filter.
 const MAX_ENTRIES: usize = 64;
@@ -25,22 +23,8 @@ const MAX_TEXT: usize = 4096;
 /// What all HTTPFilters ask for.
 pub(crate) type OwnFilters = Memo<ObjectKey, TranslatedFilter>;
 
-impl Stage for OwnFilters {
-    /// The filters that came, went or were translated anew.
-    type Changed = Vec<ObjectKey>;
-
-    fn run(&mut self, context: &mut Context<'_>) -> Vec<ObjectKey> {
-        let Context { inputs, changes, .. } = context;
-        let refreshed = self.refresh(inputs, changes, changes.objects::<OwnFilter>(), |key| {
-            inputs.get::<OwnFilter>(key).map(|spec| TranslatedFilter::new(inputs, key, spec))
-        });
-        refreshed.keys().cloned().collect()
-    }
-
-    fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
-        self.is_outdated(inputs, changes)
-    }
-}
+/// Translates the settings of a Claims filter in a namespace. They are those of an AccessPolicy, whose module is above this one.
+pub(crate) type TranslateClaims = fn(&Inputs<'_>, &str, &ClaimsSettings) -> Result<ClaimsFilter, Refusal>;
 
 /// What an HTTPFilter asks for.
 #[derive(Debug)]
@@ -55,9 +39,14 @@ pub(crate) struct TranslatedFilter {
 }
 
 impl TranslatedFilter {
-    fn new(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Self {
+    pub(crate) fn new(
+        inputs: &Inputs<'_>,
+        key: &ObjectKey,
+        spec: &OwnFilterSpec,
+        claims: TranslateClaims,
+    ) -> Self {
         let mut stale = None;
-        let filter = check(inputs, key, spec).and_then(|()| translate(inputs, key, spec, &mut stale));
+        let filter = check(inputs, key, spec).and_then(|()| translate(inputs, key, spec, &mut stale, claims));
         let size =
             |filter: &Filter| with_secrets_exposed(|| serde_json::to_vec(filter)).0.map_or(0, |it| it.len());
         Self { size: filter.as_ref().map_or(0, size), filter, stale }
@@ -101,6 +90,7 @@ fn translate(
     key: &ObjectKey,
     spec: &OwnFilterSpec,
     stale: &mut Option<Refusal>,
+    claims: TranslateClaims,
 ) -> Result<Filter, Refusal> {
     let (kind, namespace) = (spec.r#type, key.namespace.as_str());
     let missing = || Reason::Invalid.because(format!("the type {kind:?} needs `{}`: add it", field(kind)));
@@ -125,9 +115,9 @@ fn translate(
             let wanted = spec.credential.as_ref().ok_or_else(missing)?;
             Filter::Credential(credential::translate(inputs, namespace, wanted)?)
         }
-        OwnFilterType::Claims => Filter::Claims(
-            claims_filter(inputs, namespace, spec.claims.as_ref().ok_or_else(missing)?)?.into(),
-        ),
+        OwnFilterType::Claims => {
+            Filter::Claims(claims(inputs, namespace, spec.claims.as_ref().ok_or_else(missing)?)?.into())
+        }
     })
 }
 
