@@ -61,13 +61,13 @@ spec:
                       properties:
                         ipv4:
                           description: "The length for IPv4, in bits. Default: `32`."
-                          format: uint8
+                          format: int32
                           maximum: 32
                           minimum: 0
                           type: integer
                         ipv6:
                           description: "The length for IPv6, in bits. Default: `64`."
-                          format: uint8
+                          format: int32
                           maximum: 128
                           minimum: 0
                           type: integer

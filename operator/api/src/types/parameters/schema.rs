@@ -33,7 +33,10 @@ pub(in crate::types) fn tidy(value: &mut Value) {
             // The API server drops null fields, so nothing is nullable.
             fields.remove("nullable");
             // It has no unsigned formats. Each such field has a range within that of `int32`.
-            if let Some(format) = fields.get_mut("format").filter(|it| *it == "uint16" || *it == "uint32") {
+            if let Some(format) = fields
+                .get_mut("format")
+                .filter(|it| ["uint8", "uint16", "uint32"].iter().any(|name| **it == *name))
+            {
                 *format = "int32".into();
             }
             if fields.contains_key("x-kubernetes-int-or-string") {
