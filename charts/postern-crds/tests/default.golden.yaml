@@ -3507,7 +3507,10 @@ spec:
                 - None
                 type: string
               limits:
-                description: The limits. A request that one of them refuses uses up none of the others. What a `service` has counted stays counted, though. It is asked about the limits with a key first, and about those without one only if these admit the request.
+                description: >-
+                  The limits. A request that one of them refuses uses up none of the others. What
+                  a `service` has counted stays counted, though. It is asked about the limits with
+                  a key first, and about those without one only if these admit the request.
                 items:
                   description: One limit. It has either `requests` and `per`, or `concurrent`.
                   properties:
