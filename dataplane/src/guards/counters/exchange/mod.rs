@@ -30,8 +30,8 @@ pub(crate) struct Exchange {
     counters: Arc<Counters>,
     /// The limits and their keys whose levels are still to be told.
     levels: Vec<(u64, Vec<u64>)>,
-    /// Where the next message begins among the limits, if they are too many for one.
-    turn: usize,
+    /// The ID of the limit that comes first if not all fit into a message.
+    turn: u64,
 }
 
 impl Exchange {
@@ -60,10 +60,10 @@ impl Exchange {
         }
         let is_cut = due.len() > LIMITS_PER_MESSAGE;
         if is_cut {
-            let first = self.turn % due.len();
-            due.rotate_left(first);
+            // By ID, since positions shift when limits have nothing more to tell.
+            due.sort_unstable_by_key(|(_, limit, _)| limit.wrapping_sub(self.turn));
+            self.turn = due[LIMITS_PER_MESSAGE].1;
             due.truncate(LIMITS_PER_MESSAGE);
-            self.turn = first + LIMITS_PER_MESSAGE;
         }
         // Each limit gets an equal part of the room, and what the smaller ones leave goes to the larger ones.
         due.sort_unstable_by_key(|(keys, ..)| *keys);
