@@ -123,13 +123,14 @@ def send(port: int, requests: int, headers: list[str]) -> None:
 def count(postern: str, case: Case, backend: int, profile: Path) -> float:
     """The instructions of all threads for each request, after a warm-up. Callgrind writes its result to `profile`.1."""
     port = free_port()
-    with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
-        file.write("\n---\n".join(json.dumps(it) for it in gateway() + case.objects))
-        file.flush()
+    # A folder of its own, since Postern reads its files again when anything changes beside them.
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "bench.yaml")
+        file.write_text("\n---\n".join(json.dumps(it) for it in gateway() + case.objects))
         # One processor gives one worker.
         valgrind = ["taskset", "-c", "0", "valgrind", "-q", "--tool=callgrind", f"--callgrind-out-file={profile}"]
         places = [f"--backend=bench/web=http://127.0.0.1:{backend}", f"--bind=80=127.0.0.1:{port}"]
-        with listening([*valgrind, postern, "serve", "-f", file.name, "--access-log", *places], port) as pid:
+        with listening([*valgrind, postern, "serve", "-f", str(file), "--access-log", *places], port) as pid:
             for requests, action in ((1000, "--zero"), (REQUESTS, "--dump")):
                 send(port, requests, case.headers)
                 subprocess.run(["callgrind_control", action, str(pid)], check=True, capture_output=True)
