@@ -51,6 +51,7 @@ fn model(sent: &[Instant]) -> usize {
 }
 
 #[test]
+#[expect(clippy::print_stdout, reason = "the figures are the result of this long check")]
 #[ignore = "it keeps a schedule for 20 seconds, so it needs an idle machine"]
 fn postern_admits_as_many_requests_as_nginx_and_the_model() {
     let backend = Backend::start(|mut peer| {
