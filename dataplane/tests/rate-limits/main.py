@@ -186,6 +186,8 @@ def main(postern, program, stack):
     check_quota(serve)
     gateway = serve(stack)
     service.send_signal(signal.SIGSTOP)
+    # The signal takes a moment to stop all threads, and one of them could still answer a call.
+    os.waitpid(service.pid, os.WUNTRACED)
     check_failure("the service hangs", gateway)
     service.send_signal(signal.SIGCONT)
     wait_for("the quota to hold again", lambda: get(gateway, "/deny", "key-of-alice")[0] == 429)
