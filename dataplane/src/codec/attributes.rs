@@ -1,9 +1,9 @@
-//! Reads the attributes of a request that policies and filters name.
+//! Reads the attributes of a request that policies and filters name, and fills templates with them.
 
 use std::borrow::Cow;
 
-use http::{HeaderMap, HeaderName, header};
-use postern_config::{RequestAttribute, Scheme, routing};
+use http::{HeaderMap, HeaderName, HeaderValue, header};
+use postern_config::{RequestAttribute, Scheme, Template, routing};
 
 use super::{RequestHeader, target};
 use crate::net::Client;
@@ -41,15 +41,30 @@ impl<'a> Attributes<'a> {
                 query()?.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).map(text)
             }
             RequestAttribute::Method => Some(text(self.head.method.as_str())),
+            // HTTP/2 has `:authority` in place of this header.
+            RequestAttribute::Header(name) if name == header::HOST => {
+                Some(target::authority(self.head)).filter(|it| !it.is_empty()).map(text)
+            }
             RequestAttribute::Header(name) => joined(&self.head.headers, name),
             RequestAttribute::Cookie(name) => cookie(&self.head.headers, name).map(Cow::Borrowed),
         }
+    }
+
+    /// Returns the text of a template for this request; `None` if it is too long.
+    pub(crate) fn expand(self, template: &Template) -> Option<Vec<u8>> {
+        template.expand(|attribute| self.get(attribute))
+    }
+
+    /// Returns the text of a template as the value of a header; `None` if it is empty or too long, or a header cannot hold it.
+    pub(crate) fn header_value(self, template: &Template) -> Option<HeaderValue> {
+        // HTTP/2 forbids whitespace around a value.
+        HeaderValue::from_bytes(self.expand(template)?.trim_ascii()).ok().filter(|it| !it.is_empty())
     }
 }
 
 fn joined<'h>(headers: &'h HeaderMap, name: &HeaderName) -> Option<Cow<'h, [u8]>> {
     let separator = if name == header::COOKIE { b"; " } else { b", " };
-    let mut values = headers.get_all(name).into_iter().map(http::HeaderValue::as_bytes);
+    let mut values = headers.get_all(name).into_iter().map(HeaderValue::as_bytes);
     let mut joined = Cow::Borrowed(values.next()?);
     for value in values {
         joined.to_mut().extend(separator.iter().chain(value));
@@ -90,6 +105,7 @@ mod tests {
             ("http.request.method", Some("GET")),
             ("http.request.header.X-A", Some("1, 2")),
             ("http.request.header.x-b", None),
+            ("http.request.header.host", Some("Shop.example:8443")),
             ("http.request.cookie.id", Some("a=b")),
         ] {
             assert_eq!(attributes.get(&name.parse().unwrap()).as_deref(), value.map(str::as_bytes), "{name}");

@@ -9,6 +9,7 @@ mod error_response;
 mod inherit;
 mod negotiation;
 mod rate_limit;
+mod template;
 mod traffic;
 
 pub use attribute::{InvalidAttribute, RequestAttribute};
@@ -22,6 +23,7 @@ pub use negotiation::{Body, preferences};
 pub use rate_limit::{
     AttachedLimits, KeyPart, Limit, LimitService, OnFailure, Quota, RateLimitPolicy, RouteLimits,
 };
+pub use template::{Template, TemplatePart, TemplateReference};
 pub use traffic::{
     Compression, DefaultRetry, DefaultTimeouts, Encoding, PolicyLevel, PolicyName, RoutePolicies,
     TrafficField, TrafficPolicy,
