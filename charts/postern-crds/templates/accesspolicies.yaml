@@ -149,8 +149,11 @@ spec:
                               minLength: 1
                               type: string
                             secretRef:
-                              description: The Secret that holds an htpasswd file.
+                              description: The Secret that holds the users and the hashes of their passwords.
                               properties:
+                                entryPerUser:
+                                  description: "Whether each key of its data is the name of a user, with the hash of the password as its value. Default: `false`."
+                                  type: boolean
                                 key:
                                   description: "The key in its data. Default: the first of `auth`, `.htpasswd`, `htpasswd` and `users` that exists."
                                   maxLength: 253
@@ -161,20 +164,44 @@ spec:
                                   maxLength: 253
                                   minLength: 1
                                   type: string
+                                namespace:
+                                  description: "Its namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace."
+                                  maxLength: 63
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  type: string
                               required:
                               - name
                               type: object
+                              x-kubernetes-validations:
+                              - message: key cannot be set if entryPerUser is true
+                                rule: "!(has(self.key) && has(self.entryPerUser) && self.entryPerUser)"
                           required:
                           - secretRef
                           type: object
                         clientCertificate:
-                          description: "A client certificate that the listener has verified with the Gateway's `tls.frontend` settings. Default: none."
+                          description: "A client certificate that the listener has verified, with the Gateway's `tls.frontend` settings or with its own `tls.options`. Default: none."
                           properties:
                             header:
                               description: "A header in which the backend gets the certificate's principal, which is its first URI, or else its first DNS name, or else its subject. A header of that name from the client is always removed. Default: none."
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
+                            secretRef:
+                              description: "Accepts only certificates that the listener has verified with this Secret, which it names in the option `postern.dev/client-ca-secret`. Default: any certificate that the listener has verified."
+                              properties:
+                                name:
+                                  description: The name of the Secret.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                namespace:
+                                  description: "Its namespace. Default: the policy's namespace."
+                                  maxLength: 63
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  type: string
+                              required:
+                              - name
+                              type: object
                           type: object
                         jwt:
                           description: "A JSON Web Token. Of several such methods, the first one that has the token's issuer decides. Default: none."
@@ -859,8 +886,55 @@ spec:
                           type: string
                         maxItems: 64
                         type: array
+                      authRequest:
+                        description: "Asks and responds as the annotation `auth-url` of ingress-nginx does. The client gets 401 or 403 without the service's body, and 500 if the service fails or sends another status than 2xx. With `signIn`, every 401 becomes a redirect. `{}` turns it on. Default: off."
+                        properties:
+                          alwaysSetCookie:
+                            description: "Whether the client gets the service's cookies with any response, instead of only with a success or a redirect. Default: `false`."
+                            type: boolean
+                          headers:
+                            description: "Headers that the service gets in place of any others of these names. Default: none."
+                            items:
+                              description: A header for an authorization service.
+                              properties:
+                                name:
+                                  description: The name of the header.
+                                  maxLength: 256
+                                  pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                  type: string
+                                value:
+                                  description: A template for its value. An empty result removes the header.
+                                  maxLength: 16384
+                                  pattern: ^[\t -~]*$
+                                  type: string
+                              required:
+                              - name
+                              - value
+                              type: object
+                            maxItems: 64
+                            type: array
+                          host:
+                            description: "A template for the `Host` header that the service gets. Default: the name of the Service, or the hostname of the XBackend."
+                            maxLength: 1024
+                            minLength: 1
+                            type: string
+                          method:
+                            description: "The method of the request to the service, which never has a body. If this is set, the service also gets `X-Original-URI` and `X-Scheme`. Default: `GET`."
+                            enum:
+                            - GET
+                            - HEAD
+                            - POST
+                            - PUT
+                            - PATCH
+                            - DELETE
+                            - OPTIONS
+                            - TRACE
+                            type: string
+                        type: object
                       path:
-                        description: The path that is requested, with an optional query, such as `/oauth2/auth`.
+                        description: >-
+                          The path that is requested, with an optional query, such as `/oauth2/auth`.
+                          With `authRequest`, it is a template.
                         maxLength: 1024
                         pattern: ^/[!-~]*$
                         type: string
@@ -873,9 +947,12 @@ spec:
                             pattern: ^[-._a-zA-Z0-9]+$
                             type: string
                           url:
-                            description: An absolute URL, or a path on the requested host, such as `/oauth2/start`.
+                            description: >-
+                              An absolute URL, or a path on the requested host, such as `/oauth2/start`. With
+                              `authRequest`, it is a template for the whole `Location`, to which no parameter
+                              is added.
                             maxLength: 4096
-                            pattern: ^(/|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$
+                            pattern: ^(/|%\{|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$
                             type: string
                         required:
                         - url
@@ -883,6 +960,9 @@ spec:
                     required:
                     - path
                     type: object
+                    x-kubernetes-validations:
+                    - message: "signIn.redirectParameter cannot be set together with authRequest: write the parameter into signIn.url"
+                      rule: "!(has(self.authRequest) && has(self.signIn) && has(self.signIn.redirectParameter))"
                   forwardBody:
                     description: "Sends the request body to an `http` or `grpc` service. Default: no body."
                     properties:
@@ -1071,6 +1151,14 @@ spec:
                     self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute',
                     'TCPRoute', 'TLSRoute', 'UDPRoute'] && (!has(t.group) || t.group ==
                     'gateway.networking.k8s.io'))
+              trustedAddresses:
+                description: "Networks or single addresses whose clients skip `authentication` and `external`. The other checks still apply to them. Default: none."
+                items:
+                  maxLength: 49
+                  minLength: 2
+                  type: string
+                maxItems: 20000
+                type: array
             type: object
             x-kubernetes-validations:
             - message: a policy must have at least one entry in targetRefs or targetSelectors
@@ -1081,6 +1169,8 @@ spec:
                 addresses is the only check that a policy for a TCPRoute, TLSRoute or UDPRoute
                 can have
               rule: "!(has(self.csrf) || has(self.authentication) || has(self.authorization) || has(self.external)) || !((has(self.targetRefs) && self.targetRefs.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])) || (has(self.targetSelectors) && self.targetSelectors.exists(t, t.kind in ['TCPRoute', 'TLSRoute', 'UDPRoute'])))"
+            - message: "trustedAddresses needs authentication or external: to admit only some networks, use addresses.allow"
+              rule: "!has(self.trustedAddresses) || size(self.trustedAddresses) == 0 || has(self.authentication) || has(self.external)"
           status:
             description: The state of the object, as controllers report it.
             properties:

@@ -304,6 +304,15 @@ spec:
                 - backendRef
                 - domain
                 type: object
+              sharedCounters:
+                description: "Whether all targets of the policy at one Gateway count together, instead of each having its own counters. Default: `false`."
+                type: boolean
+              statusCode:
+                description: "The status of the response to a request that is over a limit. Default: `429`."
+                format: int32
+                maximum: 599
+                minimum: 400
+                type: integer
               targetRefs:
                 description: "The Gateways, ListenerSets and routes that the policy limits. Each target has its own counters, which all of its rules share. `sectionName` names a listener or a rule. If the target has no section of that name, the policy covers the whole target. Default: none."
                 items:

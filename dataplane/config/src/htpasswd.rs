@@ -61,6 +61,31 @@ pub fn parse(file: &[u8]) -> Result<Htpasswd, String> {
     }
 }
 
+/// Reads the entries of a Secret, each with the name of a user and a hash. Fails if none is usable. Messages name the entries.
+pub fn of_entries<'a>(entries: impl IntoIterator<Item = (&'a str, &'a [u8])>) -> Result<Htpasswd, String> {
+    let mut parsed = Htpasswd::default();
+    for (user, value) in entries {
+        // As in a file, what follows a colon is a comment.
+        let hash = value.split(|byte| *byte == b':').next().unwrap_or_default().trim_ascii();
+        let hash = str::from_utf8(hash).unwrap_or_default();
+        match Hash::parse(hash) {
+            Ok(_) if is_user_name(user) => drop(parsed.users.insert(user.into(), hash.into())),
+            Ok(_) => parsed.warnings.push("an entry is skipped: its key is not valid as a user name".into()),
+            Err(problem) => parsed.warnings.push(format!("the entry `{user}` is skipped: {problem}")),
+        }
+    }
+    let skipped = parsed.warnings.len();
+    if skipped > MAX_WARNINGS {
+        parsed.warnings.truncate(MAX_WARNINGS);
+        parsed.warnings.push(format!("{skipped} entries are skipped in total"));
+    }
+    match parsed.warnings.first() {
+        _ if !parsed.users.is_empty() => Ok(parsed),
+        Some(first) => Err(format!("has no usable user; {first}")),
+        None => Err("has no user: add an entry with the name of a user and the hash of the password".into()),
+    }
+}
+
 fn entry<'a>(line: &'a [u8], seen: &mut BTreeSet<&'a str>) -> Result<(&'a str, &'a str), String> {
     let mut fields = line.split(|byte| *byte == b':');
     let (Some(user), Some(hash)) = (fields.next(), fields.next()) else {

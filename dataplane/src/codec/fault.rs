@@ -35,6 +35,8 @@ pub(crate) enum Fault {
     BufferFull,
     /// 503: there is no decision of the authorization service of the rule.
     Authorization(String),
+    /// 500: the same for a service that is asked as by nginx's `auth_request`.
+    AuthRequest(String),
     /// 403: an AccessPolicy does not admit the address of the client.
     AddressDenied,
     /// 403: a browser has sent the request from another origin.
@@ -47,10 +49,10 @@ pub(crate) enum Fault {
     Forbidden,
     /// 500: an AccessPolicy is invalid or missing, or a required one is not in force.
     InvalidPolicy,
-    /// 429: the request is over a rate of a RateLimitPolicy.
-    RateLimited,
-    /// 429: a RateLimitPolicy allows no more requests in progress.
-    ConcurrencyLimited,
+    /// 429, or the status that the policy names: the request is over a rate of a RateLimitPolicy.
+    RateLimited(StatusCode),
+    /// The same if a RateLimitPolicy allows no more requests in progress.
+    ConcurrencyLimited(StatusCode),
     /// 503: there is no decision of a rate limit service, and its policy denies requests then.
     LimitService,
     /// 500: the reference to such a service cannot be resolved.
@@ -115,9 +117,9 @@ impl Fault {
             Self::InvalidListener | Self::InvalidRule | Self::InvalidBackend | Self::InvalidPolicy => {
                 StatusCode::INTERNAL_SERVER_ERROR
             }
-            Self::SessionTooLarge => StatusCode::INTERNAL_SERVER_ERROR,
+            Self::SessionTooLarge | Self::AuthRequest(_) => StatusCode::INTERNAL_SERVER_ERROR,
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
-            Self::RateLimited | Self::ConcurrencyLimited => StatusCode::TOO_MANY_REQUESTS,
+            Self::RateLimited(status) | Self::ConcurrencyLimited(status) => *status,
             Self::InvalidLimit => StatusCode::INTERNAL_SERVER_ERROR,
             Self::BufferFull | Self::ProviderUnavailable | Self::LimitService => {
                 StatusCode::SERVICE_UNAVAILABLE
@@ -150,7 +152,7 @@ impl Fault {
             Self::ClientGone => CANCELLED,
             Self::ClientTooSlow | Self::Timeout | Self::Idle => DEADLINE_EXCEEDED,
             Self::HeadTooLarge | Self::BodyTooLarge => RESOURCE_EXHAUSTED,
-            Self::RateLimited | Self::ConcurrencyLimited => RESOURCE_EXHAUSTED,
+            Self::RateLimited(_) | Self::ConcurrencyLimited(_) => RESOURCE_EXHAUSTED,
             Self::NoRoute | Self::Method | Self::TransferCoding | Self::Version => UNIMPLEMENTED,
             // Not one of those that clients retry.
             Self::Malformed(_) | Self::Loop | Self::InvalidListener | Self::InvalidRule => INTERNAL,
@@ -158,7 +160,9 @@ impl Fault {
             // GRPCRouteRule.backendRefs: "`UNAVAILABLE` statuses MUST be returned for requests that would have
             // otherwise been routed to an invalid backend."
             Self::InvalidBackend | Self::NoEndpoint | Self::Misdirected | Self::RetryBudget => UNAVAILABLE,
-            Self::Overload | Self::ConnectionLimit | Self::Authorization(_) => UNAVAILABLE,
+            Self::Overload | Self::ConnectionLimit | Self::Authorization(_) | Self::AuthRequest(_) => {
+                UNAVAILABLE
+            }
             Self::BufferFull | Self::BackendLimit | Self::ProviderUnavailable | Self::LimitService => {
                 UNAVAILABLE
             }
@@ -187,15 +191,15 @@ impl Fault {
             Self::NoRoute => "no_route",
             Self::BodyTooLarge => "body_too_large",
             Self::BufferFull => "buffer_full",
-            Self::Authorization(_) => "auth_failed",
+            Self::Authorization(_) | Self::AuthRequest(_) => "auth_failed",
             Self::AddressDenied => "address_denied",
             Self::CsrfDenied => "csrf_denied",
             Self::Unauthenticated => "unauthenticated",
             Self::ProviderUnavailable => "provider_unavailable",
             Self::Forbidden => "forbidden",
             Self::InvalidPolicy | Self::InvalidLimit => "invalid_policy",
-            Self::RateLimited => "rate_limited",
-            Self::ConcurrencyLimited => "concurrency_limited",
+            Self::RateLimited(_) => "rate_limited",
+            Self::ConcurrencyLimited(_) => "concurrency_limited",
             Self::LimitService => "rate_limit_failed",
             Self::SessionTooLarge => "session_too_large",
             Self::InvalidListener => "listener_not_served",
@@ -217,6 +221,7 @@ impl Fault {
     pub(crate) fn cause(&self) -> Option<&str> {
         match self {
             Self::Authorization(cause)
+            | Self::AuthRequest(cause)
             | Self::Connect(cause)
             | Self::Tls(cause)
             | Self::Stale(cause)
@@ -258,8 +263,8 @@ impl fmt::Display for Fault {
             Self::TransferCoding => "the transfer coding is not supported",
             Self::Version => "the HTTP version is not supported",
             Self::Overload => "the gateway is overloaded",
-            Self::RateLimited => "there are too many requests",
-            Self::ConcurrencyLimited => "too many requests are in progress",
+            Self::RateLimited(_) => "there are too many requests",
+            Self::ConcurrencyLimited(_) => "too many requests are in progress",
             Self::LimitService => "the rate limit service is unavailable",
             Self::InvalidLimit => "a rate limit policy is invalid",
             Self::Misdirected => "this host is not served on this connection",
@@ -267,7 +272,7 @@ impl fmt::Display for Fault {
             Self::NoRoute => "no route for this request",
             Self::BodyTooLarge => "the request body is too large",
             Self::BufferFull => "the gateway has no buffer space for the request body",
-            Self::Authorization(_) => "the request could not be authorized",
+            Self::Authorization(_) | Self::AuthRequest(_) => "the request could not be authorized",
             Self::AddressDenied | Self::Forbidden => "access is denied",
             Self::CsrfDenied => "requests from other origins are not allowed",
             Self::Unauthenticated => "authentication is required",

@@ -24,6 +24,8 @@ pub(crate) struct Chain {
     pub(crate) may_wait: bool,
     /// Whether a policy checks more than the address of the client.
     pub(crate) reads_requests: bool,
+    /// Whether a policy has `trustedAddresses`.
+    pub(crate) trusts_addresses: bool,
     /// Whether a login passes a token in `Authorization`, so that backends believe that header. Other methods may have to read the
     /// client's header first, so it is not among the written ones.
     pub(crate) writes_authorization: bool,
@@ -59,6 +61,7 @@ impl Chain {
             of_listener: policies.iter().take_while(|it| is_of_listener(&it.name)).count(),
             may_wait: policies.iter().any(|it| it.may_wait()),
             reads_requests: policies.iter().any(|it| !it.settings.checks_only_addresses()),
+            trusts_addresses: policies.iter().any(|it| !it.settings.trusted_addresses.is_empty()),
             writes_authorization: policies.iter().any(|it| {
                 !it.settings.audits && it.settings.login().is_some_and(|login| login.forwards.is_some())
             }),

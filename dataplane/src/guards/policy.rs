@@ -11,7 +11,9 @@ use super::authentication::Authenticator;
 use super::login::Login;
 use super::provider::Providers;
 use crate::backend::BackendIndex;
+use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
+use crate::codec::sanitize::remove_header;
 use crate::filters::Filters;
 use crate::net::LogLimit;
 
@@ -103,6 +105,20 @@ impl Policy {
                 .authentication
                 .iter()
                 .any(|it| matches!(it.method, Method::Basic(_)) || it.method.provider().is_some())
+    }
+
+    /// Removes from the request of a trusted client what a backend could take for checked by this policy.
+    pub(crate) fn remove_unchecked(&self, request: &mut RequestHeader) {
+        if let Some(methods) = &self.authenticator {
+            methods.remove_unchecked(request);
+        }
+        let copied = self.settings.external.iter().flat_map(ExternalCheck::response_headers);
+        // The other headers of the service are among the written ones, which every request loses.
+        for name in copied.filter(|name| !self.settings.written_headers.contains(name)) {
+            if let Ok(name) = name.parse() {
+                remove_header(request, &name);
+            }
+        }
     }
 
     /// Applies what needs no more than the address of the client.

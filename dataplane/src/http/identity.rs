@@ -1,5 +1,7 @@
 //! Works out who sent a request, from the settings, its connection and its headers.
 
+use std::sync::Arc;
+
 use http::{HeaderMap, HeaderName, HeaderValue};
 
 use crate::codec::forwarding::FOR;
@@ -57,7 +59,8 @@ impl ConnectionIdentity {
         let settings = &shared.settings;
         let forwarded = self.believes_forwarded_for.then(|| client_address::find(settings, sent)).flatten();
         let client = forwarded.unwrap_or_else(|| inbound.client.into());
-        let certificate = shared.state.load().verified_certificate(inbound).cloned();
+        let certificate =
+            shared.state.load().verified_certificate(inbound).map(|it| Arc::clone(it.certificate));
         let mut headers = if certificate.is_some() { self.certificate_headers.clone() } else { Vec::new() };
         if settings.client_address != ClientAddress::Connection {
             headers.extend(HeaderValue::try_from(client.ip.to_string()).map(|address| (REAL_IP, address)));

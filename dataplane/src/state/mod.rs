@@ -20,10 +20,10 @@ use crate::filters::Filters;
 use crate::filters::traffic::TrafficTable;
 use crate::guards::limits::LimitTable;
 use crate::guards::{GuardTable, RuleGuards};
-use crate::net::{Inbound, VerifiedCertificate};
+use crate::net::Inbound;
 use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
-use crate::tls::{ListenerTls, TlsId, TlsPort};
+use crate::tls::{ListenerTls, TlsId, TlsPort, Vouched};
 
 /// A compiled configuration. A request loads it once and keeps it to the end, so that nothing changes
 /// underneath it.
@@ -177,17 +177,15 @@ impl State {
     }
 
     /// Returns the certificate of a connection's client, if the handshake has verified it and its listener still trusts it.
-    pub(crate) fn verified_certificate<'a>(
-        &self,
-        inbound: &'a Inbound,
-    ) -> Option<&'a Arc<VerifiedCertificate>> {
+    pub(crate) fn verified_certificate<'a>(&'a self, inbound: &'a Inbound) -> Option<Vouched<'a>> {
         let session = inbound.tls.as_ref()?;
         let (certificate, verified) = (session.certificate.as_ref()?, session.verified_certificate()?);
         let server_name = session.server_name.as_deref().unwrap_or_default();
         let (_, ListenerTls::Terminate(termination)) = self.listener_tls(inbound.port, server_name)? else {
             return None;
         };
-        termination.validation.as_ref()?.vouches_for(certificate).then_some(verified)
+        let validation = termination.validation.as_ref().filter(|it| it.vouches_for(certificate))?;
+        Some(Vouched { certificate: verified, authorities: &validation.authorities })
     }
 
     /// Returns the filters of the listener that takes a request for `host` on a connection, if it has any, with its name.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-use postern_config::ClientValidation;
+use postern_config::{AuthorityKey, ClientValidation};
 use rustls::Error;
 use rustls::pki_types::CertificateDer;
 use rustls::server::ProducesTickets;
@@ -16,16 +16,25 @@ use super::credentials::{Credentials, Loaded, join_authorities};
 use super::failure::Failure;
 use super::revocation::RevocationLists;
 use super::trust::Trust;
-use crate::net::{ClientCertificate, LogLimits};
+use crate::net::{ClientCertificate, LogLimits, VerifiedCertificate};
 
 /// How listeners validate their clients.
 #[derive(Debug)]
 pub(crate) struct Validation {
     /// Counts from 1.
     id: u64,
+    /// The names of the authorities that it trusts.
+    pub(crate) authorities: Vec<AuthorityKey>,
     verifier: Arc<ClientVerifier>,
     /// Resuming a session skips the certificate. So each validation has tickets of its own, which no other accepts.
     pub(super) tickets: Arc<dyn ProducesTickets>,
+}
+
+/// The certificate of a client, with the authorities of the validation that vouches for it.
+#[derive(Clone, Copy)]
+pub(crate) struct Vouched<'a> {
+    pub(crate) certificate: &'a Arc<VerifiedCertificate>,
+    pub(crate) authorities: &'a [AuthorityKey],
 }
 
 /// The validations of a configuration. One stays, with its tickets, until its settings, authorities or revocation lists change.
@@ -76,7 +85,8 @@ impl Validations {
         self.last_id += 1;
         let validation = Arc::new(Validation {
             id: self.last_id,
-            verifier: Arc::new(ClientVerifier::new(roots, lists, provider, settings.insecure_fallback)),
+            authorities: settings.authorities.clone(),
+            verifier: Arc::new(ClientVerifier::new(roots, lists, provider, settings)),
             tickets: rustls::crypto::ring::Ticketer::new()?,
         });
         self.entries.insert(settings.clone(), (references, Arc::clone(&validation)));
@@ -92,13 +102,19 @@ impl Validation {
 
     /// Checks outside of a handshake whether a client with this chain is let in.
     pub(crate) fn check(&self, chain: &[CertificateDer<'_>]) -> Result<(), Error> {
-        if self.verifier.client_auth_mandatory() { self.verifier.verify(chain) } else { Ok(()) }
+        if self.waives(chain) { Ok(()) } else { self.verifier.verify(chain) }
+    }
+
+    /// Returns whether a client with this chain is let in without a look at it.
+    fn waives(&self, chain: &[CertificateDer<'_>]) -> bool {
+        self.verifier.is_optional || self.verifier.allows_none && chain.is_empty()
     }
 
     /// Keeps the certificate of a client that this validation has let in, if it is verified. One that is not is worth nothing,
     /// also for another validation: the client may not even have its key.
     pub(crate) fn keep(&self, chain: &[CertificateDer<'_>]) -> ClientCertificate {
-        let is_verified = self.verifier.client_auth_mandatory() || self.verify_optional(chain);
+        let is_verified =
+            if self.verifier.is_optional { self.verify_optional(chain) } else { !chain.is_empty() };
         let chain = if is_verified { chain } else { &[] };
         let (passed, failed) = if is_verified { (self.id, 0) } else { (0, self.id) };
         ClientCertificate {
@@ -128,7 +144,7 @@ impl Validation {
 
     /// Returns whether a connected client is let in by this validation.
     pub(crate) fn admits(&self, client: &ClientCertificate) -> bool {
-        !self.verifier.client_auth_mandatory() || self.vouches_for(client)
+        self.waives(&client.chain) || self.vouches_for(client)
     }
 
     /// Returns whether the certificate of a connected client is valid by this validation. Verifies it only if the validation has

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use postern_config::ClientValidation;
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::crypto::{
     CryptoProvider, WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature,
@@ -29,7 +30,9 @@ pub(super) struct ClientVerifier {
     /// `None` if no CA is trusted.
     webpki: Option<Arc<dyn ClientCertVerifier>>,
     /// Whether clients without a valid certificate are let in (`AllowInsecureFallback`).
-    is_optional: bool,
+    pub(super) is_optional: bool,
+    /// Whether clients are let in that present no certificate at all.
+    pub(super) allows_none: bool,
     revocation_lists: RevocationLists,
     pub(super) trust: Arc<Trust>,
     pub(super) algorithms: WebPkiSupportedAlgorithms,
@@ -40,9 +43,10 @@ impl ClientVerifier {
         trust: Arc<Trust>,
         revocation_lists: RevocationLists,
         provider: &Arc<CryptoProvider>,
-        is_optional: bool,
+        settings: &ClientValidation,
     ) -> Self {
-        let is_optional = is_optional && !trust.is_empty();
+        let is_optional = settings.insecure_fallback && !trust.is_empty();
+        let allows_none = settings.allows_none && !trust.is_empty();
         let trust = revocation_lists.without_revoked(trust);
         let webpki =
             WebPkiClientVerifier::builder_with_provider(Arc::clone(&trust.roots), Arc::clone(provider));
@@ -50,6 +54,7 @@ impl ClientVerifier {
         let webpki = webpki.with_crls(revocation_lists.der()).enforce_revocation_expiration().build().ok();
         Self {
             is_optional,
+            allows_none,
             revocation_lists,
             webpki,
             trust,
@@ -148,7 +153,7 @@ pub(crate) fn validated_intermediates(client: &ClientCertificate) -> Vec<Certifi
 
 impl ClientCertVerifier for ClientVerifier {
     fn client_auth_mandatory(&self) -> bool {
-        !self.is_optional
+        !self.is_optional && !self.allows_none
     }
 
     fn root_hint_subjects(&self) -> &[DistinguishedName] {

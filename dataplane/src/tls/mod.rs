@@ -17,7 +17,7 @@ mod server;
 pub(crate) mod sni;
 mod trust;
 
-pub(crate) use self::client_auth::Validation;
+pub(crate) use self::client_auth::{Validation, Vouched};
 pub(crate) use self::client_verifier::validated_intermediates;
 pub(crate) use self::credentials::Credentials;
 pub use self::credentials::{check_certificate, install_crypto};

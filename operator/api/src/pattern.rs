@@ -107,6 +107,8 @@ patterns! {
     REQUEST_TARGET = r"^/[!-~]*$", "a path that begins with '/', without spaces; percent-encode other characters (%XX)";
     LOCATION = r"^(/|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$",
         "an absolute URL or a path that begins with '/', without spaces; percent-encode other characters (%XX)";
+    SIGN_IN_URL = r"^(/|%\{|[A-Za-z][-+.A-Za-z0-9]*://)[!-~]*$",
+        "an absolute URL or a path that begins with '/', without spaces; percent-encode other characters (%XX)";
     AUTHORITY = r"^[-._:\[\]A-Za-z0-9]+$", "a host with an optional port, such as shop.example or shop.example:8080";
     FINGERPRINT = r"^([0-9A-Fa-f]{64}|[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){31})$",
         "a SHA-256 fingerprint: 64 hexadecimal digits, with or without colons";

@@ -17,7 +17,7 @@ pub enum Protection {
     /// None, or only the CSRF check.
     #[default]
     Open,
-    /// Networks or authorization rules, but no credentials.
+    /// Networks or authorization rules, but no credentials, or none from some networks.
     Restricted,
     /// An authorization service, of a policy or of an ExternalAuth filter.
     External,
@@ -104,6 +104,7 @@ impl<'c> Place<'c> {
         let only_addresses = self.checks_only_addresses();
         let of_policy = |policy: &AccessPolicy| match policy {
             AccessPolicy { fault: Some(_), .. } => Protection::Closed,
+            _ if !only_addresses && !policy.trusted_addresses.is_empty() => Protection::Restricted,
             _ if !only_addresses && !policy.authentication.is_empty() => Protection::Login,
             _ if !only_addresses && policy.external.is_some() => Protection::External,
             _ if !only_addresses && policy.authorization.is_some() => Protection::Restricted,
@@ -124,7 +125,7 @@ impl<'c> Place<'c> {
         };
         let token = filters.take_while(lets_nothing_out).any(requires_token).then_some(Protection::Login);
         let validation = self.listener.protocol.termination().and_then(|(_, validation)| validation);
-        let certificate = validation.filter(|it| !it.insecure_fallback).map(|_| Protection::Login);
+        let certificate = validation.filter(|it| it.is_required()).map(|_| Protection::Login);
         let policies = self.enforced().filter(|it| !is_exempt(it)).map(|it| of_policy(it.policy));
         policies.chain(asks).chain(token).chain(certificate).max().unwrap_or_default()
     }

@@ -73,7 +73,7 @@ pub fn protocol(protocol: &Protocol) -> &'static str {
 /// Returns whether clients need a certificate: `required`, `optional`, or nothing where they are not asked for one.
 pub fn client_certificate(protocol: &Protocol) -> Option<&'static str> {
     let (_, validation) = protocol.termination()?;
-    validation.map(|validation| if validation.insecure_fallback { "optional" } else { "required" })
+    validation.map(|validation| if validation.is_required() { "required" } else { "optional" })
 }
 
 /// Returns what the `tls.options` of a listener set: `ALPN h2,http/1.1`, `STARTTLS postgresql`, `TLS 1.3 or later` and so on.

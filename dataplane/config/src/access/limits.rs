@@ -20,9 +20,14 @@ impl Config {
         let of_route = route
             .into_iter()
             .flat_map(|(it, index)| it.route.iter().chain(it.rules.get(&index).into_iter().flatten()));
-        let mut all = Vec::new();
+        let mut all: Vec<&AttachedLimits> = Vec::new();
         for attached in of_listener.chain(of_route) {
-            if !all.contains(&attached) {
+            let is_shared =
+                self.rate_limit_policies.get(&attached.policy).is_some_and(|it| it.shares_counters);
+            if !all
+                .iter()
+                .any(|it| it.policy == attached.policy && (is_shared || it.target == attached.target))
+            {
                 all.push(attached);
             }
         }

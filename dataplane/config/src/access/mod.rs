@@ -14,15 +14,16 @@ use self::addresses::Addresses;
 pub use self::authorization::Denied;
 use self::authorization::Rules;
 pub use self::claims::Claims;
-use crate::AccessPolicy;
 use crate::routing::Request;
 use crate::routing::guarded::{Evaluation, Match};
+use crate::{AccessPolicy, AddressList};
 
 /// The compiled `exempt`, `addresses`, `csrf` and `authorization` of a policy. A check that the policy lacks admits everything.
 #[derive(Debug, Default)]
 pub struct Checks {
     exempt: Box<[Match]>,
     addresses: Option<Addresses>,
+    trusted_addresses: Option<Addresses>,
     trusted_origins: Option<Vec<String>>,
     rules: Option<Rules>,
 }
@@ -33,7 +34,11 @@ impl Checks {
         let exempt = policy.exempt.iter().enumerate();
         let exempt =
             exempt.map(|(index, it)| Match::new(it).map_err(|error| format!("exempt[{index}]: {error}")));
+        let trusted = (!policy.trusted_addresses.is_empty())
+            .then(|| AddressList { allow: Some(policy.trusted_addresses.clone()), deny: Vec::new() });
+        let trusted = trusted.as_ref().map(Addresses::new).transpose();
         Ok(Self {
+            trusted_addresses: trusted.map_err(|it| it.replacen("addresses.allow", "trustedAddresses", 1))?,
             exempt: exempt.collect::<Result<_, _>>()?,
             addresses: policy.addresses.as_ref().map(Addresses::new).transpose()?,
             trusted_origins: policy.csrf.clone(),
@@ -52,6 +57,11 @@ impl Checks {
     /// Returns whether a client may come from this address. An IPv4-mapped address counts as IPv4.
     pub fn admits_address(&self, address: IpAddr) -> bool {
         self.addresses.as_ref().is_none_or(|it| it.admit(address))
+    }
+
+    /// Returns whether a client with this address skips `authentication` and `external`.
+    pub fn trusts(&self, address: IpAddr) -> bool {
+        self.trusted_addresses.as_ref().is_some_and(|it| it.admit(address))
     }
 
     /// Returns whether a request passes the CSRF check. `authority` is its host and port, as the client sent them.

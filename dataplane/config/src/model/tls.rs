@@ -34,10 +34,20 @@ pub struct ClientValidation {
     /// (`AllowInsecureFallback`).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub insecure_fallback: bool,
+    /// Whether clients without a certificate are accepted. A certificate that a client does present has to be valid.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allows_none: bool,
     /// The authorities with the lists that certificates are checked against; empty for no check. If one of them cannot be used,
     /// nobody is trusted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub revocation_lists: Vec<AuthorityKey>,
+}
+
+impl ClientValidation {
+    /// Returns whether only clients with a valid certificate are accepted.
+    pub fn is_required(&self) -> bool {
+        !self.insecure_fallback && !self.allows_none
+    }
 }
 
 /// TLS with the endpoints of a backend (BackendTLSPolicy, or `tls` of an XBackend or a BackendPolicy).

@@ -36,6 +36,14 @@ pub(super) fn add(id: usize, response: &mut FilteredResponse<'_>) {
     }
 }
 
+/// Adds the cookies that the filter `id` has kept after those of the backend, as nginx's `add_header` does.
+pub(super) fn append(id: usize, response: &mut FilteredResponse<'_>) {
+    let Some(ServiceCookies(cookies)) = response.extensions.get() else { return };
+    for (_, cookie) in cookies.iter().filter(|(of, _)| *of == id) {
+        response.headers.append(header::SET_COOKIE, cookie.clone());
+    }
+}
+
 /// Removes the cookies of services that have allowed a request from the response to a fault. Those of a denial stay, since a login
 /// needs them.
 pub(in crate::filters) fn withdraw(response: &mut FilteredResponse<'_>) {

@@ -29,7 +29,7 @@ pub(super) struct ForwardService {
 
 /// What a client has asked for.
 pub(super) struct Original {
-    scheme: &'static str,
+    pub(super) scheme: &'static str,
     host: String,
     /// Path and query. It starts with a slash.
     pub(super) target: String,
@@ -149,7 +149,7 @@ impl ForwardService {
 }
 
 impl Original {
-    fn of(request: &FilteredRequest<'_>) -> Self {
+    pub(super) fn of(request: &FilteredRequest<'_>) -> Self {
         let head = &*request.head;
         // Only a trusted proxy's is left in the request. One that ends TLS knows the scheme that the browser has to return to.
         let scheme = match head.headers.get("x-forwarded-proto").map(HeaderValue::as_bytes) {

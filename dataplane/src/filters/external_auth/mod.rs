@@ -1,6 +1,7 @@
 //! ExternalAuth: asks an authorization service about each request. Only what it allows is forwarded: without an answer, or
 //! with one that cannot be followed to the letter, the request fails.
 
+mod auth_request;
 mod cookies;
 mod forward;
 mod grpc_headers;
@@ -15,6 +16,7 @@ use futures::future::BoxFuture;
 use http::HeaderName;
 use postern_config::{AppProtocol, AuthService, ExternalCheck};
 
+use self::auth_request::AuthRequestService;
 pub(super) use self::cookies::{
     keep_from_caches as keep_cookies_from_caches, make_private, withdraw as withdraw_cookies,
 };
@@ -44,6 +46,7 @@ enum Service {
     Http(HttpService),
     Grpc(GrpcService),
     Forward(ForwardService),
+    AuthRequest(AuthRequestService),
 }
 
 /// Compiles the `external` check of an AccessPolicy. `backend` is the service that it asks.
@@ -54,6 +57,13 @@ pub(super) fn of_policy(check: &ExternalCheck, backend: BackendIndex) -> Box<dyn
             backend,
             protocol: auth.protocol,
             service: Service::Forward(ForwardService::new(auth)),
+            max_body: 0,
+            log_limit: LogLimit::default(),
+        },
+        ExternalCheck::AuthRequest(auth) => ExternalAuth {
+            backend,
+            protocol: auth.protocol,
+            service: Service::AuthRequest(AuthRequestService::new(auth)),
             max_body: 0,
             log_limit: LogLimit::default(),
         },
@@ -81,6 +91,7 @@ impl ExternalAuth {
             Service::Http(service) => service.request_headers(),
             Service::Grpc(service) => service.request_headers(),
             Service::Forward(service) => service.request_headers(),
+            Service::AuthRequest(service) => service.request_headers(),
         };
         spellings::remove_unchecked(request.head, checked);
         for copy in &mut request.mirrors {
@@ -114,6 +125,7 @@ impl ExternalAuth {
             Service::Http(service) => service.request(request, body),
             Service::Grpc(service) => service.request(request, body, context.caller.inbound),
             Service::Forward(service) => service.request(request, backend)?,
+            Service::AuthRequest(service) => service.request(request, backend)?,
         };
         let response = callout.send(backend, self.protocol, context.caller, context.trace).await;
         let response = response.map_err(|fault| fault.with_cause())?;
@@ -121,6 +133,7 @@ impl ExternalAuth {
             Service::Http(service) => service.decide(self.id(), response, request),
             Service::Grpc(_) => grpc_service::decide(self.id(), response, request),
             Service::Forward(service) => service.decide(self.id(), response, request),
+            Service::AuthRequest(service) => service.decide(self.id(), response, request),
         }
     }
 
@@ -150,11 +163,15 @@ impl HttpFilter for ExternalAuth {
             match &self.service {
                 Service::Http(service) => service.check()?,
                 Service::Forward(service) => service.check()?,
+                Service::AuthRequest(service) => service.check()?,
                 Service::Grpc(_) => {}
             }
             self.authorize(request, context).await.map_err(|error| {
                 self.log_failure(&context.backend(self.backend).name, &error);
-                Fault::Authorization(error)
+                match self.service {
+                    Service::AuthRequest(_) => Fault::AuthRequest(error),
+                    _ => Fault::Authorization(error),
+                }
             })
         }))
     }
@@ -167,7 +184,13 @@ impl HttpFilter for ExternalAuth {
         if let Some(added) = response.extensions.get::<AddedResponseHeaders>() {
             added.apply(self.id(), response.headers);
         }
-        cookies::add(self.id(), response);
+        match &self.service {
+            Service::AuthRequest(service) if service.sets_cookies(response.status) => {
+                cookies::append(self.id(), response);
+            }
+            Service::AuthRequest(_) => {}
+            _ => cookies::add(self.id(), response),
+        }
     }
 
     fn changes_responses(&self) -> bool {

@@ -27,7 +27,7 @@ use super::provider::Providers;
 use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 use crate::codec::sanitize::set_header;
-use crate::net::VerifiedCertificate;
+use crate::tls::Vouched;
 
 /// The methods of one policy.
 pub(crate) struct Authenticator {
@@ -51,7 +51,8 @@ enum Kind {
     Jwt(Tokens),
     /// The [`Login`](super::login::Login) of the policy checks its sessions.
     Login,
-    ClientCertificate,
+    /// The method says whose certificates it accepts.
+    ClientCertificate(Method),
 }
 
 /// What the credential of a request proves.
@@ -114,7 +115,7 @@ impl Accepted {
             Kind::Basic(_) => std::slice::from_ref(&basic::SOURCE),
             Kind::ApiKey(keys) => &keys.sources,
             Kind::Jwt(tokens) => &tokens.sources,
-            Kind::Login | Kind::ClientCertificate => &[],
+            Kind::Login | Kind::ClientCertificate(_) => &[],
         }
     }
 
@@ -139,7 +140,9 @@ impl Authenticator {
                     (Kind::Basic(Users::new(users)?), Some(basic::challenge(&users.realm)))
                 }
                 Method::ApiKey(keys) => (Kind::ApiKey(Keys::new(keys)?), Some(api_key::challenge(keys))),
-                Method::ClientCertificate => (Kind::ClientCertificate, None),
+                Method::ClientCertificate | Method::ClientCertificateOf(_) => {
+                    (Kind::ClientCertificate(method.method.clone()), None)
+                }
                 Method::Jwt(jwt) => (Kind::Jwt(Tokens::new(jwt, providers)?), Some(jwt::CHALLENGE.into())),
                 Method::Oidc(_) if methods.iter().any(|it: &Accepted| matches!(it.kind, Kind::Login)) => {
                     return Err("only one method may be oidc".into());
@@ -169,11 +172,7 @@ impl Authenticator {
     }
 
     /// Checks the credential of the first method for which the request has one.
-    pub(crate) fn attempt(
-        &self,
-        request: &RequestHeader,
-        certificate: Option<&VerifiedCertificate>,
-    ) -> Attempt {
+    pub(crate) fn attempt(&self, request: &RequestHeader, certificate: Option<Vouched<'_>>) -> Attempt {
         self.attempt_among(0..usize::MAX, request, certificate).unwrap_or(Attempt::Refused)
     }
 
@@ -182,7 +181,7 @@ impl Authenticator {
         &self,
         indices: Range<usize>,
         request: &RequestHeader,
-        certificate: Option<&VerifiedCertificate>,
+        certificate: Option<Vouched<'_>>,
     ) -> Option<Attempt> {
         let mut methods = self.methods.iter().enumerate().take(indices.end).skip(indices.start);
         methods.find_map(|(index, method)| match &method.kind {
@@ -192,8 +191,11 @@ impl Authenticator {
             Kind::Basic(_) | Kind::ApiKey(_) | Kind::Jwt(_) => {
                 jwt::attempt(&self.methods, index, &request.headers)
             }
-            Kind::ClientCertificate => {
-                let principal = certificate?.principal();
+            Kind::ClientCertificate(method) => {
+                let principal = certificate
+                    .filter(|it| method.accepts_certificates_of(it.authorities))?
+                    .certificate
+                    .principal();
                 Some(Attempt::of(is_subject(principal).then(|| principal.into()), index))
             }
         })
@@ -231,6 +233,11 @@ impl Authenticator {
                 source.remove(request);
             }
         }
+    }
+
+    /// Removes the credentials of all methods, also of those that forward them: a backend may believe that they were checked.
+    pub(crate) fn remove_unchecked(&self, request: &mut RequestHeader) {
+        self.methods.iter().flat_map(Accepted::sources).for_each(|source| source.remove(request));
     }
 
     /// Returns whether a client has been verified by its `Authorization` header, and the backend is to get that.

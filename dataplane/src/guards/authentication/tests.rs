@@ -159,7 +159,7 @@ fn principal_is_the_identity_if_a_header_can_carry_it() {
     for (name, expected) in
         [("spiffe://a/b", "x-1: spiffe://a/b"), ("", ""), ("a\r\nb: c", ""), ("admin ", "")]
     {
-        let certificate = VerifiedCertificate {
+        let certificate = crate::net::VerifiedCertificate {
             der: Vec::new().into(),
             subject: String::new(),
             issuer: String::new(),
@@ -167,7 +167,9 @@ fn principal_is_the_identity_if_a_header_can_carry_it() {
             sha256: String::new(),
         };
         let mut request = request("");
-        match authenticator.attempt(&request, Some(&certificate)) {
+        match authenticator
+            .attempt(&request, Some(Vouched { certificate: &Arc::new(certificate), authorities: &[] }))
+        {
             Attempt::Verified(verified) => authenticator.write_identity(&verified, &mut request),
             _ => assert_eq!(expected, ""),
         }

@@ -3,7 +3,7 @@
 use std::hash::Hasher as _;
 use std::sync::Arc;
 
-use http::HeaderValue;
+use http::{HeaderValue, StatusCode};
 use postern_config::access::limits::Counted;
 use postern_config::{BackendKey, Limit, OnFailure, PolicyName, Quota, RateLimitPolicy};
 use siphasher::sip::SipHasher13;
@@ -30,6 +30,10 @@ pub(super) struct LimitPolicy {
     pub(super) logged_name: Arc<str>,
     pub(super) audits: bool,
     pub(super) has_headers: bool,
+    /// The status for a request that is over a limit.
+    pub(super) status: StatusCode,
+    /// Whether all of its targets count together.
+    pub(super) shares_counters: bool,
     /// `None` also if the reference cannot be resolved. Limits that are remote all the same refuse the requests that they count.
     pub(super) service: Option<Service>,
     limits: Box<[CompiledLimit]>,
@@ -91,6 +95,10 @@ impl LimitPolicy {
             logged_name: format!("RateLimitPolicy/{name}").into(),
             audits: settings.audits,
             has_headers: !settings.audits && !settings.omits_headers,
+            status: (settings.status_code.and_then(|code| StatusCode::from_u16(code).ok()))
+                .filter(|it| it.is_client_error() || it.is_server_error())
+                .unwrap_or(StatusCode::TOO_MANY_REQUESTS),
+            shares_counters: settings.shares_counters,
             limits: settings.limits.iter().filter_map(compile).collect(),
             service,
         }
@@ -104,6 +112,7 @@ impl LimitPolicy {
 
 impl Attached {
     pub(super) fn new(policy: &Arc<LimitPolicy>, target: &str, is_of_listener: bool) -> Self {
+        let target = if policy.shares_counters { RateLimitPolicy::ALL_TARGETS } else { target };
         let mut digest = SipHasher13::new();
         digest.write(target.as_bytes());
         Self {

@@ -113,7 +113,13 @@ impl LimitTable {
 }
 
 impl<'t> Covering<'t> {
+    /// Returns the attachments. Of a policy whose targets count together, it returns only the first.
     pub(super) fn iter(self) -> impl Iterator<Item = &'t Attached> {
-        self.0.into_iter().flatten()
+        self.0.into_iter().flatten().filter(move |it| !it.policy.shares_counters || self.is_first(it))
+    }
+
+    fn is_first(self, attached: &Attached) -> bool {
+        let first = self.0.into_iter().flatten().find(|it| Arc::ptr_eq(&it.policy, &attached.policy));
+        first.is_some_and(|it| std::ptr::eq(it, attached))
     }
 }

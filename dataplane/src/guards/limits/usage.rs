@@ -108,7 +108,7 @@ impl<'t> Usage<'t> {
                     match decision {
                         Decision::Admitted(standing) => self.admit(policy, standing, None),
                         Decision::Refused(standing) => {
-                            self.exceed(policy, Fault::RateLimited, &standing, refusal)?
+                            self.exceed(policy, Fault::RateLimited(policy.status), &standing, refusal)?
                         }
                         Decision::NoLimit => self.count(attached, limit, request, refusal)?,
                     }
@@ -140,7 +140,12 @@ impl<'t> Usage<'t> {
         let standing = |remaining, reset| Standing { limit, described: None, remaining, reset };
         if let Quota::Concurrent(_) = limit.settings.quota {
             let Some(permit) = limit.counter.enter(key) else {
-                return self.exceed(policy, Fault::ConcurrencyLimited, &standing(Some(0), None), refusal);
+                return self.exceed(
+                    policy,
+                    Fault::ConcurrencyLimited(policy.status),
+                    &standing(Some(0), None),
+                    refusal,
+                );
             };
             self.permits.push(permit);
             self.admit(policy, standing(None, None), None);
@@ -150,7 +155,7 @@ impl<'t> Usage<'t> {
         if !verdict.is_admitted {
             return self.exceed(
                 policy,
-                Fault::RateLimited,
+                Fault::RateLimited(policy.status),
                 &standing(Some(0), Some(verdict.retry_after)),
                 refusal,
             );

@@ -1,6 +1,8 @@
 //! AccessPolicies and RateLimitPolicies: which requests and connections they admit, and what backends and clients get.
 
+mod auth_request;
 mod authentication;
+mod certificates;
 mod combining;
 mod external;
 mod layer4;
@@ -9,6 +11,7 @@ pub(crate) mod program;
 mod refusals;
 mod spellings;
 mod tokens;
+mod trusted;
 
 use postern_dataplane::AccessLogOutput;
 use postern_dataplane_support::blocking::{Answer, Backend, Gateway, Log, config, rule};

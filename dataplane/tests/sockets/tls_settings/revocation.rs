@@ -45,6 +45,7 @@ impl World {
         let validation = ClientValidation {
             authorities: vec!["ca".into()],
             insecure_fallback: false,
+            allows_none: false,
             revocation_lists: vec!["lists".into()],
         };
         let mut config = Config::clone(&self.builder.clone().validation("checked", validation).build());

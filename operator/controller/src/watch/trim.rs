@@ -347,6 +347,19 @@ mod tests {
     }
 
     #[test]
+    fn secrets_never_lose_their_revocation_lists() {
+        for kind in ["Opaque", TLS_SECRET_TYPE] {
+            let lists = STANDARD.encode("a".repeat(MAX_CREDENTIAL * 2));
+            let mut secret: DynamicObject = serde_json::from_value(json!({
+                "apiVersion": "v1", "kind": "Secret", "type": kind, "metadata": { "name": "a" }, "data": { "ca.crl": lists },
+            }))
+            .expect("a Secret");
+            trim(WatchTarget { kind: "Secret", managed: false }, &mut secret);
+            assert_eq!(secret.data["data"]["ca.crl"], lists, "{kind}");
+        }
+    }
+
+    #[test]
     fn secrets_keep_short_entries_for_filters_unless_they_are_for_tls() {
         let longest = STANDARD.encode("a".repeat(MAX_CREDENTIAL));
         for (kind, is_kept) in [("Opaque", true), (TLS_SECRET_TYPE, false)] {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::access::Checks;
 use postern_config::routing::Request;
-use postern_config::{AccessPolicy, Method, PathMatch, Protocol, RouteMatch, Unmet};
+use postern_config::{AccessPolicy, Authentication, Method, PathMatch, Protocol, RouteMatch, Unmet};
 use postern_translate::api::{AccessPolicySpec, Kind};
 
 use super::{Finding, Linted};
@@ -17,7 +17,7 @@ const UNRELATED_PATHS: [&str; 3] = ["/qzjx", "/qzjx/", "/qzjx/vwkq"];
 /// Looks at the policies that cover something, and at the rules that require one.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (mut policies, mut unmet) = (BTreeMap::new(), BTreeMap::<_, BTreeSet<_>>::new());
-    let [mut cleartext, mut layer4] = [(); 2].map(|()| BTreeMap::<_, BTreeSet<_>>::new());
+    let [mut cleartext, mut layer4, mut other_cas] = [(); 3].map(|()| BTreeMap::<_, BTreeSet<_>>::new());
     for (gateway, plan) in &linted.input.translation.plans {
         policies.extend(&plan.config.access_policies);
         for (route, name, place) in Place::all(&plan.config) {
@@ -28,7 +28,10 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             for guard in place.enforced() {
                 let AccessPolicy { csrf, authentication, authorization, external, .. } = &**guard.policy;
                 let has_others = csrf.is_some() || authorization.is_some() || external.is_some();
-                let has_secrets = authentication.iter().any(|it| it.method != Method::ClientCertificate);
+                let has_secrets = authentication.iter().any(|it| !it.method.is_certificate());
+                if lacks_secret(guard.policy, &place) {
+                    other_cas.entry(guard.name).or_default().insert(listener());
+                }
                 if place.listener.protocol.is_layer4() && (has_others || !authentication.is_empty()) {
                     layer4.entry(guard.name).or_default().insert(listener());
                 } else if place.listener.protocol == Protocol::Http
@@ -51,6 +54,23 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             policy.exempt.iter().enumerate().filter_map(|(i, it)| Some((i, too_wide(it)?)))
         {
             add(&format!("spec.exempt[{index}]"), fact, hint);
+        }
+        for (index, network) in
+            policy.trusted_addresses.iter().enumerate().filter(|(_, it)| it.ends_with("/0"))
+        {
+            let fact = format!(
+                "`{network}` contains every address of its family, so none of those clients needs credentials"
+            );
+            add(&format!("spec.trustedAddresses[{index}]"), fact, "list only your own networks");
+        }
+        if let Some(listeners) = other_cas.get(name) {
+            let fact = format!(
+                "listener {} does not verify certificates with the Secret in `secretRef`, so every client gets 401 there",
+                first_few(listeners)
+            );
+            let hint =
+                "name the same Secret in `postern.dev/client-ca-secret` of the listener's `tls.options`";
+            add("spec.authentication", fact, hint);
         }
         if let Some(listeners) = cleartext.get(name) {
             let listeners = first_few(listeners);
@@ -85,6 +105,20 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         linted.finding(route.kind.as_str(), &route.key, path, fact, hint)
     }));
     findings
+}
+
+/// Returns whether a policy accepts nothing but the certificates of certain Secrets, and the HTTPS listener has none of those.
+fn lacks_secret(policy: &AccessPolicy, place: &Place<'_>) -> bool {
+    let Protocol::Https { certificates, client_validation } = &place.listener.protocol else { return false };
+    let is_other = |it: &Authentication| {
+        matches!(it.method, Method::ClientCertificateOf(_))
+            && !client_validation
+                .as_ref()
+                .is_some_and(|own| it.method.accepts_certificates_of(&own.authorities))
+    };
+    !certificates.is_empty()
+        && !policy.authentication.is_empty()
+        && policy.authentication.iter().all(is_other)
 }
 
 /// Returns whether requests for a hostname stay on the client's machine (RFC 6761 section 6.3).

@@ -180,7 +180,7 @@ fn judge(
             continue;
         }
         if let Some((checks, request)) = checks.zip(request) {
-            let later = finish(place, guard, &checks, request);
+            let later = finish(place, guard, &checks, request, client);
             if later.verdict >= judgment.verdict {
                 *judgment = later;
             }
@@ -234,7 +234,13 @@ fn begin(
 }
 
 /// Returns the verdict of the checks after that of the address.
-fn finish(place: &Place<'_>, guard: &Guard<'_>, checks: &Checks, request: &ExplainRequest) -> Judgment {
+fn finish(
+    place: &Place<'_>,
+    guard: &Guard<'_>,
+    checks: &Checks,
+    request: &ExplainRequest,
+    client: Option<IpAddr>,
+) -> Judgment {
     let Guard { name, policy, .. } = *guard;
     if request.is_preflight() && place.rule.is_some_and(RouteRule::answers_preflights) {
         return Judgment::new(name, Verdict::Admitted, "a CORS preflight needs no credentials");
@@ -249,7 +255,8 @@ fn finish(place: &Place<'_>, guard: &Guard<'_>, checks: &Checks, request: &Expla
     if !checks.admits_origin(&routed, &request.authority) {
         return Judgment::refused(name, 403, "csrf_denied", "the request comes from another origin");
     }
-    let methods = &policy.authentication;
+    let trusted = client.filter(|it| checks.trusts(*it));
+    let methods = if trusted.is_some() { &[][..] } else { &policy.authentication[..] };
     let claims =
         match (!methods.is_empty()).then(|| tokens::identity(methods, place.listener, request)).transpose() {
             Ok(claims) => claims,
@@ -258,11 +265,16 @@ fn finish(place: &Place<'_>, guard: &Guard<'_>, checks: &Checks, request: &Expla
                     && postern_dataplane::is_navigation(&request.headers);
                 let status =
                     if is_navigation && policy.login().is_some() && !policy.audits { 302 } else { 401 };
-                return Judgment::refused(name, status, "unauthenticated", because);
+                let may_be_trusted = client.is_none() && !policy.trusted_addresses.is_empty();
+                let hint = if may_be_trusted { "; set --client to check for a trusted address" } else { "" };
+                return Judgment::refused(name, status, "unauthenticated", because + hint);
             }
         };
     if let Err(denied) = checks.authorize(&routed, claims.as_ref()) {
         return Judgment::refused(name, 403, "forbidden", denied.to_string());
+    }
+    if let Some(client) = trusted {
+        return Judgment::new(name, Verdict::Admitted, format!("{client} is trusted"));
     }
     match &policy.external {
         Some(service) => {

@@ -45,17 +45,24 @@ pub fn identity(
         Method::Oidc(login) => {
             Some(token(&login.provider.issuer, std::slice::from_ref(&login.client_id), request))
         }
-        Method::Basic(_) | Method::ApiKey(_) | Method::ClientCertificate => None,
+        Method::Basic(_) | Method::ApiKey(_) | Method::ClientCertificate | Method::ClientCertificateOf(_) => {
+            None
+        }
     });
     let tokens = Vec::from_iter(tokens);
-    let asks_for_certificates = listener.protocol.termination().is_some_and(|(_, it)| it.is_some());
+    let validation = listener.protocol.termination().and_then(|(_, it)| it);
     let has_names = methods.iter().any(|it| match it.method {
         Method::Basic(_) | Method::ApiKey(_) => true,
-        Method::ClientCertificate => asks_for_certificates,
+        Method::ClientCertificate | Method::ClientCertificateOf(_) => {
+            validation.is_some_and(|validation| it.method.accepts_certificates_of(&validation.authorities))
+        }
         Method::Jwt(_) | Method::Oidc(_) => false,
     });
     match (tokens.iter().find(|it| it.is_ok()).or(tokens.first()), &request.user) {
         (Some(token), _) if !has_names || !request.claims.is_empty() => token.clone(),
+        _ if !has_names && validation.is_some() => {
+            Err("the listener verifies certificates with other CAs".into())
+        }
         _ if !has_names => Err("the listener does not ask clients for a certificate".into()),
         (_, Some(user)) => Ok(Claims::of_subject(user)),
         (Some(token), None) => token.clone(),

@@ -139,6 +139,9 @@ fn checks(policy: &AccessPolicy, written: &[AuthenticationMethod]) -> Vec<String
         lines.extend(addresses.allow.iter().flatten().map(|network| format!("allow network {network}")));
         lines.extend(addresses.deny.iter().map(|network| format!("deny network {network}")));
     }
+    lines.extend(
+        policy.trusted_addresses.iter().map(|network| format!("trust network {network} without credentials")),
+    );
     lines.extend(policy.csrf.iter().map(|_| "CSRF check".into()));
     lines.extend(policy.csrf.iter().flatten().map(|origin| format!("trust origin {origin}")));
     lines.extend(policy.authentication.iter().enumerate().map(|(index, it)| method(it, written.get(index))));
@@ -150,6 +153,10 @@ fn checks(policy: &AccessPolicy, written: &[AuthenticationMethod]) -> Vec<String
     lines.extend(policy.external.iter().map(|external| match external {
         ExternalCheck::Service(service) => Filter::ExternalAuth(service.clone()).to_string(),
         ExternalCheck::ForwardAuth(it) => format!("forward authentication by {}{}", it.backend, it.path),
+        ExternalCheck::AuthRequest(it) => {
+            let sign_in = it.sign_in.as_ref().map_or(String::new(), |url| format!(", sign-in at {url}"));
+            format!("forward authentication as in ingress-nginx by {}{}{sign_in}", it.backend, it.path)
+        }
     }));
     lines
 }
@@ -159,9 +166,16 @@ fn method(authentication: &Authentication, written: Option<&AuthenticationMethod
     let credential = match &authentication.method {
         Method::Basic(_) => {
             let file = written.and_then(|it| it.basic.as_ref()).map(|it| &it.secret_ref);
-            let secret = file.map_or(String::new(), |it| format!(" of Secret {}", it.name));
+            let namespace =
+                file.and_then(|it| it.namespace.as_ref()).map_or(String::new(), |it| format!("{it}/"));
+            let secret = file.map_or(String::new(), |it| format!(" of Secret {namespace}{}", it.name));
+            let entries = if file.is_some_and(|it| it.entry_per_user == Some(true)) {
+                ", one entry per user"
+            } else {
+                ""
+            };
             let key = file.and_then(|it| it.key.as_ref()).map_or(String::new(), |key| format!(", key {key}"));
-            format!("passwords{secret}{key}")
+            format!("passwords{secret}{key}{entries}")
         }
         Method::ApiKey(keys) => {
             let secrets =
@@ -171,6 +185,7 @@ fn method(authentication: &Authentication, written: Option<&AuthenticationMethod
             format!("API keys of Secret {secrets} in {}", Vec::from_iter(places).join(" or "))
         }
         Method::ClientCertificate => "client certificates".into(),
+        Method::ClientCertificateOf(authority) => format!("client certificates verified with {authority}"),
         Method::Jwt(jwt) => {
             let keys = written.and_then(|it| it.jwt.as_ref()?.keys.as_ref()?.secret_ref.as_ref());
             format!("{jwt}{}", keys.map_or(String::new(), |it| format!(" ({})", entry(it))))

@@ -67,9 +67,23 @@ impl CoveringLimit {
     /// the level of the target does: it decides which requests share a counter.
     pub fn has_effect_of(&self, other: &Self) -> bool {
         let effect = |it: &Self| {
-            let RateLimitPolicy { limits: _, audits, is_per_replica, omits_headers, service: _ } =
-                *it.settings;
-            (audits, is_per_replica, omits_headers, it.attached.target.matches('/').count())
+            let RateLimitPolicy {
+                limits: _,
+                audits,
+                is_per_replica,
+                omits_headers,
+                status_code,
+                shares_counters,
+                service: _,
+            } = *it.settings;
+            (
+                audits,
+                is_per_replica,
+                omits_headers,
+                status_code,
+                shares_counters,
+                it.attached.target.matches('/').count(),
+            )
         };
         let [kind, other_kind] = [self, other].map(|it| it.attached.target.split('/').next());
         (self.limit(), self.service(), kind, effect(self))
@@ -111,6 +125,10 @@ impl CoveringLimit {
             let timeout = durations::format(service.timeout);
             format!("counted by {backend} in domain {}, or {otherwise} after {timeout}", service.domain)
         }));
+        lines.extend(
+            self.settings.shares_counters.then(|| "counts all targets of the policy together".into()),
+        );
+        lines.extend(self.settings.status_code.map(|code| format!("refuses with {code}")));
         lines.extend(self.settings.omits_headers.then(|| "adds no headers".into()));
         lines
     }

@@ -39,6 +39,47 @@ fn diff_says_that_a_rule_becomes_open_when_its_policies_go() {
 }
 
 #[test]
+fn trusted_addresses_weaken_a_login() {
+    let input = edited(&[("sectionName: api}]", "sectionName: api}]\n  trustedAddresses: [0.0.0.0/0]")]);
+    for (line, text) in [
+        (DIFF, "login required -> restricted"),
+        (DIFF, "trust network 0.0.0.0/0 without credentials"),
+        ("lint -f -", "contains every address of its family"),
+        ("lint --open -f -", "PathPrefix /api"),
+    ] {
+        let seen = seen(line, &input);
+        assert!(seen.contains(text), "no `{text}` in {seen}");
+    }
+}
+
+#[test]
+fn diff_shows_that_a_service_is_asked_as_by_ingress_nginx() {
+    let seen =
+        seen(DIFF, &edited(&[("{path: /auth}", "{path: /auth, authRequest: {}, signIn: {url: /start}}")]));
+    assert!(seen.contains("as in ingress-nginx by shop/app:8080/auth, sign-in at /start"), "{seen}");
+}
+
+#[test]
+fn certificates_of_a_secret_need_a_listener_with_that_secret() {
+    let made = rcgen::generate_simple_self_signed(vec!["shop.test".to_owned()]).expect("a certificate");
+    let data = json!({ "tls.crt": made.cert.pem(), "tls.key": made.signing_key.serialize_pem(), "ca.crt": made.cert.pem() });
+    let metadata = json!({ "name": "own", "namespace": "shop" });
+    let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": data });
+    let listener = "port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: own}], options: {postern.dev/client-ca-secret: own}}";
+    for (name, is_same) in [("own", true), ("other", false)] {
+        let method = format!("{{clientCertificate: {{secretRef: {{name: {name}}}}}}}");
+        let input = edited(&[
+            ("port: 80, protocol: HTTP", listener),
+            ("{apiKey: {secretRefs: [{name: clients}]}}", &method),
+        ]);
+        let input = format!("{input}---\n{secret}\n");
+        let explained = json("route -f - https://shop.test/api --user ann --client 10.0.0.1", &input);
+        assert_eq!(explained["access"]["verdict"], if is_same { "admitted" } else { "credentialsRequired" });
+        assert_eq!(seen("lint -f -", &input).contains("so every client gets 401"), !is_same);
+    }
+}
+
+#[test]
 fn diff_ignores_names_of_policies_and_contents_of_secrets() {
     let input = edited(&[("name: staff", "name: renamed"), ("billing: canary-", "other: canary-2-")]);
     assert_eq!(json(DIFF, &input), json!([]));

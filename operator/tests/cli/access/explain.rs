@@ -65,6 +65,23 @@ fn nobody_has_a_certificate_for_a_listener_that_asks_for_none() {
 }
 
 #[test]
+fn trusted_client_skips_credentials_and_the_service() {
+    let input = edited(&[
+        ("sectionName: api}]", "sectionName: api}]\n  trustedAddresses: [10.0.0.0/8]"),
+        ("sectionName: wiki}]", "sectionName: wiki}]\n  trustedAddresses: [10.0.0.0/8]"),
+    ]);
+    for (request, words) in [
+        ("api --client 10.0.0.1", "admitted replaced admitted"),
+        ("api --client 11.0.0.1", "admitted replaced credentialsRequired"),
+        ("wiki --client 10.0.0.1", "admitted replaced admitted"),
+        ("wiki --client 11.0.0.1", "admitted replaced dependsOnService"),
+    ] {
+        assert_eq!(verdicts(&format!("http://shop.test/{request}"), &input).0, words, "{request}");
+    }
+    assert!(seen("route -f - http://shop.test/api", &input).contains("to check for a trusted address"));
+}
+
+#[test]
 fn invalid_or_unmet_policy_refuses_with_500() {
     let broken = edited(&[("secretRef: {name: users}", "secretRef: {name: gone}")]);
     assert_eq!(verdicts("http://shop.test/admin --user ann", &broken).1, 500);

@@ -89,6 +89,20 @@ fn diff_ignores_names_of_policies_but_not_the_level_of_their_targets() {
 }
 
 #[test]
+fn policy_with_shared_counters_is_listed_once_with_its_status() {
+    let route = "{group: gateway.networking.k8s.io, kind: HTTPRoute, name: app}";
+    let targets = format!("kind: Gateway, name: web}}, {route}]\n  sharedCounters: true\n  statusCode: 503");
+    let input = edited(&[("kind: Gateway, name: web}]", &targets)]);
+    let limits = &json("route -f - http://shop.localhost/pages", &input)["limits"];
+    assert_eq!(each(limits, "name"), ["per-address"]);
+    let changes = seen(DIFF, &input);
+    assert!(
+        changes.contains("all targets of the policy together") && changes.contains("refuses with 503"),
+        "{changes}"
+    );
+}
+
+#[test]
 fn lint_finds_limits_that_count_otherwise_than_they_seem_to() {
     assert_eq!(json("lint -f limits.yaml", ""), json!([]));
     let input = edited(&[

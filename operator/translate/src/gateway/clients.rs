@@ -1,13 +1,16 @@
-//! Client certificate validation of a Gateway's HTTPS listeners (GEP-91).
+//! Client certificate validation of a Gateway's HTTPS listeners: by port (GEP-91), or by the options of one listener.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_api::types::{ClientValidationMode, FrontendTlsValidation, GatewaySpec, Kind};
+use postern_api::types::{
+    ClientValidationMode, FrontendTlsValidation, GatewaySpec, Kind, Listener, ProtocolType,
+};
 use postern_config::{ClientValidation, ObjectKey};
 
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::parents::ParentKey;
+use crate::inputs::referred::{CLIENT_CA_SECRET, CLIENT_CERTIFICATE, CLIENT_CRL, client_ca_secret, option};
 use crate::refusal::{Reason, Refusal};
 use crate::tls::authorities;
 use crate::tls::authorities::{Authorities, Found};
@@ -74,9 +77,64 @@ fn of_port(inputs: &Inputs<'_>, gateway: &ObjectKey, wanted: &FrontendTlsValidat
         ))),
     };
     let validation = authorities.require_one().and(insecure_fallback).map(|insecure_fallback| {
-        ClientValidation { authorities: authorities.keys(), insecure_fallback, revocation_lists: Vec::new() }
+        ClientValidation { authorities: authorities.keys(), insecure_fallback, ..ClientValidation::default() }
     });
     Clients { validation, revocation_lists: authorities.revocation_lists(), authorities }
+}
+
+/// Resolves the validation that a listener asks for in its `tls.options`; `None` if it asks for none. `is_port_validated` says
+/// whether `tls.frontend` of the Gateway covers it, which the author of a ListenerSet must not be able to replace.
+pub(crate) fn of_listener(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    spec: &Listener,
+    is_port_validated: bool,
+) -> Option<Clients> {
+    let (secret, mode) = (option(spec, CLIENT_CA_SECRET), option(spec, CLIENT_CERTIFICATE));
+    secret.or(mode)?;
+    let wanted = match (secret.map(|it| (it, client_ca_secret(it, from.namespace))), mode) {
+        (None, _) => Err((CLIENT_CERTIFICATE, format!("needs `{CLIENT_CA_SECRET}`: add that option"))),
+        _ if spec.protocol != ProtocolType::Https => {
+            Err((CLIENT_CA_SECRET, "needs a listener of protocol HTTPS: remove it, or change the protocol".into()))
+        }
+        _ if is_port_validated => Err((
+            CLIENT_CA_SECRET,
+            "cannot replace `tls.frontend` of the Gateway, which covers this port: remove it, or use another port".into(),
+        )),
+        (Some((value, None)), _) => Err((CLIENT_CA_SECRET, format!("is `{value}`: use `NAME` or `NAMESPACE/NAME`"))),
+        (Some((_, Some(key))), None | Some("Required")) => Ok((key, false)),
+        (Some((_, Some(key))), Some("Optional")) => Ok((key, true)),
+        (_, Some(mode)) => Err((CLIENT_CERTIFICATE, format!("is `{mode}`: use `Required` or `Optional`"))),
+    };
+    Some(match wanted {
+        Ok((key, allows_none)) => {
+            of_secret(inputs, from, &key, allows_none, option(spec, CLIENT_CRL) == Some("true"))
+        }
+        Err((name, problem)) => Clients {
+            validation: Err(Reason::UnsupportedValue.because(format!("`{name}` in `tls.options` {problem}"))),
+            authorities: Authorities::default(),
+            revocation_lists: Ok(Vec::new()),
+        },
+    })
+}
+
+/// Resolves a validation by the CAs in a Secret. Its revocation lists always apply, and it must have some if it `needs_lists`.
+pub(crate) fn of_secret(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    secret: &ObjectKey,
+    allows_none: bool,
+    needs_lists: bool,
+) -> Clients {
+    let authorities = authorities::of_secret(inputs, from, secret, needs_lists);
+    let validation = authorities.require_one().map(|()| ClientValidation {
+        authorities: authorities.keys(),
+        allows_none,
+        ..ClientValidation::default()
+    });
+    let revocation_lists =
+        if authorities.has_revocation_lists() { authorities.revocation_lists() } else { Ok(Vec::new()) };
+    Clients { validation, revocation_lists, authorities }
 }
 
 /// Returns whether a port accepts clients without a valid certificate although it asks for one.

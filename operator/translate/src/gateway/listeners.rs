@@ -80,7 +80,9 @@ pub(crate) fn resolve(
         let (kinds, unknown_kinds) = kinds(spec);
         let namespaces = AllowedNamespaces::of_routes(spec.allowed_routes.as_ref(), &parent.key.namespace);
         let (namespaces, bad_namespaces) = split(namespaces, AllowedNamespaces::None);
-        let clients = clients.get(&spec.port).filter(|_| spec.protocol == ProtocolType::Https);
+        let of_port = clients.get(&spec.port).filter(|_| spec.protocol == ProtocolType::Https);
+        let own_clients = clients::of_listener(inputs, from, spec, of_port.is_some());
+        let clients = own_clients.as_ref().or(of_port);
         let untrusted = clients.and_then(|clients| clients.validation.as_ref().err()).cloned();
         let extensions = own::extensions(inputs, own_filters, from.namespace);
         let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter, warning } =
@@ -98,7 +100,8 @@ pub(crate) fn resolve(
         let keys: Vec<bool> = found.iter().map(|(_, pair)| pair.is_rsa).collect();
         let (options, bad_option) =
             split(tls_options::read(spec, &keys, clients.is_some()), TlsOptions::default());
-        let lists = clients.filter(|_| options.checks_revocation).map(|it| it.revocation_lists.clone());
+        let checks_revocation = options.checks_revocation || own_clients.is_some();
+        let lists = clients.filter(|_| checks_revocation).map(|it| it.revocation_lists.clone());
         let (lists, no_lists) = split(lists.unwrap_or(Ok(Vec::new())), Vec::new());
         let unchecked = no_lists.as_ref().map(|why| Reason::NoValidCACertificate.because(&*why.message));
         let insecure = insecure.or(bad_option).or(unchecked);

@@ -6,7 +6,7 @@ use postern_config::{HTTP_ALPN, StartTls, TlsParameters};
 
 use super::tls_parameters::{self, CIPHER_SUITES, GROUPS, MIN_VERSION};
 use crate::inputs::parents::ParentKey;
-use crate::inputs::referred::CLIENT_CRL;
+use crate::inputs::referred::{CLIENT_CA_SECRET, CLIENT_CERTIFICATE, CLIENT_CRL};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, one_of};
 
@@ -15,6 +15,8 @@ const ALPN: &str = "postern.dev/alpn";
 const STARTTLS: &str = "postern.dev/starttls";
 /// The options that apply only where TLS is terminated.
 const OF_TERMINATION: [&str; 5] = [ALPN, MIN_VERSION, CIPHER_SUITES, GROUPS, CLIENT_CRL];
+/// The options that [`clients`](super::clients) reads. A listener that cannot honor them is refused, since they are guards.
+const OF_CLIENTS: [&str; 2] = [CLIENT_CA_SECRET, CLIENT_CERTIFICATE];
 /// The limits on the list of ALPN protocols, and on the bytes of one (RFC 7301 section 3.1).
 const MAX_PROTOCOLS: usize = 16;
 const MAX_NAME: usize = 255;
@@ -97,7 +99,9 @@ fn client_crl(value: &str, validates: bool) -> Result<bool, String> {
 /// Returns whether an option is ours, and applies to the listener.
 fn has_effect(spec: &Listener, name: &str) -> bool {
     let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
-    name == STARTTLS || (OF_TERMINATION.contains(&name) && mode != Some(&CertificateMode::Passthrough))
+    name == STARTTLS
+        || OF_CLIENTS.contains(&name)
+        || (OF_TERMINATION.contains(&name) && mode != Some(&CertificateMode::Passthrough))
 }
 
 /// Notes the options that have no effect. Most belong to the implementation in their name.
@@ -108,7 +112,7 @@ pub(crate) fn ignored(parent: &ParentKey, listeners: &[Listener]) -> impl Iterat
         let hint = match names.iter().any(|name| name.starts_with(PREFIX)) {
             true => format!(
                 ". Postern supports `{STARTTLS}`, and on listeners that terminate TLS `{}`",
-                OF_TERMINATION.join("`, `")
+                [&OF_TERMINATION[..], &OF_CLIENTS[..]].concat().join("`, `")
             ),
             false => String::new(),
         };

@@ -18,6 +18,21 @@ use super::grants::{CONFIG_MAP, Grants, Reference, Referrer, SECRET, TargetKind}
 /// The option of a listener that has the certificates of its clients checked against revocation lists.
 pub(crate) const CLIENT_CRL: &str = "postern.dev/client-crl";
 
+/// The option of a listener that names the Secret with the CAs of its clients.
+pub(crate) const CLIENT_CA_SECRET: &str = "postern.dev/client-ca-secret";
+/// The option of such a listener that says whether clients need a certificate.
+pub(crate) const CLIENT_CERTIFICATE: &str = "postern.dev/client-certificate";
+
+/// Reads the `[NAMESPACE/]NAME` of [`CLIENT_CA_SECRET`] for an object in `namespace`.
+pub(crate) fn client_ca_secret(value: &str, namespace: &str) -> Option<ObjectKey> {
+    let (namespace, name) = value.split_once('/').unwrap_or((namespace, value));
+    let is_name = |name: &str| {
+        !name.is_empty()
+            && name.bytes().all(|it| it.is_ascii_lowercase() || it.is_ascii_digit() || b"-.".contains(&it))
+    };
+    (is_name(namespace) && is_name(name)).then(|| ObjectKey::new(namespace, name))
+}
+
 /// An object by kind and name.
 type Name = (&'static str, ObjectKey);
 
@@ -127,7 +142,7 @@ impl Referred {
                 let Some((before, after)) = before.gateways.get(key).zip(after.gateways.get(key)) else {
                     return false;
                 };
-                if adds_revocation(&before.spec.listeners, &after.spec.listeners) {
+                if adds_client_check(&before.spec.listeners, &after.spec.listeners) {
                     return true;
                 }
                 // ListenerSets may have ports that the Gateway has not. Port 0 stands for those without settings of their own.
@@ -152,7 +167,7 @@ impl Referred {
             "ListenerSet" => {
                 let both = before.listener_sets.get(key).zip(after.listener_sets.get(key));
                 both.is_some_and(|(before, after)| {
-                    adds_revocation(&before.spec.listeners, &after.spec.listeners)
+                    adds_client_check(&before.spec.listeners, &after.spec.listeners)
                 })
             }
             "XBackend" => {
@@ -169,12 +184,20 @@ impl Referred {
     }
 }
 
-/// Returns whether a listener checks revocation lists that has not done so before.
-fn adds_revocation(before: &[Listener], after: &[Listener]) -> bool {
-    let checks = |it: &&Listener| {
-        it.tls.as_ref().and_then(|tls| tls.options.get(CLIENT_CRL)).is_some_and(|it| it == "true")
-    };
-    after.iter().filter(checks).any(|new| !before.iter().filter(checks).any(|old| old.name == new.name))
+/// Returns whether a listener checks revocation lists that has not done so before, or has other options for its clients' CAs.
+fn adds_client_check(before: &[Listener], after: &[Listener]) -> bool {
+    after.iter().any(|new| {
+        let old = before.iter().find(|old| old.name == new.name);
+        let is_changed = |name| option(new, name) != old.and_then(|old| option(old, name));
+        option(new, CLIENT_CRL) == Some("true") && is_changed(CLIENT_CRL)
+            || option(new, CLIENT_CA_SECRET).is_some()
+                && (is_changed(CLIENT_CA_SECRET) || is_changed(CLIENT_CERTIFICATE))
+    })
+}
+
+/// Returns an entry of a listener's `tls.options`.
+pub(crate) fn option<'l>(listener: &'l Listener, name: &str) -> Option<&'l str> {
+    listener.tls.as_ref()?.options.get(name).map(String::as_str)
 }
 
 fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {
@@ -202,7 +225,9 @@ fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)
             let authentication =
                 objects.access_policies.get(key).and_then(|it| it.spec.authentication.as_ref());
             for method in authentication.into_iter().flat_map(|it| &it.any_of) {
-                method.basic.iter().for_each(|it| found.add(SECRET, None, &it.secret_ref.name));
+                method.basic.iter().for_each(|it| {
+                    found.add(SECRET, it.secret_ref.namespace.as_deref(), &it.secret_ref.name)
+                });
                 let keys = method.api_key.iter().flat_map(|it| &it.secret_refs);
                 keys.for_each(|it| found.add(SECRET, None, &it.name));
                 method.jwt.iter().for_each(|it| found.tokens(it));
@@ -285,6 +310,10 @@ impl Found<'_> {
 
     fn listeners(&mut self, listeners: &[Listener]) {
         self.certificates(listeners.iter().flat_map(|it| &it.tls).flat_map(|tls| &tls.certificate_refs));
+        let namespace = self.namespace;
+        let secrets =
+            listeners.iter().filter_map(|it| client_ca_secret(option(it, CLIENT_CA_SECRET)?, namespace));
+        self.all.extend(secrets.map(|key| (SECRET, key)));
     }
 
     fn certificates<'r>(&mut self, references: impl IntoIterator<Item = &'r SecretObjectReference>) {

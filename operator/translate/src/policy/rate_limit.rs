@@ -82,6 +82,10 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, policy: &RateLimitPolicy) -> 
             None
         })
         .unzip();
+    let status_code = spec.status_code.filter(|code| (400..600).contains(code));
+    if status_code != spec.status_code {
+        mistakes.push("`statusCode` is ignored: use a status from 400 to 599".into());
+    }
     let unknown = spec.unknown.keys();
     mistakes
         .extend(unknown.map(|name| format!("the field `{name}` is not known and has no effect: remove it")));
@@ -90,6 +94,8 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, policy: &RateLimitPolicy) -> 
         audits: spec.mode == Some(GuardMode::Audit),
         is_per_replica: spec.scope == Some(RateLimitScope::Replica),
         omits_headers: spec.headers == Some(LimitHeaders::None),
+        status_code: status_code.filter(|code| *code != 429),
+        shares_counters: spec.shared_counters == Some(true),
         service,
     };
     TranslatedLimits {

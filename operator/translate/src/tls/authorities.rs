@@ -1,18 +1,20 @@
-//! Resolves references to CA certificates in ConfigMaps and ClusterTrustBundles.
+//! Resolves references to CA certificates in ConfigMaps, ClusterTrustBundles and Secrets.
 
 use std::sync::Arc;
 
-use postern_api::types::{AuthorityReference, ClusterTrustBundle, ClusterTrustBundleSpec, ConfigMap, Kind};
+use postern_api::types::{
+    AuthorityReference, ClusterTrustBundle, ClusterTrustBundleSpec, ConfigMap, Kind, Secret,
+};
 use postern_config::{Authority, AuthorityKey, ObjectKey};
 use rustls::RootCertStore;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
 use crate::inputs::Inputs;
-use crate::inputs::grants::{CONFIG_MAP, Referrer};
+use crate::inputs::grants::{CONFIG_MAP, Referrer, SECRET};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
-use crate::tls::certificates::to_pem;
+use crate::tls::certificates::{entry, has_entry, to_pem};
 use crate::tls::revocation::{self, REVOCATION_ENTRY};
 
 /// The entry of a ConfigMap that holds the certificates.
@@ -56,6 +58,11 @@ impl Authorities {
         lists.map_err(|problem| Reason::InvalidCACertificateRef.because(problem))
     }
 
+    /// Returns whether there are revocation lists beside them, readable or not.
+    pub(crate) fn has_revocation_lists(&self) -> bool {
+        !self.lists.is_empty()
+    }
+
     /// Refuses what would trust nobody. This is the reason of the condition Accepted; ResolvedRefs has that of the reference.
     pub(crate) fn require_one(&self) -> Result<(), Refusal> {
         if !self.found.is_empty() {
@@ -89,6 +96,48 @@ pub(crate) fn resolve(
         first.reason.because(all.join("; "))
     });
     authorities
+}
+
+/// Returns the name in configurations of the CAs in a Secret.
+pub(crate) fn key_of_secret(secret: &ObjectKey) -> AuthorityKey {
+    format!("{}/{secret}", SECRET.kind)
+}
+
+/// Follows a reference to a Secret with `ca.crt`, and with `ca.crl` if it has one or `needs_lists`.
+pub(crate) fn of_secret(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    key: &ObjectKey,
+    needs_lists: bool,
+) -> Authorities {
+    let refused = |refusal| Authorities { refusal: Some(refusal), ..Authorities::default() };
+    if let Err(refusal) = inputs.permit(from, SECRET, key) {
+        return refused(refusal);
+    }
+    let parsed = inputs.parsed::<Secret, _>(key, |secret| {
+        let authority =
+            entry(secret, AUTHORITY_ENTRY).and_then(|pem| parse(&pem, AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY));
+        let lists = entry(secret, REVOCATION_ENTRY).and_then(|pem| revocation::parse(&pem));
+        authority.map(|authority| (authority, has_entry(secret, REVOCATION_ENTRY), lists))
+    });
+    let about = |problem: &str| format!("Secret `{key}` {problem}");
+    let problem = match parsed.as_deref() {
+        Some(Ok((authority, has_lists, lists))) => {
+            let name = key_of_secret(key);
+            let lists = (*has_lists || needs_lists).then(|| match lists {
+                Ok(lists) => Ok((format!("{name}/{REVOCATION_ENTRY}"), lists.clone())),
+                Err(problem) => Err(about(problem)),
+            });
+            return Authorities {
+                found: vec![(name, authority.clone())],
+                refusal: None,
+                lists: Vec::from_iter(lists),
+            };
+        }
+        Some(Err(problem)) => about(problem),
+        None => about(&inputs.why_missing::<Secret>(key, inputs.settings.why_no_secret(key))),
+    };
+    refused(Reason::InvalidCACertificateRef.because(problem))
 }
 
 fn follow(

@@ -16,8 +16,8 @@ use crate::inputs::grants::{Referrer, SECRET};
 use crate::inputs::{Input, Inputs};
 use crate::refusal::{Reason, Refusal};
 
-/// The entries of a Secret that hold a certificate, its key, and the authorities to trust.
-pub const CERTIFICATE_ENTRIES: [&str; 3] = ["tls.crt", "tls.key", "ca.crt"];
+/// The entries of a Secret that hold a certificate, its key, the authorities to trust, and their revocation lists.
+pub const CERTIFICATE_ENTRIES: [&str; 4] = ["tls.crt", "tls.key", "ca.crt", "ca.crl"];
 /// The longest of these entries, in bytes: a chain has a few thousand.
 pub const MAX_CERTIFICATE_ENTRY: usize = 64 * 1024;
 
@@ -184,6 +184,12 @@ pub(super) fn pem_of<'a>(label: &str, sections: impl Iterator<Item = &'a [u8]>) 
     }
     pem.shrink_to_fit();
     pem
+}
+
+/// Returns whether a Secret has an entry.
+pub(super) fn has_entry(secret: &Secret, name: &str) -> bool {
+    secret.string_data.as_ref().is_some_and(|it| it.contains_key(name))
+        || secret.data.as_ref().is_some_and(|it| it.contains_key(name))
 }
 
 /// Returns an entry of a Secret as text. Files may have it in `stringData`, which the API server would have folded into `data`.

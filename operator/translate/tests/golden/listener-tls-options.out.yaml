@@ -140,5 +140,5 @@ listenerSets:
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: TLSRoute
 notes:
-- "Gateway shop/data: `tls.options` of listener `postgres-passed` have no effect: postern.dev/alpn. Postern supports `postern.dev/starttls`, and on listeners that terminate TLS `postern.dev/alpn`, `postern.dev/tls-min-version`, `postern.dev/tls-cipher-suites`, `postern.dev/tls-groups`, `postern.dev/client-crl`"
-- "ListenerSet shop/more: `tls.options` of listener `postgres-ended` have no effect: postern.dev/start-tls. Postern supports `postern.dev/starttls`, and on listeners that terminate TLS `postern.dev/alpn`, `postern.dev/tls-min-version`, `postern.dev/tls-cipher-suites`, `postern.dev/tls-groups`, `postern.dev/client-crl`"
+- "Gateway shop/data: `tls.options` of listener `postgres-passed` have no effect: postern.dev/alpn. Postern supports `postern.dev/starttls`, and on listeners that terminate TLS `postern.dev/alpn`, `postern.dev/tls-min-version`, `postern.dev/tls-cipher-suites`, `postern.dev/tls-groups`, `postern.dev/client-crl`, `postern.dev/client-ca-secret`, `postern.dev/client-certificate`"
+- "ListenerSet shop/more: `tls.options` of listener `postgres-ended` have no effect: postern.dev/start-tls. Postern supports `postern.dev/starttls`, and on listeners that terminate TLS `postern.dev/alpn`, `postern.dev/tls-min-version`, `postern.dev/tls-cipher-suites`, `postern.dev/tls-groups`, `postern.dev/client-crl`, `postern.dev/client-ca-secret`, `postern.dev/client-certificate`"

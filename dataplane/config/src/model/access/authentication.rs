@@ -6,7 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::{ClaimHeader, Jwt, Oidc, Provider};
-use crate::Secret;
+use crate::{AuthorityKey, Secret};
 
 /// One way in which a client can prove who it is.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -35,6 +35,8 @@ pub enum Method {
     ApiKey(ApiKeys),
     /// A client certificate that the listener has verified.
     ClientCertificate,
+    /// A client certificate that the listener has verified with this authority and no other.
+    ClientCertificateOf(AuthorityKey),
     /// A JSON Web Token.
     Jwt(Box<Jwt>),
     /// The session of a login with OpenID Connect.
@@ -42,12 +44,26 @@ pub enum Method {
 }
 
 impl Method {
+    /// Returns whether it accepts the client certificates that a listener has verified with these authorities.
+    pub fn accepts_certificates_of(&self, authorities: &[AuthorityKey]) -> bool {
+        match self {
+            Self::ClientCertificate => true,
+            Self::ClientCertificateOf(wanted) => authorities == std::slice::from_ref(wanted),
+            Self::Basic(_) | Self::ApiKey(_) | Self::Jwt(_) | Self::Oidc(_) => false,
+        }
+    }
+
+    /// Returns whether its credential is a client certificate.
+    pub fn is_certificate(&self) -> bool {
+        matches!(self, Self::ClientCertificate | Self::ClientCertificateOf(_))
+    }
+
     /// Returns the identity provider that it relies on.
     pub fn provider(&self) -> Option<&Provider> {
         match self {
             Self::Jwt(jwt) => Some(&jwt.provider),
             Self::Oidc(oidc) => Some(&oidc.provider),
-            Self::Basic(_) | Self::ApiKey(_) | Self::ClientCertificate => None,
+            Self::Basic(_) | Self::ApiKey(_) | Self::ClientCertificate | Self::ClientCertificateOf(_) => None,
         }
     }
 }

@@ -1,8 +1,10 @@
 //! The service that an AccessPolicy asks about each request.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
-use crate::{AppProtocol, BackendKey, ExternalAuth};
+use crate::{AppProtocol, AuthService, BackendKey, ExternalAuth, Template};
 
 /// An authorization service.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -12,6 +14,8 @@ pub enum ExternalCheck {
     Service(ExternalAuth),
     /// It is asked for a fixed path.
     ForwardAuth(ForwardAuth),
+    /// It is asked in the same way as by ingress-nginx.
+    AuthRequest(AuthRequest),
 }
 
 impl ExternalCheck {
@@ -20,6 +24,19 @@ impl ExternalCheck {
         match self {
             Self::Service(service) => &service.backend,
             Self::ForwardAuth(service) => &service.backend,
+            Self::AuthRequest(service) => &service.backend,
+        }
+    }
+
+    /// Returns the listed headers of the service's response that the backend gets, in lower case.
+    pub fn response_headers(&self) -> &[String] {
+        match self {
+            Self::Service(ExternalAuth { service: AuthService::Http(service), .. }) => {
+                &service.response_headers
+            }
+            Self::Service(_) => &[],
+            Self::ForwardAuth(service) => &service.response_headers,
+            Self::AuthRequest(service) => &service.response_headers,
         }
     }
 }
@@ -54,4 +71,38 @@ pub struct SignIn {
     pub url: String,
     /// The query parameter that gets the original URL.
     pub parameter: String,
+}
+
+/// Forward authentication as ingress-nginx does it with nginx's `auth_request`.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct AuthRequest {
+    /// The backend that is asked.
+    pub backend: BackendKey,
+    /// The protocol that its endpoints speak.
+    #[serde(default)]
+    pub protocol: AppProtocol,
+    /// The path that is requested, with its query.
+    pub path: Template,
+    /// The `Host` of the request; that of the backend if there is none, or if it is empty for a request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host: Option<Template>,
+    /// The method of the request; GET if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub method: Option<String>,
+    /// The request headers that it gets besides `Authorization` and `Cookie`, in lower case; all if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub request_headers: Vec<String>,
+    /// The headers that are set last, by their names in lower case. An empty value removes the header.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub headers: BTreeMap<String, Template>,
+    /// The headers of its response that the backend gets, in lower case.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub response_headers: Vec<String>,
+    /// Where all clients are sent when the service responds with 401.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sign_in: Option<Template>,
+    /// Whether the client gets the service's cookies with any status, and not only with a success or a redirect.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub always_sets_cookies: bool,
 }

@@ -9,7 +9,7 @@ mod guards;
 mod tokens;
 
 pub use authentication::{ApiKeys, Authentication, BasicUsers, CredentialSource, Method};
-pub use external::{ExternalCheck, ForwardAuth, SignIn};
+pub use external::{AuthRequest, ExternalCheck, ForwardAuth, SignIn};
 pub use guards::{Guard, Guards, Unmet};
 use serde::{Deserialize, Serialize};
 pub use tokens::{ClaimHeader, ForwardedToken, Jwt, KeySource, LoginSession, Oidc, Provider};
@@ -38,6 +38,9 @@ pub struct AccessPolicy {
     /// The networks that clients may come from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub addresses: Option<AddressList>,
+    /// The networks, in CIDR notation, whose clients skip `authentication` and `external`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub trusted_addresses: Vec<String>,
     /// The origins that are trusted besides the request's own, in lower case; `None` turns the CSRF check off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub csrf: Option<Vec<String>>,
@@ -76,6 +79,7 @@ impl AccessPolicy {
             exempt: _,
             written_headers: _,
             addresses: _,
+            trusted_addresses: _,
             csrf,
             authentication,
             authorization,

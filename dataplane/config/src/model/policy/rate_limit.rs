@@ -26,12 +26,21 @@ pub struct RateLimitPolicy {
     /// Whether responses say nothing about the limits.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub omits_headers: bool,
+    /// The status of a refusal, if it is not 429.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status_code: Option<u16>,
+    /// Whether all of its targets count together. A request that several of them cover counts once.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub shares_counters: bool,
     /// The service that counts the rates.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<LimitService>,
 }
 
 impl RateLimitPolicy {
+    /// What stands for the target in the counters of a policy that `shares_counters`.
+    pub const ALL_TARGETS: &str = "all";
+
     /// Returns the backend of its service, if it has one that can be resolved.
     pub fn backend(&self) -> Option<&BackendKey> {
         self.service.as_ref()?.backend.as_ref()

@@ -59,12 +59,17 @@ impl Template {
     }
 
     /// Returns the text for a request, in which a missing attribute is empty. Returns `None` if it is longer than 64 KiB.
-    pub fn expand<'a>(&self, value_of: impl Fn(&RequestAttribute) -> Option<Cow<'a, [u8]>>) -> Option<Vec<u8>> {
+    pub fn expand<'a>(
+        &self,
+        value_of: impl Fn(&RequestAttribute) -> Option<Cow<'a, [u8]>>,
+    ) -> Option<Vec<u8>> {
         let mut out = Vec::new();
         for part in &self.0 {
             match part {
                 TemplatePart::Text(text) => out.extend_from_slice(text.as_bytes()),
-                TemplatePart::Reference(it) => it.push(&mut out, &value_of(&it.attribute).unwrap_or_default()),
+                TemplatePart::Reference(it) => {
+                    it.push(&mut out, &value_of(&it.attribute).unwrap_or_default())
+                }
             }
             if out.len() > MAX_EXPANDED {
                 return None;

@@ -143,6 +143,11 @@ impl<'r, 'f> Guarded<'r, 'f> {
         self.filters.identity().map_or_else(|| self.context.inbound.client.ip(), |it| it.client.ip)
     }
 
+    /// Returns whether the client skips `authentication` and `external` of a policy.
+    fn is_trusted_by(&self, policy: &Policy) -> bool {
+        !policy.settings.trusted_addresses.is_empty() && policy.checks.trusts(self.client())
+    }
+
     fn screen(&mut self, chain: &Chain, rewrites: &Rewrites) -> Result<(), Fault> {
         let is_exempt = |policy: &Policy| is_exempt(policy, self.downstream.request(), rewrites);
         chain.screen(self.client(), is_exempt, &self.context.shared.metrics, &mut self.record.refusal)
@@ -186,6 +191,9 @@ impl<'r, 'f> Guarded<'r, 'f> {
             let clients = Clients { chain, earlier: &earlier, latest: latest.as_ref() };
             self.limit(usage, Phase::Identified, rewrites, clients).await?;
         }
+        if chain.trusts_addresses {
+            self.remove_unchecked(chain, rewrites, &mut changed);
+        }
         let head = self.downstream.request_mut();
         let rewrites = match changed {
             Some(changed) => {
@@ -211,6 +219,20 @@ impl<'r, 'f> Guarded<'r, 'f> {
         }
         all().for_each(|(_, methods, verified)| methods.write_identity(verified, head));
         Ok(ControlFlow::Continue(rewrites))
+    }
+
+    /// Removes the credentials that enforced policies have not checked because they trust the client's address.
+    fn remove_unchecked(&mut self, chain: &Chain, rewrites: &Rewrites, changed: &mut Option<Changed>) {
+        let trusting = Vec::from_iter(chain.policies.iter().filter(|it| {
+            !it.settings.audits
+                && self.is_trusted_by(it)
+                && !is_exempt(it, self.downstream.request(), rewrites)
+        }));
+        let head = match changed {
+            Some(changed) => &mut changed.0,
+            None => self.downstream.request_mut(),
+        };
+        trusting.iter().for_each(|it| it.remove_unchecked(head));
     }
 
     /// Runs the checks of one policy that follow its `addresses`. Returns the client, if the policy has authenticated it.
@@ -253,7 +275,7 @@ impl<'r, 'f> Guarded<'r, 'f> {
                 },
             )?;
         }
-        if let Some(service) = &policy.external {
+        if let Some(service) = policy.external.as_ref().filter(|_| !self.is_trusted_by(policy)) {
             // Boxed: few policies need it, and its future would enlarge that of every connection.
             Box::pin(self.ask(service, policy.settings.audits, earlier, rewrites, changed)).await?;
         }
@@ -261,14 +283,17 @@ impl<'r, 'f> Guarded<'r, 'f> {
     }
 
     async fn authenticate(&mut self, policy: &Policy) -> Result<Option<Verified>, Stop> {
-        let Some(authenticator) = &policy.authenticator else { return Ok(None) };
+        let Some(authenticator) = policy.authenticator.as_ref().filter(|_| !self.is_trusted_by(policy))
+        else {
+            return Ok(None);
+        };
         let attempt = match &policy.login {
             // Boxed: few policies need it, and its future would enlarge that of every connection.
             Some(login) => {
                 Box::pin(self.attempt_with_login(authenticator, login, policy.settings.audits)).await?
             }
             None => {
-                let certificate = self.state.verified_certificate(&self.context.inbound).map(Arc::as_ref);
+                let certificate = self.state.verified_certificate(&self.context.inbound);
                 authenticator.attempt(self.downstream.request(), certificate)
             }
         };

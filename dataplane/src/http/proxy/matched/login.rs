@@ -65,7 +65,7 @@ impl Guarded<'_, '_> {
         &(index, ref login): &(usize, Arc<Login>),
         audits: bool,
     ) -> Result<Attempt, Stop> {
-        let certificate = self.state.verified_certificate(&self.context.inbound).map(Arc::as_ref);
+        let certificate = self.state.verified_certificate(&self.context.inbound);
         // If this is wrong, a login would not help: the same method would decide again.
         if let Some(attempt) = methods.attempt_among(0..index, self.downstream.request(), certificate) {
             return Ok(attempt);

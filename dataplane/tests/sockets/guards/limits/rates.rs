@@ -76,6 +76,28 @@ fn each_target_has_its_own_counter_and_a_listener_counts_unrouted_requests() {
 }
 
 #[test]
+fn shared_counters_count_each_request_of_all_targets_once() {
+    let backend = Backend::echo();
+    let shared = || with(policy([hourly("all", &[], 3)]), "sharesCounters", true);
+    let config = limiting_route(two_rules(&backend), Some(0), "shop/p", shared());
+    let config = limiting_route(config, Some(1), "shop/p", shared());
+    assert_eq!(get(&Gateway::with(|_| (), config.clone()), ["/a", "/b", "/a", "/b"]), [200, 200, 200, 429]);
+    let config = limiting_listener(limiting_route(config, None, "shop/p", shared()), "shop/p", shared());
+    assert_eq!(get(&Gateway::with(|_| (), config), ["/a", "/b", "/c", "/a"]), [200, 200, 404, 429]);
+}
+
+#[test]
+fn refusal_has_the_status_of_its_policy() {
+    let backend = Backend::echo();
+    let config = limiting_listener(two_rules(&backend), "shop/p", policy([hourly("all", &[], 2)]));
+    let own = with(policy([hourly("one", &[], 1)]), "statusCode", 503);
+    let (gateway, log) = logging(limiting_route(config, Some(0), "shop/q", own));
+    assert_eq!(get(&gateway, ["/a", "/a", "/b", "/b"]), [200, 503, 200, 429]);
+    drop(gateway);
+    assert_eq!(outcomes(&log)[1], json!(["rate_limited", "RateLimitPolicy/shop/q"]));
+}
+
+#[test]
 fn refused_request_uses_up_no_other_limit() {
     let backend = Backend::echo();
     for key in [&[][..], &["client.id"]] {

@@ -44,7 +44,7 @@ use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetRe
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp")
 )]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_ADDRESSES]))]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::ONLY_ADDRESSES, rules::TRUST_SKIPS_A_CHECK]))]
 pub struct AccessPolicySpec {
     /// The Gateways, ListenerSets and routes that the policy protects. `sectionName` names a listener or a rule. If the target has
     /// no section of that name, the policy covers the whole target. Default: none.
@@ -69,6 +69,11 @@ pub struct AccessPolicySpec {
     /// The networks that clients may come from. This is the only check that applies to TCP, TLS and UDP routes. Default: any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub addresses: Option<AddressSettings>,
+    /// Networks or single addresses whose clients skip `authentication` and `external`. The other checks still apply to them.
+    /// Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::networks")]
+    pub trusted_addresses: Vec<String>,
     /// Refuses requests that change state if a browser sends them from another origin. `{}` turns it on. Default: off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub csrf: Option<CsrfSettings>,

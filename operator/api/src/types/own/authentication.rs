@@ -27,7 +27,8 @@ pub struct AuthenticationMethod {
     /// An API key. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api_key: Option<ApiKeySettings>,
-    /// A client certificate that the listener has verified with the Gateway's `tls.frontend` settings. Default: none.
+    /// A client certificate that the listener has verified, with the Gateway's `tls.frontend` settings or with its own
+    /// `tls.options`. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_certificate: Option<ClientCertificateSettings>,
     /// A JSON Web Token. Of several such methods, the first one that has the token's issuer decides. Default: none.
@@ -44,7 +45,7 @@ pub struct AuthenticationMethod {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct BasicSettings {
-    /// The Secret that holds an htpasswd file.
+    /// The Secret that holds the users and the hashes of their passwords.
     pub secret_ref: PasswordFile,
     /// The realm that browsers show. Default: `Restricted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -60,18 +61,25 @@ pub struct BasicSettings {
     pub forward_credential: Option<bool>,
 }
 
-/// An htpasswd file in a Secret of the same namespace.
+/// A Secret with an htpasswd file, or with an entry for each user.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::KEY_OF_FILE]))]
 pub struct PasswordFile {
     /// The name of the Secret.
     #[schemars(schema_with = "values::object_name")]
     pub name: String,
+    /// Its namespace. Another namespace needs a ReferenceGrant. Default: the policy's namespace.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::namespace")]
+    pub namespace: Option<String>,
     /// The key in its data. Default: the first of `auth`, `.htpasswd`, `htpasswd` and `users` that exists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::data_key")]
     pub key: Option<String>,
+    /// Whether each key of its data is the name of a user, with the hash of the password as its value. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entry_per_user: Option<bool>,
 }
 
 impl PasswordFile {
@@ -134,9 +142,27 @@ pub struct CredentialLocation {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct ClientCertificateSettings {
+    /// Accepts only certificates that the listener has verified with this Secret, which it names in the option
+    /// `postern.dev/client-ca-secret`. Default: any certificate that the listener has verified.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret_ref: Option<ClientCaSecret>,
     /// A header in which the backend gets the certificate's principal, which is its first URI, or else its first DNS name, or
     /// else its subject. A header of that name from the client is always removed. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::header_name")]
     pub header: Option<String>,
+}
+
+/// The Secret with the CAs of a listener. The policy compares its name and does not read it, so it needs no ReferenceGrant.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct ClientCaSecret {
+    /// The name of the Secret.
+    #[schemars(schema_with = "values::object_name")]
+    pub name: String,
+    /// Its namespace. Default: the policy's namespace.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::namespace")]
+    pub namespace: Option<String>,
 }

@@ -71,9 +71,9 @@ impl From<&ServiceReference> for ObjectReference {
 /// Forward authentication. The service gets the original request in `X-Forwarded-*` and `X-Original-*` headers.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(!deny_unknown_fields)]
+#[schemars(!deny_unknown_fields, extend("x-kubernetes-validations" = [rules::COMPLETE_SIGN_IN]))]
 pub struct ForwardAuthSettings {
-    /// The path that is requested, with an optional query, such as `/oauth2/auth`.
+    /// The path that is requested, with an optional query, such as `/oauth2/auth`. With `authRequest`, it is a template.
     #[schemars(schema_with = "values::request_target")]
     pub path: String,
     /// The request headers that the service gets besides `Authorization`, `Cookie` and the forwarding headers. Default: all
@@ -90,6 +90,49 @@ pub struct ForwardAuthSettings {
     /// as a redirect if it is a 401 with `Location`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sign_in: Option<SignInSettings>,
+    /// Asks and responds as the annotation `auth-url` of ingress-nginx does. The client gets 401 or 403 without the service's body,
+    /// and 500 if the service fails or sends another status than 2xx. With `signIn`, every 401 becomes a redirect. `{}` turns it
+    /// on. Default: off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auth_request: Option<AuthRequestSettings>,
+}
+
+/// Forward authentication as in ingress-nginx. In a template, `%{ATTRIBUTE}` is the value of a request attribute, and
+/// `%{ATTRIBUTE|escape}` is that value percent-encoded.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct AuthRequestSettings {
+    /// A template for the `Host` header that the service gets. Default: the name of the Service, or the hostname of the XBackend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 1024))]
+    pub host: Option<String>,
+    /// The method of the request to the service, which never has a body. If this is set, the service also gets `X-Original-URI`
+    /// and `X-Scheme`. Default: `GET`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::auth_method")]
+    pub method: Option<String>,
+    /// Headers that the service gets in place of any others of these names. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub headers: Vec<AuthRequestHeader>,
+    /// Whether the client gets the service's cookies with any response, instead of only with a success or a redirect. Default:
+    /// `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub always_set_cookie: Option<bool>,
+}
+
+/// A header for an authorization service.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(!deny_unknown_fields)]
+pub struct AuthRequestHeader {
+    /// The name of the header.
+    #[schemars(schema_with = "values::header_name")]
+    pub name: String,
+    /// A template for its value. An empty result removes the header.
+    #[schemars(schema_with = "values::header_text")]
+    pub value: String,
 }
 
 /// A sign-in page.
@@ -97,8 +140,9 @@ pub struct ForwardAuthSettings {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct SignInSettings {
-    /// An absolute URL, or a path on the requested host, such as `/oauth2/start`.
-    #[schemars(schema_with = "values::location")]
+    /// An absolute URL, or a path on the requested host, such as `/oauth2/start`. With `authRequest`, it is a template for the
+    /// whole `Location`, to which no parameter is added.
+    #[schemars(schema_with = "values::sign_in_url")]
     pub url: String,
     /// The query parameter in which the page gets the original URL. Default: `rd`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

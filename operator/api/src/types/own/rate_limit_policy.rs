@@ -75,6 +75,13 @@ pub struct RateLimitPolicySpec {
     /// The headers that tell clients about the limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub headers: Option<LimitHeaders>,
+    /// The status of the response to a request that is over a limit. Default: `429`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 400, max = 599))]
+    pub status_code: Option<u16>,
+    /// Whether all targets of the policy at one Gateway count together, instead of each having its own counters. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shared_counters: Option<bool>,
     /// Fields of a newer API.
     #[serde(flatten)]
     #[schemars(skip)]

@@ -64,6 +64,13 @@ rules! {
         "exactly one of forwardAuth, http and grpc must be set";
     BODY_OF_FORWARD_AUTH = "!(has(self.forwardBody) && has(self.forwardAuth))",
         "forwardBody cannot be set together with forwardAuth";
+    TRUST_SKIPS_A_CHECK = "!has(self.trustedAddresses) || size(self.trustedAddresses) == 0 || has(self.authentication) || \
+        has(self.external)",
+        "trustedAddresses needs authentication or external: to admit only some networks, use addresses.allow";
+    KEY_OF_FILE = "!(has(self.key) && has(self.entryPerUser) && self.entryPerUser)",
+        "key cannot be set if entryPerUser is true";
+    COMPLETE_SIGN_IN = "!(has(self.authRequest) && has(self.signIn) && has(self.signIn.redirectParameter))",
+        "signIn.redirectParameter cannot be set together with authRequest: write the parameter into signIn.url";
 
     UNIQUE_LIMITS = "self.all(a, self.exists_one(b, a.name == b.name))", "the names of the limits must be unique";
     ONE_QUOTA = "has(self.requests) != has(self.concurrent)", "exactly one of requests and concurrent must be set";

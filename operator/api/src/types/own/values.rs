@@ -28,6 +28,8 @@ schemas! {
     authority(_) = text(&pattern::AUTHORITY, 259);
     request_target(_) = text(&pattern::REQUEST_TARGET, 1024);
     location(_) = text(&pattern::LOCATION, 4096);
+    sign_in_url(_) = text(&pattern::SIGN_IN_URL, 4096);
+    auth_method(_) = json_schema!({ "type": "string", "enum": ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE"] });
     header_name(_) = text(&pattern::HEADER_NAME, 256);
     header_names(generator) = list(header_name(generator), 64);
     // A Content-Security-Policy can be longer than the 4096 characters of a route's header.

@@ -7,9 +7,12 @@ use postern_api::types::{
     CredentialLocation,
 };
 use postern_config::access::spelling::folded;
-use postern_config::{ApiKeys, Authentication, BasicUsers, ClaimHeader, CredentialSource, Method, Secret};
+use postern_config::{
+    ApiKeys, Authentication, BasicUsers, ClaimHeader, CredentialSource, Method, ObjectKey, Secret,
+};
 
 use super::{Draft, each, headers, jwt, oidc, secrets};
+use crate::tls::authorities;
 
 /// Returns the methods. One is left out only if `draft` has the reason.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettings) -> Vec<Authentication> {
@@ -64,7 +67,16 @@ fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod)
         (None, Some(it), None, None, None) => {
             (keys(draft, &format!("{field}.apiKey"), it)?, client, Vec::new(), it.forward_credential)
         }
-        (None, None, Some(_), None, None) => (Method::ClientCertificate, principal, Vec::new(), None),
+        (None, None, Some(it), None, None) => {
+            let method = it.secret_ref.as_ref().map_or(Method::ClientCertificate, |secret| {
+                let namespace = secret.namespace.as_deref().unwrap_or(draft.namespace);
+                Method::ClientCertificateOf(authorities::key_of_secret(&ObjectKey::new(
+                    namespace,
+                    &*secret.name,
+                )))
+            });
+            (method, principal, Vec::new(), None)
+        }
         (None, None, None, Some(it), None) => {
             let tokens = jwt::translate(draft, &format!("{field}.jwt"), it)?;
             (Method::Jwt(tokens.into()), None, of_token, it.forward_credential)

@@ -1,10 +1,10 @@
-//! Translates where requests may come from: the networks of `addresses` and the origins of `csrf`.
+//! Translates where requests may come from: the networks of `addresses` and `trustedAddresses`, and the origins of `csrf`.
 
 use std::net::IpAddr;
 
 use http::uri::{Authority, Scheme};
 use ipnet::IpNet;
-use postern_api::types::{AddressSettings, CsrfSettings};
+use postern_api::types::{AccessPolicySpec, AddressSettings, CsrfSettings};
 use postern_config::AddressList;
 
 use super::each;
@@ -19,6 +19,14 @@ pub(super) fn addresses(wanted: &AddressSettings) -> Result<AddressList, String>
         allow: wanted.allow.as_deref().map(|all| networks("addresses.allow", all)).transpose()?,
         deny: networks("addresses.deny", &wanted.deny)?,
     })
+}
+
+pub(super) fn trusted(spec: &AccessPolicySpec) -> Result<Vec<String>, String> {
+    // Its author would take it for a list of the only clients that are admitted.
+    if !spec.trusted_addresses.is_empty() && spec.authentication.is_none() && spec.external.is_none() {
+        return Err("`trustedAddresses` needs `authentication` or `external`: to admit only some networks, use `addresses.allow`".into());
+    }
+    each("trustedAddresses", &spec.trusted_addresses, |field, text| network(field, text))
 }
 
 /// Returns a network in CIDR notation. An IPv4-mapped one becomes IPv4, like the addresses of clients.

@@ -7,7 +7,7 @@ use postern_config::{
     HttpAuthService, SignIn,
 };
 
-use super::{Draft, headers};
+use super::{Draft, auth_request, headers};
 use crate::backend;
 use crate::filters::external_auth::{names, path_prefix};
 use crate::inputs::grants::Referrer;
@@ -26,7 +26,12 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorizatio
             Err("`external.forwardBody` is not for `forwardAuth`, which asks with a GET: remove it".into())
         }
         (Some((wanted, copied)), None, None) => {
-            return draft.valid(forward(wanted, copied, found))?.map(ExternalCheck::ForwardAuth);
+            return match &wanted.auth_request {
+                Some(settings) => draft
+                    .valid(auth_request::translate(wanted, settings, copied, found))?
+                    .map(ExternalCheck::AuthRequest),
+                None => draft.valid(forward(wanted, copied, found))?.map(ExternalCheck::ForwardAuth),
+            };
         }
         (None, Some((wanted, response_headers)), None) => {
             within("http.path", path_prefix(wanted.path.as_deref())).and_then(|path_prefix| {

@@ -47,7 +47,10 @@ pub(super) fn check_credentials(draft: &mut Draft<'_, '_>, methods: &[Authentica
         let (from, credentials) = match &method.method {
             Method::ApiKey(keys) => (&keys.from, "API keys"),
             Method::Jwt(jwt) => (&jwt.from, "tokens"),
-            Method::Basic(_) | Method::ClientCertificate | Method::Oidc(_) => continue,
+            Method::Basic(_)
+            | Method::ClientCertificate
+            | Method::ClientCertificateOf(_)
+            | Method::Oidc(_) => continue,
         };
         if let Some(name) = written_source(draft, from) {
             draft.refuse(format!(

@@ -3,6 +3,7 @@
 //! A policy with any mistake has a `fault` instead of its checks. Leaving out only the wrong part could admit more than its author
 //! meant.
 
+mod auth_request;
 mod authentication;
 mod clients;
 mod external;
@@ -121,6 +122,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &AccessPolicySpec) -> T
     let exempt = requests::exemptions(&mut draft, &spec.exempt);
     let checks = config::AccessPolicy {
         addresses: spec.addresses.as_ref().and_then(|it| draft.valid(clients::addresses(it))),
+        trusted_addresses: draft.valid(clients::trusted(spec)).unwrap_or_default(),
         csrf: spec.csrf.as_ref().and_then(|it| draft.valid(clients::origins(it))),
         authentication: (spec.authentication.as_ref())
             .map_or_else(Vec::new, |it| authentication::translate(&mut draft, it)),

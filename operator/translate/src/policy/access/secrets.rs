@@ -11,6 +11,7 @@ use sha2::{Digest, Sha256};
 use super::Draft;
 use crate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use crate::inputs::Inputs;
+use crate::inputs::grants::{Referrer, SECRET};
 use crate::refusal::{Reason, one_of};
 
 /// The most keys of the sessions of one login. A data plane may have to try each of them on a cookie.
@@ -25,15 +26,27 @@ pub(super) fn users(
     field: &str,
     wanted: &PasswordFile,
 ) -> Option<BTreeMap<String, String>> {
+    let secret = ObjectKey::new(wanted.namespace.as_deref().unwrap_or(draft.namespace), wanted.name.as_str());
+    let has_entry_per_user = wanted.entry_per_user == Some(true);
+    if has_entry_per_user && wanted.key.is_some() {
+        draft.refuse(format!("`{field}.key` is not for `entryPerUser`, which reads all keys: remove it"));
+    }
+    let from = Referrer { kind: draft.kind, namespace: draft.namespace };
+    if let Err(refusal) = draft.inputs.permit(from, SECRET, &secret) {
+        draft.unresolved.push(refusal.reason.because(format!("`{field}`: {}", refusal.message)));
+        return None;
+    }
     let keys = wanted.key.as_deref().map_or(PasswordFile::DEFAULT_KEYS.to_vec(), |key| vec![key]);
-    let file = read(draft, field, &wanted.name, |entries| {
+    let file = read_permitted(draft, field, &secret, |entries| {
+        if has_entry_per_user {
+            return htpasswd::of_entries(entries);
+        }
         let (key, bytes) = keys.iter().find_map(|key| entries.get_key_value(key)).ok_or_else(|| {
             let (keys, limit) = (one_of(keys.iter().map(|key| format!("`{key}`"))), MAX_CREDENTIAL / 1024);
             format!("has no key {keys} with an htpasswd file: add it, under the key `auth` if it has more than {limit} KiB")
         })?;
         htpasswd::parse(bytes).map_err(|why| format!("cannot be used because of `{key}`: {why}"))
     })?;
-    let secret = ObjectKey::new(draft.namespace, wanted.name.as_str());
     draft
         .warnings
         .extend(file.warnings.iter().map(|warning| format!("`{field}`: Secret `{secret}`: {warning}")));
@@ -141,8 +154,18 @@ fn read<T>(
     parse: impl FnOnce(Entries<'_>) -> Result<T, String>,
 ) -> Option<T> {
     let secret = ObjectKey::new(draft.namespace, name);
+    read_permitted(draft, field, &secret, parse)
+}
+
+/// Does the same for a Secret of any namespace, to which the policy is known to have access.
+fn read_permitted<T>(
+    draft: &mut Draft<'_, '_>,
+    field: &str,
+    secret: &ObjectKey,
+    parse: impl FnOnce(Entries<'_>) -> Result<T, String>,
+) -> Option<T> {
     let refusal = |why| Reason::ReferenceUnresolved.because(format!("`{field}`: Secret `{secret}` {why}"));
-    entries(draft.inputs, &secret).and_then(parse).map_err(|why| draft.unresolved.push(refusal(why))).ok()
+    entries(draft.inputs, secret).and_then(parse).map_err(|why| draft.unresolved.push(refusal(why))).ok()
 }
 
 fn entries<'a>(inputs: &Inputs<'a>, name: &ObjectKey) -> Result<Entries<'a>, String> {

@@ -83,11 +83,16 @@ fn external_backend_that_turns_to_tls_adds_a_guard() {
 }
 
 #[test]
-fn listener_that_begins_to_check_revocation_lists_adds_a_guard() {
-    for kind in ["Gateway", "ListenerSet"] {
+fn listener_that_begins_to_check_clients_or_revocation_lists_adds_a_guard() {
+    let (lists, secret) = ("postern.dev/client-crl", "postern.dev/client-ca-secret");
+    let changes =
+        [[json!({ lists: "false" }), json!({ lists: "true" })], [json!({}), json!({ secret: "partners" })]];
+    for (kind, options) in
+        ["Gateway", "ListenerSet"].into_iter().flat_map(|kind| changes.clone().map(|it| (kind, it)))
+    {
         let info = KindInfo::find(kind).expect("a kind");
-        let [unchecked, checked] = ["false", "true"].map(|value| {
-            let tls = json!({ "options": { "postern.dev/client-crl": value } });
+        let [unchecked, checked] = options.map(|options| {
+            let tls = json!({ "options": options });
             let mut spec =
                 json!({ "listeners": [{ "name": "a", "port": 443, "protocol": "HTTPS", "tls": tls }] });
             match kind {

@@ -59,6 +59,18 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::BODY_OF_FORWARD_AUTH, |external| {
         violated(external.has("forwardBody") && external.has("forwardAuth")).within("forwardBody")
     }),
+    (cel::TRUST_SKIPS_A_CHECK, |spec| {
+        violated(has_items(spec, "trustedAddresses") && count(spec, &["authentication", "external"]) == 0)
+            .within("trustedAddresses")
+    }),
+    (cel::KEY_OF_FILE, |secret| {
+        let has_entry_per_user = secret.field("entryPerUser").is_some_and(|it| it.to_value() == true);
+        violated(secret.has("key") && has_entry_per_user).within("key")
+    }),
+    (cel::COMPLETE_SIGN_IN, |it| {
+        let has_parameter = it.field("signIn").is_some_and(|page| page.has("redirectParameter"));
+        violated(it.has("authRequest") && has_parameter).within("signIn")
+    }),
     (cel::UNIQUE_LIMITS, |limits| duplicates(limits, |a, b| a.text("name") == b.text("name"))),
     (cel::ONE_QUOTA, |limit| violated(limit.has("requests") == limit.has("concurrent"))),
     (cel::PERIOD_OF_REQUESTS, |limit| violated(limit.has("requests") != limit.has("per")).within("per")),

@@ -30,7 +30,15 @@ AccessPolicy:
 - [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}, http: {}, grpc: {}}}]
 - [spec.external.forwardBody, forwardBody cannot be set,
    {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /}, forwardBody: {maxSize: 1}}}]
+- [spec.trustedAddresses, use addresses.allow, {trustedAddresses: [10.0.0.0/8]}]
+- ["spec.authentication.anyOf[0].basic.secretRef.key", key cannot be set,
+   {authentication: {anyOf: [{basic: {secretRef: {name: a, key: b, entryPerUser: true}}}]}}]
+- [spec.external.forwardAuth.signIn, write the parameter into,
+   {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /, authRequest: {}, signIn: {url: /a, redirectParameter: b}}}}]
+- [spec.external.forwardAuth.authRequest.method, unsupported value,
+   {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /, authRequest: {method: CONNECT}}}}]
 RateLimitPolicy:
+- [spec.statusCode, at least 400, {statusCode: 200, limits: [{name: a, concurrent: 1}]}]
 - [spec, at least one entry, {targetRefs: [], limits: [{name: a, concurrent: 1}]}]
 - ["spec.targetSelectors[0]", a target must be a Gateway, {targetSelectors: [{kind: TCPRoute}], limits: [{name: a, concurrent: 1}]}]
 - [spec.limits, at least 1 item, {limits: []}]

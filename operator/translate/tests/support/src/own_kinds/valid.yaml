@@ -12,16 +12,17 @@ spec:
   - {path: {type: Exact, value: /healthz}, method: GET}
   - {headers: [{type: RegularExpression, name: X-Probe, value: a+}], queryParams: [{type: Exact, name: probe, value: "1"}]}
   addresses: {allow: [10.0.0.0/8, "2001:db8::1"], deny: [10.9.0.0/16]}
+  trustedAddresses: [10.1.0.0/16]
   csrf: {trustedOrigins: ["https://app.example.com"]}
   authentication:
     anyOf:
-    - basic: {secretRef: {name: staff, key: auth}, realm: Shop, header: X-User, forwardCredential: true}
+    - basic: {secretRef: {name: staff, namespace: auth, key: auth, entryPerUser: false}, realm: Shop, header: X-User, forwardCredential: true}
     - apiKey:
         secretRefs: [{name: partners}]
         from: [{header: Authorization, prefix: "Bearer "}, {cookie: key}]
         header: X-Client
         forwardCredential: false
-    - clientCertificate: {header: X-User}
+    - clientCertificate: {header: X-User, secretRef: {name: partners, namespace: auth}}
     - jwt:
         issuer: https://login.example.com
         audiences: [shop]
@@ -54,6 +55,18 @@ spec:
       allowedHeaders: [Accept]
       allowedResponseHeaders: [X-Email]
       signIn: {url: /oauth2/start, redirectParameter: next}
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata: {name: as-nginx, namespace: shop}
+spec:
+  targetSelectors: [{kind: HTTPRoute}]
+  external:
+    backendRef: {name: login, port: 4180}
+    forwardAuth:
+      path: /auth?host=%{server.address}
+      signIn: {url: "%{url.scheme}://login.example/start?rd=%{url.target|escape}"}
+      authRequest: {host: login.example, method: POST, headers: [{name: X-Path, value: "%{url.path}"}], alwaysSetCookie: true}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: TrafficPolicy
@@ -236,6 +249,8 @@ spec:
   mode: Audit
   scope: Replica
   headers: None
+  statusCode: 503
+  sharedCounters: true
   limits:
   - name: per-client
     match: [{method: POST, path: {type: Exact, value: /orders}, headers: [{name: x-a, value: b}], queryParams: [{name: c, value: d}]}]

@@ -1,0 +1,223 @@
+//! Forward authentication as ingress-nginx does it with nginx's `auth_request`: which headers the service gets, and what the
+//! client gets of its response.
+
+use std::borrow::Cow;
+
+use bytes::Bytes;
+use http::uri::Authority;
+use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
+use postern_config::{AuthRequest, HttpAuthService, Template};
+
+use super::forward::Original;
+use super::http_service::{copy_response_headers, keep_cookies};
+use super::{FilteredRequest, names};
+use crate::backend::Backend;
+use crate::codec::attributes::Attributes;
+use crate::codec::fault::Fault;
+use crate::codec::forwarding::is_forwarding_header;
+use crate::codec::local_reply::LocalReply;
+use crate::codec::sanitize::{remove_header, set_header};
+use crate::codec::{RequestHeader, target};
+use crate::filters::callout::{Callout, CalloutResponse};
+
+/// The headers from which services learn about the request, and that ingress-nginx leaves to the client. With them, a client could
+/// describe another request than its own, such as one for a path that needs no login.
+const NOT_FROM_CLIENTS: [&str; 5] =
+    ["x-forwarded-method", "x-forwarded-scheme", "x-forwarded-uri", "x-original-uri", "x-scheme"];
+
+#[derive(Debug)]
+pub(super) struct AuthRequestService {
+    settings: AuthRequest,
+    /// `None` if the configured one is invalid.
+    method: Option<Method>,
+    /// Headers of the request that it gets; `None` stands for all.
+    request_headers: Option<Vec<HeaderName>>,
+    headers: Vec<(HeaderName, Template)>,
+    /// Headers of its response that the backend gets.
+    response_headers: Vec<HeaderName>,
+}
+
+impl AuthRequestService {
+    pub(super) fn new(settings: &AuthRequest) -> Self {
+        // `Via` is sent because the service may be behind this gateway itself.
+        let always = [header::AUTHORIZATION, header::COOKIE, header::VIA];
+        let headers = settings.headers.iter().filter_map(|(name, it)| Some((name.parse().ok()?, it.clone())));
+        Self {
+            method: settings.method.as_deref().unwrap_or("GET").parse().ok(),
+            request_headers: names(&settings.request_headers).map(|listed| [&listed[..], &always].concat()),
+            headers: headers.collect(),
+            response_headers: names(&settings.response_headers).unwrap_or_default(),
+            settings: settings.clone(),
+        }
+    }
+
+    /// Returns the headers of the request that the service gets, or none if it gets all.
+    pub(super) fn request_headers(&self) -> &[HeaderName] {
+        self.request_headers.as_deref().unwrap_or_default()
+    }
+
+    /// Fails if a control header would be written. Translation rejects such settings.
+    pub(super) fn check(&self) -> Result<(), Fault> {
+        let mut written = self.response_headers.iter().chain(self.headers.iter().map(|(name, _)| name));
+        match written.any(|name| HttpAuthService::is_control_header(name.as_str())) {
+            true => Err(Fault::InvalidRule),
+            false => Ok(()),
+        }
+    }
+
+    pub(super) fn request(
+        &self,
+        request: &FilteredRequest<'_>,
+        backend: &Backend,
+    ) -> Result<Callout, String> {
+        let from = as_routed(request)?;
+        let attributes = attributes(&from, request);
+        let method = self.method.clone().ok_or("the method is invalid")?;
+        let mut head = RequestHeader::build(method, b"/", None).expect("a valid target");
+        // Over HTTP/2, the client may have split its cookies.
+        head.set_version(from.version);
+        let is_own = |name| request.identity().is_some_and(|identity| identity.sets(name));
+        for (name, value) in from.headers.iter().filter(|(name, _)| self.gets(name) || is_own(name)) {
+            // Appending fails only for invalid names.
+            let _ = head.append_header(name.clone(), value.clone());
+        }
+        for name in NOT_FROM_CLIENTS {
+            remove_header(&mut head, &HeaderName::from_static(name));
+        }
+        let (original, client) = (Original::of(request), request.client.ip.to_string());
+        let url = format!("{}://{}{}", request.scheme.as_str(), target::authority(&from), original.target);
+        let described = [
+            ("x-original-url", url.as_str()),
+            ("x-original-method", from.method.as_str()),
+            ("x-sent-from", "nginx-ingress-controller"),
+            ("x-real-ip", &client),
+            ("x-forwarded-for", &client),
+            ("x-auth-request-redirect", &original.target),
+        ];
+        let with_method = [("x-original-uri", original.target.as_str()), ("x-scheme", original.scheme)];
+        let with_method = with_method.into_iter().filter(|_| self.settings.method.is_some());
+        for (name, value) in described.into_iter().chain(with_method) {
+            let value =
+                HeaderValue::from_str(value).map_err(|_| format!("the request does not fit into {name}"))?;
+            set_header(&mut head, &HeaderName::from_static(name), value);
+        }
+        for (name, template) in &self.headers {
+            // A value that is too long must not look like a missing one to the service.
+            let value =
+                attributes.expand(template).and_then(|it| HeaderValue::from_bytes(it.trim_ascii()).ok());
+            match value.ok_or_else(|| format!("the request does not fit into {name}"))? {
+                value if value.is_empty() => remove_header(&mut head, name),
+                value => set_header(&mut head, name, value),
+            }
+        }
+        let path = attributes.expand(&self.settings.path).ok_or("the path for the service is too long")?;
+        let (host, path_and_query) = (self.host(attributes, backend)?, encoded(&path, b"#"));
+        Ok(Callout { head, host, path_and_query, body: Bytes::new(), asks_for: None })
+    }
+
+    /// Returns whether the service gets a header as the request has it.
+    fn gets(&self, name: &HeaderName) -> bool {
+        !is_forwarding_header(name)
+            && !HttpAuthService::is_control_header(name.as_str())
+            && self.request_headers.as_ref().is_none_or(|listed| listed.contains(name))
+    }
+
+    fn host(&self, attributes: Attributes<'_>, backend: &Backend) -> Result<String, String> {
+        match self.settings.host.as_ref().map_or(Some(Vec::new()), |it| attributes.expand(it)) {
+            Some(host) if host.is_empty() => Ok((backend.external_hostname.as_ref())
+                .map_or_else(|| self.settings.backend.authority(), ToString::to_string)),
+            host => (host.filter(|it| !it.contains(&b'@')))
+                .and_then(|it| Authority::try_from(it).ok())
+                .map(|it| it.to_string())
+                .ok_or_else(|| "the host for the service is invalid for this request".into()),
+        }
+    }
+
+    /// Follows the decision that the filter `id` has asked for. Returns the response for the client if the service denies the request.
+    pub(super) fn decide(
+        &self,
+        id: usize,
+        CalloutResponse { status, headers, .. }: CalloutResponse,
+        request: &mut FilteredRequest<'_>,
+    ) -> Result<Option<LocalReply>, String> {
+        let refusal = |fault: Fault| LocalReply {
+            reason: Some("auth_denied"),
+            ..LocalReply::fault(&fault, status, &request.head.headers)
+        };
+        let mut reply = match (status.as_u16(), &self.settings.sign_in) {
+            (401, Some(page)) => redirect(page, request)?,
+            (401, None) => refusal(Fault::Unauthenticated),
+            (403, _) => refusal(Fault::Forbidden),
+            _ => {
+                keep_cookies(id, &headers, true, request);
+                if !status.is_success() {
+                    return Err(format!("the status is {status}, which neither allows nor denies a request"));
+                }
+                copy_response_headers(&self.response_headers, &self.with_values(headers), request);
+                return Ok(None);
+            }
+        };
+        let is_unknown = status == StatusCode::UNAUTHORIZED;
+        let sets_cookies = self.settings.always_sets_cookies || is_unknown && self.settings.sign_in.is_some();
+        for (name, _) in [(header::WWW_AUTHENTICATE, is_unknown), (header::SET_COOKIE, sets_cookies)]
+            .into_iter()
+            .filter(|(_, is_passed)| *is_passed)
+        {
+            for value in headers.get_all(&name) {
+                reply.headers.append(&name, value.clone());
+            }
+        }
+        Ok(Some(reply))
+    }
+
+    /// Drops the listed headers that are empty, which nginx does not send to a backend.
+    fn with_values(&self, mut headers: HeaderMap) -> HeaderMap {
+        for name in &self.response_headers {
+            if headers.get_all(name).iter().all(HeaderValue::is_empty) {
+                headers.remove(name);
+            }
+        }
+        headers
+    }
+
+    /// Returns whether a response with this status gets the service's cookies. These are the statuses of nginx's `add_header`.
+    pub(super) fn sets_cookies(&self, status: StatusCode) -> bool {
+        self.settings.always_sets_cookies
+            || matches!(status.as_u16(), 200 | 201 | 204 | 206 | 301..=304 | 307 | 308)
+    }
+}
+
+/// Returns the head with the target that the backend gets. With the client's spelling, the service could be asked about
+/// `/public/../admin`.
+fn as_routed<'r>(request: &'r FilteredRequest<'_>) -> Result<Cow<'r, RequestHeader>, String> {
+    let Some(routed) = &request.rewrites.path_and_query else { return Ok(Cow::Borrowed(&*request.head)) };
+    let mut parts = request.head.uri.clone().into_parts();
+    parts.path_and_query = Some(routed.parse().map_err(|_| "the target of the request is invalid")?);
+    let mut head = request.head.clone();
+    head.set_uri(http::Uri::from_parts(parts).map_err(|error| error.to_string())?);
+    Ok(Cow::Owned(head))
+}
+
+fn attributes<'h>(head: &'h RequestHeader, request: &FilteredRequest<'_>) -> Attributes<'h> {
+    Attributes { head, client: request.client, scheme: request.scheme, port: request.port }
+}
+
+fn redirect(page: &Template, request: &FilteredRequest<'_>) -> Result<LocalReply, String> {
+    let location = attributes(request.head, request).expand(page).filter(|it| !it.is_empty());
+    let location = location.and_then(|it| HeaderValue::try_from(encoded(&it, b"\\")).ok());
+    let location = location.ok_or("the URL of the sign-in page is empty or too long")?;
+    let headers = HeaderMap::from_iter([(header::LOCATION, location)]);
+    Ok(LocalReply::denied(StatusCode::FOUND, headers, Bytes::new(), &request.head.headers))
+}
+
+/// Percent-encodes all bytes that are not visible ASCII, and `others`. The values of attributes may have any.
+fn encoded(text: &[u8], others: &[u8]) -> String {
+    let mut out = String::with_capacity(text.len());
+    for &byte in text {
+        match byte.is_ascii_graphic() && !others.contains(&byte) {
+            true => out.push(byte.into()),
+            false => out.push_str(&format!("%{byte:02X}")),
+        }
+    }
+    out
+}
