@@ -55,7 +55,7 @@ policies:
   - ancestor: Gateway shop/web
     conditions:
       Accepted: "True/Accepted: The policy is valid"
-      Programmed: "True/Programmed: The data plane applies the policy. Each target has its own counters, which all replicas of the Gateway share"
+      Programmed: "True/Programmed: The data plane applies the policy. All targets have the same counters, which all replicas of the Gateway share"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   RateLimitPolicy shop/defaults:
   - ancestor: Gateway shop/web

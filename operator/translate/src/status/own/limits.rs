@@ -78,7 +78,11 @@ impl OwnPolicy for RateLimitPolicy {
         };
         let verb =
             if policy.audits { "audits the policy, and refuses no request" } else { "applies the policy" };
-        format!("the data plane {verb}. Each target has its own counters, {over}")
+        let counters = match policy.shares_counters {
+            true => "All targets have the same counters",
+            false => "Each target has its own counters",
+        };
+        format!("the data plane {verb}. {counters}, {over}")
     }
 
     fn carriers(
