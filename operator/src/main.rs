@@ -3,6 +3,7 @@
 mod cli;
 mod cmd;
 mod describe;
+mod foreign;
 mod input;
 mod output;
 mod plugin;

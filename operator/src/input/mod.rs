@@ -40,6 +40,8 @@ pub struct Input {
     pub is_partial: bool,
     /// Where the statuses in a cluster are not those that follow from its objects.
     pub differences: Vec<Finding>,
+    /// The objects in files that may configure another implementation. Those of a cluster are read on demand.
+    pub foreign: Vec<manifest::Foreign>,
 }
 
 impl Input {
@@ -129,6 +131,7 @@ pub fn load(files: &Files) -> Result<Input, Failure> {
 /// Translates the objects of files, and reports the notes on standard error.
 pub fn translate(mut loaded: Loaded) -> Input {
     let (has_errors, origins) = (!loaded.errors.is_empty(), std::mem::take(&mut loaded.origins));
+    let foreign = std::mem::take(&mut loaded.foreign);
     let snapshot = snapshot(loaded, Observed::Assumed);
     let translation = postern_translate::translate(&snapshot);
     note_messages(&translation.notes).for_each(|line| output::stderr(&line));
@@ -142,6 +145,7 @@ pub fn translate(mut loaded: Loaded) -> Input {
         is_incomplete: false,
         is_partial: false,
         differences: Vec::new(),
+        foreign,
     }
 }
 

@@ -1,5 +1,6 @@
 //! An API server that has the objects of some manifests, for commands that read a cluster.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -68,6 +69,9 @@ impl State {
         if path == "/version" {
             return self.version();
         }
+        if path == "/apis" {
+            return self.groups();
+        }
         let mut segments = path.trim_matches('/').split('/');
         let group = if segments.next() == Some("apis") { segments.next() } else { None };
         let version = segments.next().unwrap_or_default();
@@ -96,6 +100,28 @@ impl State {
         Json(json!({ "gitVersion": version["gitVersion"] })).into_response()
     }
 
+    /// Returns the version and the kind of each object of another vendor.
+    fn foreign_kinds(&self) -> BTreeSet<(&str, &str)> {
+        let kinds =
+            self.objects.iter().filter_map(|it| Some((it["apiVersion"].as_str()?, it["kind"].as_str()?)));
+        let is_foreign =
+            |group: &str| group.contains('.') && !group.ends_with("k8s.io") && group != "postern.dev";
+        kinds
+            .filter(|(version, _)| version.split_once('/').is_some_and(|(group, _)| is_foreign(group)))
+            .collect()
+    }
+
+    /// Lists the groups of other vendors.
+    fn groups(&self) -> Response {
+        let versions = BTreeSet::from_iter(self.foreign_kinds().into_iter().map(|(version, _)| version));
+        let groups = versions.into_iter().filter_map(|it| {
+            let (name, version) = it.split_once('/')?;
+            Some(json!({ "name": name, "versions": [{ "groupVersion": it, "version": version }] }))
+        });
+        Json(json!({ "kind": "APIGroupList", "apiVersion": "v1", "groups": Vec::from_iter(groups) }))
+            .into_response()
+    }
+
     fn discover(&self, api_version: &str) -> Response {
         let has_gateways =
             self.objects.iter().any(|it| it["metadata"]["name"] == "gateways.gateway.networking.k8s.io");
@@ -109,8 +135,11 @@ impl State {
                 info.versions.iter().filter(move |it| is_installed && only.is_none_or(|only| only == **it));
             versions.map(move |version| (format!("{group}{version}"), info.kind))
         });
-        let others = OTHER_KINDS.iter().map(|(version, kind)| ((*version).to_owned(), *kind));
-        let kinds = of_table.chain(others).filter(|(version, _)| version == api_version);
+        let others = OTHER_KINDS
+            .into_iter()
+            .chain(self.foreign_kinds())
+            .map(|(version, kind)| (version.to_owned(), kind));
+        let kinds = others.chain(Vec::from_iter(of_table)).filter(|(version, _)| version == api_version);
         let resources = Vec::from_iter(kinds.map(|(_, kind)| {
             json!({ "kind": kind, "name": plural_of(kind), "singularName": "", "namespaced": true, "verbs": ["list"] })
         }));

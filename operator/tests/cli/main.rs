@@ -7,6 +7,7 @@ mod cluster;
 mod echo;
 mod explain;
 mod first_steps;
+mod foreign;
 mod installations;
 mod live;
 mod metrics;

@@ -1,11 +1,58 @@
-//! Reads objects of a kind that is not translated, such as Ingresses.
+//! Reads objects of kinds that are not translated, such as Ingresses and the policies of other implementations.
 
+use postern_config::ObjectKey;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 
 use super::object::label;
 use super::tree::{Content, Node, Position};
-use super::{DEFAULT_NAMESPACE, ManifestError, Source, list_items, yaml};
-use crate::kinds;
+use super::{DEFAULT_NAMESPACE, ManifestError, Origin, Source, list_items, yaml};
+use crate::kinds::{self, KINDS};
+
+/// The API group of Envoy Gateway.
+pub const ENVOY_GATEWAY: &str = "gateway.envoyproxy.io";
+/// The fields of a `spec` by which policies name their targets.
+pub const TARGET_FIELDS: [&str; 3] = ["targetRef", "targetRefs", "targetSelectors"];
+/// Groups with objects that configure a gateway without naming it in one of the [`TARGET_FIELDS`].
+const GROUPS: [&str; 4] = [ENVOY_GATEWAY, "cilium.io", "configuration.konghq.com", "security.istio.io"];
+
+/// An object that may configure another implementation of the Gateway API. It is not validated.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Foreign {
+    /// The API group.
+    pub group: String,
+    /// As in `kind:`
+    pub kind: String,
+    /// Its namespace and name.
+    pub key: ObjectKey,
+    /// Its place, if it is in a file.
+    pub origin: Option<Origin>,
+    /// The whole object.
+    pub value: Value,
+    /// The first part of its text that `value` does not represent, such as a key that is there twice.
+    pub flaw: Option<String>,
+}
+
+/// Returns an object as a [`Foreign`] if it may be one. It is of `namespace` if it names none.
+pub(super) fn keep(node: &Node, origin: &Origin, namespace: &str) -> Option<Foreign> {
+    let (group, _) = node.text("apiVersion")?.split_once('/')?;
+    let has_targets = node.field("spec").is_some_and(|spec| TARGET_FIELDS.iter().any(|it| spec.has(it)));
+    if !(has_targets || GROUPS.contains(&group)) || KINDS.iter().any(|info| info.group == group) {
+        return None;
+    }
+    let metadata = |field| node.field("metadata")?.text(field).filter(|text| !text.is_empty());
+    Some(Foreign {
+        group: group.into(),
+        kind: node.text("kind")?.into(),
+        key: ObjectKey::new(
+            metadata("namespace").unwrap_or(namespace),
+            metadata("name").unwrap_or("unnamed"),
+        ),
+        origin: Some(origin.clone()),
+        value: node.to_value(),
+        flaw: node.flaws().into_iter().next().map(|flaw| format!("{}: {}", flaw.path, flaw.message)),
+    })
+}
 
 /// Returns the objects of a kind that [`super::load`] ignores, and an error for each that is not of the kind's shape. Texts that are
 /// no YAML are left out, since `load` reports them.

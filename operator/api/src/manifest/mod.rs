@@ -16,7 +16,7 @@ mod yaml;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use foreign::read_kind;
+pub use foreign::{ENVOY_GATEWAY, Foreign, TARGET_FIELDS, read_kind};
 use object::Validated;
 use postern_config::ObjectKey;
 pub use report::{Duplicate, FieldError, Ignored, ManifestError, Origin};
@@ -56,6 +56,8 @@ pub struct Loaded {
     pub ignored: Vec<Ignored>,
     /// Objects that are defined more than once. The last definition counts, as with `kubectl apply`.
     pub duplicates: Vec<Duplicate>,
+    /// The ignored objects that may configure another implementation of the Gateway API.
+    pub foreign: Vec<Foreign>,
 }
 
 /// Loads manifests: YAML with any number of documents, JSON, `List`s and arrays, also as `kubectl get -o
@@ -143,6 +145,7 @@ impl Loading<'_> {
 
     fn object(&mut self, source: &str, node: Node) {
         let origin = Origin { source: source.into(), line: node.at.line };
+        self.loaded.foreign.extend(foreign::keep(&node, &origin, self.namespace));
         match object::read(node, self.namespace) {
             Validated::Valid(info, object) => self.insert(origin, info, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),

@@ -1,6 +1,7 @@
 //! `postern check`: diagnoses an installation and suggests fixes.
 
 pub mod certificates;
+mod foreign;
 mod installation;
 mod objects;
 mod platform;
@@ -19,8 +20,8 @@ use crate::status::stamp;
 
 const HELP: &str = "\
 With --cluster, it checks the CRDs, the operator and its RBAC permissions, the data planes, common mistakes on your platform, \
-conditions, endpoints and certificates. With -f, it makes only the last three checks. Checks for which you lack permissions are \
-skipped. The exit code is 1 if a check fails.
+conditions, endpoints, policies of other implementations and certificates. With -f, it makes only the last four checks. Checks for \
+which you lack permissions are skipped. The exit code is 1 if a check fails.
 
 Examples:
   postern check --cluster
@@ -52,6 +53,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let certificates = Certificates::load(connection.as_ref(), &input, shows);
     checks.extend(objects::checks(&input, shows));
     checks.extend(warnings::check(&input, shows));
+    checks.extend(foreign::check(
+        crate::foreign::load(connection.as_ref(), &input, args.origin.namespace()),
+        shows,
+    ));
     checks.push(certificates.check(&input, stamp::now()));
     output::print(args.output, || &checks, || report::text(&checks))?;
     let has_failed = |check: &Check| check.result == CheckResult::Failed;

@@ -21,6 +21,7 @@ use postern_config::{Config, ObjectKey};
 use serde::Serialize;
 
 use crate::cmd::check::certificates::Certificates;
+use crate::foreign;
 use crate::input::Input;
 use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Verdict};
@@ -54,6 +55,7 @@ pub struct Args {
 struct Linted {
     input: Input,
     certificates: Certificates,
+    foreign: Vec<foreign::Finding>,
 }
 
 /// The routing table of a Gateway, and what is odd about it.
@@ -117,8 +119,18 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     findings.extend(others.iter().flat_map(|check| check(&linted)));
     findings.extend(unverified_tls::check(&linted));
     findings.retain(|finding| args.origin.shows(&finding.namespace));
+    findings.extend(
+        linted.foreign.iter().filter(|it| it.is_in(|name| args.origin.shows(name))).map(Finding::from),
+    );
     output::print(args.output, || &findings, || text(&findings))?;
     Ok(linted.input.verdict(linted.input.has_errors || !findings.is_empty()))
+}
+
+impl From<&foreign::Finding> for Finding {
+    fn from(finding: &foreign::Finding) -> Self {
+        let foreign::Finding { origin, object, path, fact, hint, .. } = finding.clone();
+        Self { namespace: String::new(), origin, object, path, fact, hint }
+    }
 }
 
 impl Linted {
@@ -132,7 +144,9 @@ impl Linted {
             let message = format!("{why}, so some certificates are not checked");
             output::stderr(&output::as_warning(message));
         }
-        Ok(Self { input, certificates })
+        let mut foreign = foreign::load(connection.as_ref(), &input, origin.namespace()).warn();
+        foreign.extend(foreign::filters(&input));
+        Ok(Self { input, certificates, foreign })
     }
 
     fn finding(

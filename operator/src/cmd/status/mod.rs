@@ -4,6 +4,7 @@ mod select;
 mod view;
 mod watch;
 
+use crate::foreign;
 use crate::input::Input;
 use crate::input::name::Selector;
 use crate::input::origin::Origin;
@@ -14,7 +15,8 @@ use crate::status::stamp;
 
 const HELP: &str = "\
 With -f, these are the conditions that the objects would get in a cluster. With --cluster, a last table lists the objects whose \
-status in the cluster is out of date. The exit code is 1 if an object is invalid or a condition reports a problem.
+status in the cluster is out of date. The exit code is 1 if an object is invalid, a condition reports a problem, or a policy of another \
+implementation may protect something that Postern serves.
 
 Examples:
   postern status -f quickstart.yaml
@@ -48,15 +50,37 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if args.watch {
         return watch::run(args);
     }
-    let mut input = args.origin.load()?;
+    let connection = args.origin.connect()?;
+    let mut input = args.origin.narrow(args.origin.load_all(connection.as_ref())?);
+    let mut foreign = foreign::load(connection.as_ref(), &input, args.origin.namespace()).warn();
     select::narrow(&mut input, &args.objects, &args.origin).map_err(Failure::Usage)?;
     let problems = args.problems(&input);
-    args.print(&input, || args.text(&input, &problems))?;
-    Ok(input.verdict(input.has_errors || !problems.is_empty()))
+    foreign.retain(|finding| args.shows(&input, finding));
+    args.print(&input, &foreign, || args.text(&input, &problems, &foreign))?;
+    Ok(input.verdict(input.has_errors || !problems.is_empty() || foreign.iter().any(|it| it.is_guard)))
 }
 
 impl Args {
-    fn print(&self, input: &Input, text: impl FnOnce() -> String) -> Result<(), Failure> {
+    /// Returns whether a finding is about an object that is left in the narrowed input.
+    fn shows(&self, input: &Input, finding: &foreign::Finding) -> bool {
+        let is_selected = |it: &foreign::Target| {
+            it.kind != "Service" && input.snapshot.objects.get(it.kind, &it.key).is_some()
+        };
+        finding.is_in(|namespace| self.origin.shows(namespace))
+            && (self.objects.is_empty() || finding.served.iter().any(is_selected))
+    }
+
+    fn print(
+        &self,
+        input: &Input,
+        foreign: &[foreign::Finding],
+        text: impl FnOnce() -> String,
+    ) -> Result<(), Failure> {
+        // A `List` of objects has no place for them.
+        for finding in foreign.iter().filter(|_| self.output != Format::Text) {
+            let line = format!("{}: {}", finding.object, finding.message());
+            output::stderr(&if finding.is_guard { output::as_error(line) } else { output::as_warning(line) });
+        }
         let list = || {
             let Input { snapshot, translation, .. } = input;
             let objects = &snapshot.objects;
@@ -67,14 +91,17 @@ impl Args {
         output::print(self.output, list, text)
     }
 
-    fn text(&self, input: &Input, problems: &[Finding]) -> String {
+    fn text(&self, input: &Input, problems: &[Finding], foreign: &[foreign::Finding]) -> String {
         if self.quiet {
             let line =
                 |Finding { subject, fact, .. }: &Finding| format!("{}: {fact}\n", paint(WARN, subject));
-            return problems.iter().map(line).collect();
+            let guards = foreign.iter().filter(|it| it.is_guard);
+            let guards = guards.map(|it| format!("{}: {}\n", paint(WARN, &it.object), it.message()));
+            return problems.iter().map(line).chain(guards).collect();
         }
         let Input { snapshot, translation, differences, .. } = input;
         view::text(&snapshot.objects, translation, differences, |namespace| self.origin.shows(namespace))
+            + &view::foreign_table(foreign)
     }
 
     /// Returns the unhealthy conditions, and the statuses in a cluster that are out of date.

@@ -10,6 +10,7 @@ use postern_translate::api::{
 use postern_translate::kinds::{AnyDescendant, AnyRoute, KINDS, KindInfo, ObjectSet, Role};
 use postern_translate::{Statuses, Translation};
 
+use crate::foreign;
 use crate::output::columns::Columns;
 use crate::output::{BAD, GOOD, TITLE, WARN, paint};
 use crate::status::conditions::{Finding, is_unhealthy, parent_name, summary};
@@ -199,6 +200,17 @@ fn difference_table<'a>(differences: impl Iterator<Item = &'a Finding>) -> Strin
         table.row([subject, fact], &[]);
     }
     table.render()
+}
+
+/// Lists the settings of other implementations that Postern does not apply, after an empty line.
+pub fn foreign_table(findings: &[foreign::Finding]) -> String {
+    let mut table = Table::new(["NOT APPLIED", "SEVERITY"]);
+    for finding in findings {
+        let severity = if finding.is_guard { paint(BAD, "error") } else { paint(WARN, "warning") };
+        table.row([&finding.object, &severity], &[]);
+        table.columns.line(finding.message());
+    }
+    if findings.is_empty() { String::new() } else { format!("\n{}", table.render()) }
 }
 
 fn same(answered: &ParentReference, wanted: &ParentReference, route: &ObjectKey) -> bool {

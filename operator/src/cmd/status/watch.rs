@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use postern_translate::Statuses;
 
 use super::{Args, select};
+use crate::foreign;
 use crate::input::live::access::Connection;
 use crate::input::{self, Input, live};
 use crate::output::failure::{Failure, Message, Verdict};
@@ -27,7 +28,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         let LoadedFiles { loaded, warnings } = files?;
         let lines = warnings.iter().map(output::as_warning).chain(input::load_messages(&loaded));
         lines.for_each(|line| output::stderr(&line));
-        printer.show(input::translate(loaded))?;
+        printer.show(input::translate(loaded), None)?;
     }
     Ok(Verdict::Success)
 }
@@ -35,12 +36,12 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 fn follow_cluster(connection: &Connection, printer: &mut Printer<'_>) -> Result<Verdict, Failure> {
     let namespace = printer.args.origin.namespace().unwrap_or(&connection.namespace);
     let mut began = Instant::now();
-    printer.show(live::load(connection, Some(namespace))?)?;
+    printer.show(live::load(connection, Some(namespace))?, Some(connection))?;
     loop {
         std::thread::sleep(INTERVAL.max(began.elapsed() * PAUSE_FACTOR));
         began = Instant::now();
         match connection.runtime.block_on(live::read_again(connection, namespace)) {
-            Ok(input) => printer.show(input)?,
+            Ok(input) => printer.show(input, Some(connection))?,
             Err(Failure::Unreadable(message)) => printer.warn(Some(&message)),
             Err(failure) => return Err(failure),
         }
@@ -56,8 +57,10 @@ struct Printer<'a> {
 }
 
 impl Printer<'_> {
-    fn show(&mut self, mut input: Input) -> Result<(), Failure> {
+    fn show(&mut self, mut input: Input, connection: Option<&Connection>) -> Result<(), Failure> {
         let args = self.args;
+        let report = foreign::load(connection, &input, args.origin.namespace());
+        let mut foreign = if self.printed.is_none() { report.warn() } else { report.findings };
         // An object that is missing may be created later.
         let missing = select::narrow(&mut input, &args.objects, &args.origin).err();
         let unlisted =
@@ -65,7 +68,8 @@ impl Printer<'_> {
         let warning = unlisted.or(missing);
         self.warn(warning.as_ref());
         let statuses = (args.output != Format::Text).then(|| input.translation.statuses.clone());
-        let mut text = args.text(&input, &args.problems(&input));
+        foreign.retain(|finding| args.shows(&input, finding));
+        let mut text = args.text(&input, &args.problems(&input), &foreign);
         // Otherwise the last problem would stay the last line after it is fixed.
         if args.quiet && text.is_empty() && !input.has_errors && warning.is_none() {
             text = "no problems\n".into();
@@ -79,7 +83,7 @@ impl Printer<'_> {
             Format::Yaml => output::stdout("---\n")?,
             Format::Text | Format::Json => {}
         }
-        args.print(&input, || current.0.clone())?;
+        args.print(&input, &foreign, || current.0.clone())?;
         self.printed = Some(current);
         Ok(())
     }

@@ -4,6 +4,7 @@
 pub mod access;
 mod apply;
 mod credentials;
+pub mod foreign;
 mod kubeconfig;
 mod list;
 pub mod manifests;
@@ -333,6 +334,7 @@ impl Reading {
             is_incomplete,
             is_partial: !self.limits.is_empty(),
             differences,
+            foreign: Vec::new(),
         }
     }
 

@@ -38,7 +38,13 @@ pub(crate) fn of_listener(
             |reason: Reason, why: &str| reason.because(format!("`filters.requests[{index}]`: {why}"));
         if filter.kind != FilterType::ExternalAuth && own::named(filter).or(required::named(filter)).is_none()
         {
-            let why = format!("the filter {} is not supported in a listener: remove it", filter.kind);
+            let fix = match filter.kind {
+                FilterType::ExtensionRef => {
+                    "replace it with an HTTPFilter or a policy of Postern that does the same"
+                }
+                _ => "remove it",
+            };
+            let why = format!("the filter {} is not supported in a listener: {fix}", filter.kind);
             translated.refusal.get_or_insert(because(Reason::UnsupportedValue, &why));
         }
         match one(filter, &context) {

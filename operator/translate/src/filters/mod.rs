@@ -156,7 +156,8 @@ fn one(filter: &HttpFilter, context: &Context<'_>) -> Result<Filter, Problem> {
             let field =
                 |name| filter.extension_ref.as_ref().and_then(|r| r.get(name)).and_then(|v| v.as_str());
             return Err(Problem::Rule(Reason::InvalidKind.because(format!(
-                "`extensionRef` names {} of group `{}`, which is not a supported filter: remove it",
+                "`extensionRef` names {} of group `{}`, which is not a supported filter: replace it with an HTTPFilter or a \
+                 policy of Postern that does the same, because it may protect the backend",
                 field("kind").unwrap_or("a kind"),
                 field("group").unwrap_or_default()
             ))));

@@ -25,7 +25,7 @@ configs:
               type: PathPrefix
               value: /3
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
             reason: InvalidKind
             type: fail
           index: 1
@@ -67,5 +67,5 @@ httpRoutes:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
       PartiallyInvalid: "True/UnsupportedValue: Dropped Rule 0, and requests that match it get status 500: rule 0: The filter Sparkle is not supported: remove it"
-      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
+      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
     parent: Gateway infra/web

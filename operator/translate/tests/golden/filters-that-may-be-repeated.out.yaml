@@ -18,7 +18,7 @@ configs:
         created: 0
         rules:
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
             reason: InvalidKind
             type: fail
           index: 0
@@ -56,7 +56,7 @@ configs:
               type: PathPrefix
               value: /mirrors
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
             reason: InvalidKind
             type: fail
           index: 1
@@ -92,7 +92,7 @@ configs:
               type: PathPrefix
               value: /extension-beside-filters-that-exclude-each-other
         - action:
-            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it"
+            message: "`extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
             reason: InvalidKind
             type: fail
           index: 5
@@ -129,12 +129,12 @@ grpcRoutes:
   infra/rpc:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/InvalidKind: Rule 0: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 0: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: remove it"
+      ResolvedRefs: "False/InvalidKind: Rule 0: `extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend; rule 0: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
     parent: Gateway infra/web
 httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
       PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 2, 3, 4, 6, and requests that match them get status 500: rule 2: The filter Sparkle is not supported: remove it; rule 3: The filter RequestHeaderModifier is listed twice: merge the two; rule 4: RequestRedirect and URLRewrite cannot be used together: remove one of the two; rule 6: The filter Sparkle is listed twice: merge the two"
-      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 1: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: remove it; rule 2: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 3: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 4: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 5: `extensionRef` names Magic of group `example.com`, which is not a supported filter: remove it; rule 5: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: remove it"
+      ResolvedRefs: "False/InvalidKind: Rule 1: `extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend; rule 1: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend; rule 2: `extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend; rule 3: `extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend; rule 4: `extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend; rule 5: `extensionRef` names Magic of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend; rule 5: `extensionRef` names Wonder of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
     parent: Gateway infra/web

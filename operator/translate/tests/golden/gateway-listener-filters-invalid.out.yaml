@@ -97,10 +97,10 @@ gateways:
       extension:
         attachedRoutes: 1
         conditions:
-          Accepted: "False/UnsupportedValue: `filters.requests[0]`: the filter ExtensionRef is not supported in a listener: remove it"
+          Accepted: "False/UnsupportedValue: `filters.requests[0]`: the filter ExtensionRef is not supported in a listener: replace it with an HTTPFilter or a policy of Postern that does the same"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
-          ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: `extensionRef` names JWTClaimToHeader of group `example.com`, which is not a supported filter: remove it"
+          ResolvedRefs: "False/InvalidListenerFilterRef: `filters.requests[0]`: `extensionRef` names JWTClaimToHeader of group `example.com`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
         supportedKinds: GRPCRoute, HTTPRoute
       host:
         attachedRoutes: 1

@@ -110,7 +110,7 @@ configs:
               type: PathPrefix
               value: /namespace
         - action:
-            message: "`extensionRef` names TrafficPolicy of group `postern.dev`, which is not a supported filter: remove it"
+            message: "`extensionRef` names TrafficPolicy of group `postern.dev`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
             reason: InvalidKind
             type: fail
           index: 5
@@ -154,7 +154,7 @@ httpRoutes:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
       PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 1, 2, 3, 4, and requests that match them get status 500: rule 1: ReplacePrefixMatch cannot follow an HTTPFilter of type RegexRewrite: put it first, or replace the prefix in the RegexRewrite; rule 2: HTTPFilter `shop/moved` has the type RegexRedirect, which is not allowed in a backendRef: move it to the rule; rule 3: HTTPFilter `shop/ok` has the type DirectResponse, which is not allowed in a backendRef: move it to the rule; rule 4: The field `namespace` of `extensionRef` is not known: remove it"
-      ResolvedRefs: "False/InvalidKind: Rule 5: `extensionRef` names TrafficPolicy of group `postern.dev`, which is not a supported filter: remove it"
+      ResolvedRefs: "False/InvalidKind: Rule 5: `extensionRef` names TrafficPolicy of group `postern.dev`, which is not a supported filter: replace it with an HTTPFilter or a policy of Postern that does the same, because it may protect the backend"
     parent: Gateway shop/web http
 policies:
   HTTPFilter shop/moved:

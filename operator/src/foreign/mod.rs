@@ -1,0 +1,126 @@
+//! Finds the policies, filters and annotations of other implementations on objects that Postern serves without them.
+
+mod annotations;
+mod policies;
+mod served;
+pub mod targets;
+
+use postern_translate::api::OWN_GROUP;
+use serde_json::{Value, json};
+
+use self::served::Served;
+pub use self::targets::Target;
+use crate::input::live::access::Connection;
+use crate::input::{Input, live};
+use crate::output;
+
+/// The annotation of an object that Postern reads, which lists the policies in its namespace that it replaces, as `KIND/NAME`.
+pub const REPLACES: &str = "postern.dev/replaces";
+/// The annotation that ends the findings about the object that has it, if it is `"true"`.
+const IGNORE: &str = "postern.dev/ignore-foreign";
+
+/// A setting of another implementation that Postern does not apply.
+#[derive(Clone, Debug)]
+pub struct Finding {
+    /// File and line of the object that has the setting.
+    pub origin: Option<String>,
+    /// Its kind, namespace and name.
+    pub object: String,
+    /// The field.
+    pub path: String,
+    /// What Postern serves without the setting.
+    pub served: Vec<Target>,
+    /// Whether the setting may keep requests out. That is assumed of every setting that is not known.
+    pub is_guard: bool,
+    /// What is wrong, without a full stop.
+    pub fact: String,
+    /// What to do.
+    pub hint: String,
+}
+
+impl Finding {
+    /// Returns whether something that it affects is in a namespace that is shown.
+    pub fn is_in(&self, shows: impl Fn(&str) -> bool) -> bool {
+        self.served.iter().any(|target| shows(&target.key.namespace))
+    }
+
+    /// Returns the fact and the hint.
+    pub fn message(&self) -> String {
+        format!("{}: {}", self.fact, self.hint)
+    }
+}
+
+/// The findings, and what could not be examined.
+pub struct Report {
+    /// The findings about policies and annotations.
+    pub findings: Vec<Finding>,
+    /// One sentence for each kind that could not be read from the cluster.
+    pub unread: Vec<String>,
+}
+
+impl Report {
+    /// Prints what could not be read on standard error, and returns the findings.
+    pub fn warn(self) -> Vec<Finding> {
+        self.unread.iter().for_each(|line| output::stderr(&output::as_warning(line)));
+        self.findings
+    }
+}
+
+/// Examines the policies and annotations of the input, and the policies in the cluster if there is a connection.
+pub fn load(connection: Option<&Connection>, input: &Input, namespace: Option<&str>) -> Report {
+    let served = Served::new(input);
+    let consequence = "Postern may serve routes without the protection of such a policy";
+    let reading = connection.filter(|_| !served.is_empty());
+    let reading = reading.map(|it| live::foreign::read(it, namespace, policies::is_read, consequence));
+    let reading = reading.unwrap_or_default();
+    let mut findings = policies::check(input.foreign.iter().chain(&reading.objects), input, &served);
+    findings.extend(annotations::check(input, &served));
+    Report { findings, unread: reading.unread }
+}
+
+/// Returns the `ExtensionRef` filters of other implementations in routes. These fail closed, and conditions report them, too.
+pub fn filters(input: &Input) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let routes = input.snapshot.objects.routes();
+    for route in routes.filter(|route| input.translation.statuses.routes.contains_key(&route.name())) {
+        let (target, object) = (Target::new(route.kind.as_str(), route.key), json!(route.object));
+        for (index, rule) in items(&object["spec"]["rules"]).iter().enumerate() {
+            let backends = items(&rule["backendRefs"]).iter().enumerate();
+            let backends = backends.map(|(index, backend)| (format!(".backendRefs[{index}]"), backend));
+            for (place, owner) in std::iter::once((String::new(), rule)).chain(backends) {
+                for (position, filter) in items(&owner["filters"]).iter().enumerate() {
+                    let [group, kind, name] =
+                        ["group", "kind", "name"].map(|it| text(&filter["extensionRef"][it]));
+                    if kind.is_empty() || group == OWN_GROUP {
+                        continue;
+                    }
+                    findings.push(Finding {
+                        origin: input
+                            .origins
+                            .get(&(target.kind, target.key.clone()))
+                            .map(ToString::to_string),
+                        object: target.to_string(),
+                        path: format!("spec.rules[{index}]{place}.filters[{position}]"),
+                        served: vec![target.clone()],
+                        is_guard: true,
+                        fact: format!(
+                            "Postern cannot apply the {kind} `{name}` of `{group}`, so requests get 500"
+                        ),
+                        hint: policies::replacement(group, "an HTTPFilter or a policy"),
+                    });
+                }
+            }
+        }
+    }
+    findings
+}
+
+/// Returns the items of a list, and none of any other value.
+pub fn items(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+/// Returns a string, or an empty one for any other value.
+pub fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}

@@ -1,0 +1,123 @@
+//! Reads the objects with which a cluster configures other implementations of the Gateway API.
+
+use std::collections::BTreeMap;
+
+use futures::{StreamExt, stream};
+use kube::core::discovery::ApiResource;
+use kube::{Client, ResourceExt};
+use postern_config::ObjectKey;
+use postern_translate::kinds::Scope;
+use postern_translate::manifest::Foreign;
+use serde_json::json;
+
+use super::MAX_CONCURRENT;
+use super::access::Connection;
+use super::list::list;
+
+/// The domains of the API groups that are searched, in addition to all groups with `gateway` in their name. Asking every group
+/// would take hundreds of requests in a cluster with a cloud provider's CRDs.
+const VENDORS: [&str; 12] = [
+    "alb.networking.azure.io",
+    "apisix.apache.org",
+    "application-networking.k8s.aws",
+    "cilium.io",
+    "envoyproxy.io",
+    "gloo.solo.io",
+    "istio.io",
+    "konghq.com",
+    "kuadrant.io",
+    "networking.gke.io",
+    "nginx.org",
+    "traefik.io",
+];
+
+/// The objects that were found, and what could not be read.
+#[derive(Default)]
+pub struct Reading {
+    /// The objects.
+    pub objects: Vec<Foreign>,
+    /// One sentence for each kind or group of which objects may be missing.
+    pub unread: Vec<String>,
+}
+
+/// Reads the kinds that `is_wanted` accepts by group and kind. If the user may not list all namespaces, it reads `namespace`.
+/// `consequence` says what follows from objects that cannot be read.
+pub fn read(
+    Connection { runtime, client, namespace: default, .. }: &Connection,
+    namespace: Option<&str>,
+    is_wanted: impl Fn(&str, &str) -> bool,
+    consequence: &str,
+) -> Reading {
+    let mut reading = Reading::default();
+    let failure = |what: &str, error: &kube::Error| match error {
+        kube::Error::Api(status) => {
+            format!("cannot read {what} from the cluster ({}): {consequence}", status.message)
+        }
+        error => format!("cannot read {what} from the cluster ({error}): {consequence}"),
+    };
+    runtime.block_on(async {
+        let (kinds, errors) = discover(client).await;
+        reading.unread.extend(errors.iter().map(|(what, error)| failure(what, error)));
+        let kinds = kinds.iter().filter(|(it, _)| is_wanted(&it.group, &it.kind));
+        let lists = kinds.map(|(resource, scope)| async move {
+            (resource, list(client, *scope, resource, namespace.unwrap_or(default)).await)
+        });
+        let lists: Vec<_> = stream::iter(lists).buffered(MAX_CONCURRENT).collect().await;
+        for (ApiResource { group, kind, .. }, listed) in lists {
+            let name = format!("{kind}.{group}");
+            match listed {
+                Ok((objects, limit)) => {
+                    reading.unread.extend(limit.map(|limit| limit.message(&name, consequence)));
+                    reading.objects.extend(objects.iter().map(|object| Foreign {
+                        group: group.clone(),
+                        kind: kind.clone(),
+                        key: ObjectKey::new(object.namespace().unwrap_or_default(), object.name_any()),
+                        origin: None,
+                        value: json!(object),
+                        flaw: None,
+                    }));
+                }
+                Err(error) => reading.unread.push(failure(&name, &error)),
+            }
+        }
+    });
+    reading
+}
+
+/// Returns the kinds of the vendors' groups, each in one version, and the requests that failed.
+async fn discover(client: &Client) -> (Vec<(ApiResource, Scope)>, Vec<(String, kube::Error)>) {
+    let groups = match client.list_api_groups().await {
+        Ok(list) => list.groups,
+        Err(error) => return (Vec::new(), vec![("the list of APIs".into(), error)]),
+    };
+    let is_searched = |name: &str| {
+        VENDORS.iter().any(|domain| name.ends_with(domain))
+            || name.contains("gateway") && !name.ends_with("k8s.io")
+    };
+    // A group can have other kinds in each version.
+    let versions = groups.iter().filter(|group| is_searched(&group.name)).flat_map(|group| {
+        group.versions.iter().map(move |version| async move {
+            (group, version, client.list_api_group_resources(&version.group_version).await)
+        })
+    });
+    let versions: Vec<_> = stream::iter(versions).buffered(MAX_CONCURRENT).collect().await;
+    let (mut kinds, mut errors) = (BTreeMap::new(), Vec::new());
+    for (group, version, found) in versions {
+        let resources = found.map(|list| list.resources).unwrap_or_else(|error| {
+            errors.push((version.group_version.clone(), error));
+            Vec::new()
+        });
+        for resource in resources.into_iter().filter(|it| it.verbs.iter().any(|verb| verb == "list")) {
+            let scope = if resource.namespaced { Scope::Namespaced } else { Scope::Cluster };
+            let found = ApiResource {
+                group: group.name.clone(),
+                version: version.version.clone(),
+                api_version: version.group_version.clone(),
+                kind: resource.kind.clone(),
+                plural: resource.name,
+            };
+            kinds.entry((&group.name, resource.kind)).or_insert((found, scope));
+        }
+    }
+    (kinds.into_values().collect(), errors)
+}

@@ -1,0 +1,192 @@
+//! `status`, `lint` and `check` report what other implementations would apply to the objects that Postern serves.
+
+use postern_support::run::fixtures;
+
+use super::{SHOP, object, outcome};
+use crate::cluster::Cluster;
+
+const SECURITY: &str = "gateway.envoyproxy.io/SecurityPolicy";
+const ON_ORDERS: &str = "targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: orders}]";
+const COMMANDS: [&str; 4] = ["status", "status --quiet", "lint", "check"];
+
+fn login(targets: &str) -> String {
+    object(SECURITY, &format!("{targets}, basicAuth: {{users: {{name: staff}}}}"))
+}
+
+fn assert_fails(input: &str, text: &str) {
+    for command in COMMANDS {
+        let (code, out, _) = outcome(&format!("{command} -f -"), input);
+        assert!(
+            code == 1 && out.contains(text),
+            "{command} exits with {code}, and lacks `{text}`:\n{out}\n{input}"
+        );
+    }
+}
+
+fn assert_passes(input: &str) {
+    for command in COMMANDS {
+        let (code, out, err) = outcome(&format!("{command} -f -"), input);
+        assert!(
+            code == 0 && !out.contains("Postern serves"),
+            "{command} exits with {code}:\n{out}{err}\n{input}"
+        );
+    }
+}
+
+#[test]
+fn guard_of_any_vendor_on_a_served_object_fails_every_command() {
+    let route = "Postern serves HTTPRoute shop/orders without this policy";
+    let gateway = "Postern serves Gateway shop/web without this policy";
+    let cases = [
+        (login(ON_ORDERS), route),
+        (login("targetRef: {kind: Gateway, name: web, sectionName: http}"), gateway),
+        (login("targetSelectors: [{kind: HTTPRoute, matchLabels: {login: staff}}]"), route),
+        (
+            login("targetSelectors: [{kind: HTTPRoute, matchExpressions: [{key: login, operator: Exists}]}]"),
+            route,
+        ),
+        (
+            login("targetSelectors: [{kind: HTTPRoute, namespaces: {from: All}}]").replace("shop", "infra"),
+            route,
+        ),
+        (object("gateway.kgateway.dev/TrafficPolicy", &format!("{ON_ORDERS}, extAuth: {{}}")), route),
+        (object("kuadrant.io/AuthPolicy", "targetRef: {kind: HTTPRoute, name: orders}, rules: {}"), route),
+        (
+            object(
+                "gateway.nginx.org/ClientSettingsPolicy",
+                "targetRef: {kind: Gateway, name: web}, body: {}",
+            ),
+            gateway,
+        ),
+        (
+            object(
+                "security.istio.io/AuthorizationPolicy",
+                "selector: {matchLabels: {istio.io/gateway-name: web}}",
+            ),
+            gateway,
+        ),
+        (
+            object(
+                "networking.gke.io/GCPBackendPolicy",
+                "targetRef: {kind: Service, name: orders}, default: {iap: {}}",
+            ),
+            "Postern serves Service shop/orders without this policy",
+        ),
+        (object("unknown.example/Firewall", &format!("{ON_ORDERS}, level: 3")), route),
+    ];
+    for (policy, text) in cases {
+        assert_fails(&format!("{SHOP}{policy}"), text);
+    }
+}
+
+#[test]
+fn guard_on_the_other_gateway_of_a_served_route_is_reported() {
+    let text = "Postern serves HTTPRoute shop/orders without this policy of `gateway.envoyproxy.io` on Gateway shop/old";
+    assert_fails(&format!("{SHOP}{}", login("targetRef: {kind: Gateway, name: old}")), text);
+    let cilium =
+        SHOP.replace("gateway.envoyproxy.io/gatewayclass-controller", "io.cilium/gateway-controller");
+    let spec =
+        "endpointSelector: {matchExpressions: [{key: 'reserved:ingress', operator: Exists}]}, ingress: []";
+    let policy = object("cilium.io/CiliumClusterwideNetworkPolicy", spec);
+    assert_fails(&format!("{cilium}{policy}"), "without this policy of `cilium.io` on Gateway shop/old");
+    assert_passes(&format!("{SHOP}{policy}"));
+}
+
+#[test]
+fn policy_that_postern_does_not_bypass_is_no_finding() {
+    let policies = [
+        login("targetRef: {kind: HTTPRoute, name: legacy}"),
+        login("targetRef: {kind: Gateway, name: old, sectionName: admin}"),
+        login("targetRef: {group: networking.istio.io, kind: Gateway, name: web}"),
+        login("targetSelectors: [{kind: HTTPRoute, matchLabels: {login: none}}]"),
+        login("targetSelectors: [{kind: HTTPRoute}]").replace("shop", "infra"),
+        object("kuadrant.io/DNSPolicy", "targetRef: {kind: Gateway, name: web}, providerRefs: []"),
+        object(
+            "security.istio.io/AuthorizationPolicy",
+            "targetRefs: [{kind: Service, name: orders}], rules: []",
+        ),
+        object("flagger.app/Canary", "targetRef: {kind: Service, name: orders}, analysis: {}"),
+    ];
+    for policy in policies {
+        assert_passes(&format!("{SHOP}{policy}"));
+    }
+}
+
+#[test]
+fn policy_that_is_replaced_or_ignored_is_no_finding() {
+    let annotated = |text: String, annotation: &str| {
+        text.replace("name: it,", &format!("name: it, annotations: {{{annotation}}},"))
+    };
+    assert_passes(&format!("{SHOP}{}", annotated(login(ON_ORDERS), "postern.dev/ignore-foreign: 'true'")));
+    let own = object("postern.dev/AccessPolicy", &format!("{ON_ORDERS}, addresses: {{allow: [10.0.0.0/8]}}"));
+    let own = annotated(own, "postern.dev/replaces: SecurityPolicy/it");
+    assert_passes(&format!("{SHOP}{}{own}", login(ON_ORDERS)));
+    let elsewhere = own.replace("namespace: shop", "namespace: other");
+    assert_fails(&format!("{SHOP}{}{elsewhere}", login(ON_ORDERS)), "SecurityPolicy shop/it");
+}
+
+#[test]
+fn policy_that_guards_nothing_fails_only_lint() {
+    let policy = object("gateway.envoyproxy.io/BackendTrafficPolicy", &format!("{ON_ORDERS}, retry: {{}}"));
+    for (command, expected) in [("status", 0), ("check", 0), ("lint", 1)] {
+        let (code, out, _) = outcome(&format!("{command} -f -"), &format!("{SHOP}{policy}"));
+        assert!(code == expected && out.contains("BackendTrafficPolicy shop/it"), "{command}: {code}\n{out}");
+    }
+}
+
+#[test]
+fn status_reports_a_guard_in_every_format_and_only_for_the_selected_objects() {
+    let input = format!("{SHOP}{}", login(ON_ORDERS));
+    let (code, out, err) = outcome("status -f - -o json", &input);
+    assert!(code == 1 && err.contains("error: SecurityPolicy shop/it: Postern serves"), "{code}: {err}");
+    serde_json::from_str::<serde_json::Value>(&out).expect("the output is only JSON");
+    assert_eq!(outcome("status -f - httproute/orders", &input).0, 1);
+    assert_eq!(outcome("status -f - gateway/web", &input).0, 0);
+}
+
+#[test]
+fn annotation_of_another_implementation_is_reported() {
+    let plugins = "annotations: {konghq.com/plugins: key-auth}";
+    let on_route = SHOP.replace("labels: {login: staff}", plugins);
+    assert_fails(&on_route, "does not apply the annotation `konghq.com/plugins` of Kong");
+    let on_service = |annotations: &str| {
+        SHOP.replace(
+            "namespace: shop}\nspec: {ports",
+            &format!("namespace: shop, {annotations}}}\nspec: {{ports"),
+        )
+    };
+    assert_fails(&on_service(plugins), "Service shop/orders");
+    assert_passes(&on_service("annotations: {traefik.ingress.kubernetes.io/service.serversscheme: h2c}"));
+    assert_passes(&on_route.replace("key-auth", "key-auth, postern.dev/ignore-foreign: 'true'"));
+}
+
+#[test]
+fn advice_for_a_foreign_filter_is_to_replace_it() {
+    let filter = "{filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: login}}], backendRefs";
+    let input = SHOP.replacen("{backendRefs", filter, 1);
+    assert_fails(&input, "of Postern that does the same");
+    for command in COMMANDS {
+        assert!(!outcome(&format!("{command} -f -"), &input).1.contains("remove it"), "{command}");
+    }
+}
+
+#[test]
+fn guard_in_a_cluster_is_reported_and_so_is_a_kind_that_cannot_be_read() {
+    let objects = std::fs::read_to_string(fixtures().join("cluster.yaml")).expect("the fixture is there");
+    let manifests = format!("{objects}\n{}", login("targetRef: {kind: Gateway, name: web}"));
+    let open = Cluster::start("foreign", &manifests, |_| true);
+    let closed = Cluster::start("foreign-closed", &manifests, |path| !path.contains("securitypolicies"));
+    for command in ["status", "lint", "check"] {
+        let run = |cluster: &Cluster| {
+            outcome(&format!("{command} --cluster --kubeconfig {}", cluster.kubeconfig.display()), "")
+        };
+        let (code, out, _) = run(&open);
+        assert!(
+            code == 1 && out.contains("Postern serves Gateway shop/web without this policy"),
+            "{command}:\n{out}"
+        );
+        let (_, out, err) = run(&closed);
+        let text = "you lack permission to list SecurityPolicy.gateway.envoyproxy.io objects";
+        assert!(format!("{out}{err}").contains(text), "{command}:\n{out}{err}");
+    }
+}
