@@ -6,6 +6,7 @@ mod claims;
 mod csrf;
 pub mod key_set;
 pub mod limits;
+mod provider_url;
 pub mod spelling;
 
 use std::net::IpAddr;
@@ -14,6 +15,7 @@ use self::addresses::Addresses;
 pub use self::authorization::Denied;
 use self::authorization::Rules;
 pub use self::claims::Claims;
+pub use self::provider_url::{InvalidUrl, ProviderUrl};
 use crate::routing::Request;
 use crate::routing::guarded::{Evaluation, Match};
 use crate::{AccessPolicy, AddressList};

@@ -22,6 +22,7 @@ use domain::resolv::StubResolver;
 use domain::resolv::stub::Answer;
 use domain::resolv::stub::conf::{ResolvConf, ServerConf, Transport};
 use postern_common::Backoff;
+use postern_config::destination::is_allowed;
 use postern_config::{Backend, Config, Hostname};
 use tokio::runtime;
 use tokio::sync::{Semaphore, watch};
@@ -29,8 +30,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 pub(super) use self::address::has_route;
-use self::address::is_allowed;
-pub(crate) use self::lookup::{Lookup, is_local};
+pub(crate) use self::lookup::Lookup;
 use crate::settings::Dns;
 
 /// The addresses of external hostnames. One that was never resolved has none.

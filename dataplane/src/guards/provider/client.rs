@@ -6,10 +6,10 @@ use std::sync::{Arc, Weak};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, Method, header};
+use postern_config::access::ProviderUrl;
 use postern_config::{self as config, BackendKey};
 use tokio::time::timeout;
 
-use super::url::Url;
 use super::{Host, direct};
 use crate::backend::{Caller, Logins, OwnConnections};
 use crate::codec::RequestHeader;
@@ -53,7 +53,7 @@ impl Client {
         form: &[(&str, &str)],
         basic: Option<(&str, &str)>,
     ) -> Result<CalloutResponse, String> {
-        let url = Url::parse(url)?;
+        let url = ProviderUrl::parse(url).map_err(|error| error.to_string())?;
         let mut headers = HeaderMap::new();
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded"));
         if let Some((id, secret)) = basic {
@@ -68,7 +68,7 @@ impl Client {
     }
 
     /// Gets a document. Follows redirects within the same scheme, and fails unless the last status is 200.
-    pub(super) async fn get(&self, url: &Url) -> Result<CalloutResponse, String> {
+    pub(super) async fn get(&self, url: &ProviderUrl) -> Result<CalloutResponse, String> {
         self.in_time(url, async {
             let mut url = url.clone();
             for _ in 0..=MAX_REDIRECTS {
@@ -91,7 +91,7 @@ impl Client {
 
     async fn in_time(
         &self,
-        url: &Url,
+        url: &ProviderUrl,
         request: impl Future<Output = Result<CalloutResponse, String>>,
     ) -> Result<CalloutResponse, String> {
         let limit = self.host()?.dialer().limits.callout;
@@ -103,7 +103,7 @@ impl Client {
     async fn send(
         &self,
         method: Method,
-        url: &Url,
+        url: &ProviderUrl,
         mut headers: HeaderMap,
         body: Bytes,
     ) -> Result<CalloutResponse, String> {

@@ -9,12 +9,12 @@ use futures::stream::{FuturesUnordered, StreamExt};
 use http::{HeaderMap, Method, Request, header};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_util::rt::TokioIo;
+use postern_config::access::ProviderUrl;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::time::sleep;
 
 use super::Host;
-use super::url::Url;
 use crate::filters::callout::{CalloutResponse, MAX_RESPONSE};
 use crate::tls::HostTls;
 
@@ -28,11 +28,11 @@ pub(super) async fn send(
     host: &dyn Host,
     tls: &HostTls,
     method: Method,
-    url: &Url,
+    url: &ProviderUrl,
     headers: HeaderMap,
     body: Bytes,
 ) -> Result<CalloutResponse, String> {
-    if !url.is_https && !crate::backend::resolver::is_local(&url.host) {
+    if url.is_exposed() {
         return Err("cleartext is allowed only through provider.backendRef: set that, or use https".into());
     }
     let addresses = host.lookup().addresses(&url.host).await?;

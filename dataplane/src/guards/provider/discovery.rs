@@ -1,8 +1,7 @@
 //! The OpenID configuration of a provider (OpenID Connect Discovery 1.0).
 
+use postern_config::access::ProviderUrl;
 use serde_json::Value;
-
-use super::url::Url;
 
 /// What a provider publishes about itself. Every URL is absolute and has no fragment, and uses https if the issuer does.
 #[derive(Debug)]
@@ -15,14 +14,12 @@ pub(crate) struct Configuration {
     pub(crate) token_endpoint_auth_methods: Vec<String>,
     /// `authorization_response_iss_parameter_supported` (RFC 9207).
     pub(crate) names_issuer_in_response: bool,
-    pub(super) jwks_uri: Url,
+    pub(super) jwks_uri: ProviderUrl,
 }
 
 /// Returns the URL of an issuer's configuration.
-pub(super) fn url(issuer: &str) -> Result<Url, String> {
-    let url = Url::parse(&format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/')));
-    let url = url.ok().filter(|_| !issuer.contains('?'));
-    url.ok_or_else(|| {
+pub(super) fn url(issuer: &str) -> Result<ProviderUrl, String> {
+    ProviderUrl::of_configuration(issuer).map_err(|_| {
         format!(
             "the issuer {issuer:?} is not an http or https URL without a query, so it cannot be discovered"
         )
@@ -45,7 +42,7 @@ impl Configuration {
         let needs_https = url(issuer)?.is_https;
         let endpoint = |name: &str| {
             let Some(text) = document[name].as_str().filter(|it| !it.is_empty()) else { return Ok(None) };
-            match Url::parse(text) {
+            match ProviderUrl::parse(text) {
                 Ok(url) if needs_https && !url.is_https => {
                     Err(format!("{name} uses http, and the issuer https"))
                 }

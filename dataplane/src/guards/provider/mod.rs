@@ -11,12 +11,12 @@ pub(crate) mod discovery;
 mod keys;
 mod refresh;
 pub(crate) mod token;
-mod url;
 mod verifier;
 
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 use std::time::Duration;
 
+use postern_config::access::ProviderUrl;
 use postern_config::{self as config, Jwt, KeySource};
 use tokio::runtime::Handle;
 use tokio::task::AbortHandle;
@@ -28,7 +28,6 @@ pub(crate) use self::discovery::Configuration;
 use self::keys::Keys;
 use self::refresh::Documents;
 use self::token::Rules;
-use self::url::Url;
 pub(crate) use self::verifier::{Checked, Rejection, Verifier};
 use crate::backend::resolver::Lookup;
 use crate::backend::{Backend, Dialer};
@@ -61,7 +60,7 @@ pub(crate) struct Provider {
     /// Sends requests to it.
     pub(crate) client: Arc<Client>,
     /// The place of its keys; `None` if that is discovered.
-    keys_url: Option<Url>,
+    keys_url: Option<ProviderUrl>,
     documents: Arc<Documents>,
     task: OnceLock<AbortHandle>,
 }
@@ -116,7 +115,7 @@ impl Providers {
 
     fn provider(&self, settings: &config::Provider, keys_url: Option<&str>) -> Result<Arc<Provider>, String> {
         let keys_url = match keys_url {
-            Some(url) => Some(Url::parse(url).map_err(|error| format!("keys.url: {error}"))?),
+            Some(url) => Some(ProviderUrl::parse(url).map_err(|error| format!("keys.url: {error}"))?),
             None => discovery::url(&settings.issuer).map(|_| None)?,
         };
         let mut known = self.known();

@@ -8,6 +8,7 @@ use std::time::Duration;
 use arc_swap::ArcSwapOption;
 use http::{HeaderMap, header};
 use postern_common::Backoff;
+use postern_config::access::ProviderUrl;
 use postern_config::access::key_set::{self, Key};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
@@ -15,7 +16,6 @@ use tokio::time::{Instant, timeout};
 use super::client::Client;
 use super::discovery::{self, Configuration};
 use super::keys::Keys;
-use super::url::Url;
 
 /// The documents of a provider, as its task and requests share them.
 #[derive(Default)]
@@ -155,13 +155,13 @@ impl Documents {
 }
 
 /// Keeps the documents current until it is aborted. Without `keys_url`, that is discovered each time.
-pub(super) async fn follow(client: Arc<Client>, keys_url: Option<Url>, documents: Arc<Documents>) {
+pub(super) async fn follow(client: Arc<Client>, keys_url: Option<ProviderUrl>, documents: Arc<Documents>) {
     let issuer = &client.settings.issuer;
     let Ok(counts) = client.host().map(|host| host.dialer().metrics.key_fetches(issuer)) else { return };
     documents.follow(issuer, || fetch(&client, keys_url.as_ref()), |is_ok| counts.count(is_ok)).await;
 }
 
-async fn fetch(client: &Client, keys_url: Option<&Url>) -> Result<Fetched, String> {
+async fn fetch(client: &Client, keys_url: Option<&ProviderUrl>) -> Result<Fetched, String> {
     let issuer = &client.settings.issuer;
     let (url, configuration) = match keys_url {
         Some(url) => (url.clone(), None),

@@ -1,6 +1,7 @@
 //! The methods `jwt` and `oidc`: each mistake closes the policy and names its field, and Secrets stay out of statuses and dumps.
 
 use postern_config::{AccessPolicy, ObjectKey, with_secrets_exposed};
+use postern_translate::snapshot::Infrastructure;
 use postern_translate::{Referred, Translation, translate};
 use postern_translate_support::given;
 use serde_json::json;
@@ -127,6 +128,52 @@ fn mistakes_close_the_policy_and_name_their_field() {
         assert!(!written_headers.contains(&"authorization".into()), "{methods}");
         assert!(!format!("{translation:?}").contains("MARKED"), "{methods}");
     }
+}
+
+/// This test opens no socket, so nothing is sent to these hosts.
+#[test]
+fn url_of_a_provider_is_accepted_only_where_data_planes_can_fetch_it() {
+    let is_accepted = |method: &str, is_in_cluster: bool| {
+        let mut snapshot = given::snapshot(&format!("{OBJECTS}  authentication: {{anyOf: [{method}]}}\n"));
+        snapshot.settings.infrastructure = is_in_cluster.then(Infrastructure::default);
+        policy(&translate(&snapshot)).fault.as_ref().is_none_or(|it| {
+            assert!(!it.message.contains("MARKED"), "{}", it.message);
+            // The Service is not permitted, which is reported only if the fields are valid.
+            it.message.contains("ReferenceGrant")
+        })
+    };
+    // From files, in a cluster, and in a cluster through a backend.
+    for (urls, expected) in [
+        ("https://a.example https://A.example.:8443/b/ https://192.0.2.1", [true, true, true]),
+        (
+            "http://localhost:1 http://a.localhost http://127.0.0.2 http://[::1]:80 https://localhost. https://[::ffff:127.0.0.1]",
+            [true, false, true],
+        ),
+        (
+            "http://a.example http://localhost.example https://a.b.svc https://a.b.svc.Cluster.local.",
+            [false, false, true],
+        ),
+        ("https://169.254.0.1 https://0.0.0.0 https://[fe80::1] https://a_b.example", [false, false, true]),
+        (
+            "a.example /a ftp://a https://a#b https://u:MARKED@a https://u:MARKED@a#b https://a:0 https://a:99999 https://:1",
+            [false, false, false],
+        ),
+    ] {
+        for url in urls.split(' ') {
+            for start in [
+                format!("jwt: {{issuer: '{url}'"),
+                format!("jwt: {{issuer: a, keys: {{url: '{url}'}}"),
+                format!("oidc: {{issuer: '{url}', clientID: a"),
+            ] {
+                let backend = ", provider: {backendRef: {name: login, namespace: auth, port: 80}}";
+                let found = [("", false), ("", true), (backend, true)]
+                    .map(|(way, is_in_cluster)| is_accepted(&format!("{{{start}{way}}}}}"), is_in_cluster));
+                assert_eq!(found, expected, "{start}");
+            }
+        }
+    }
+    assert!(!is_accepted("{jwt: {issuer: 'https://a.example?b'}}", false));
+    assert!(is_accepted(&jwt("keys: {url: 'https://a.example?b'}"), false));
 }
 
 #[test]

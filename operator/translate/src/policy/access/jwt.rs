@@ -73,14 +73,14 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, field: &str, wanted: &JwtSett
 fn keys(draft: &mut Draft<'_, '_>, field: &str, wanted: &JwtSettings) -> Option<KeySource> {
     let way = wanted.provider.as_ref();
     let Some(keys) = &wanted.keys else {
-        let checked = provider::check_issuer(&format!("{field}.issuer"), &wanted.issuer, way);
+        let checked = provider::check_issuer(draft, &format!("{field}.issuer"), &wanted.issuer, way);
         let explained =
             checked.map_err(|why| format!("{why}. Without `keys`, the keys are discovered at this URL"));
         return draft.valid(explained).map(|()| KeySource::Discovered);
     };
     match (&keys.url, &keys.secret_ref) {
         (Some(url), None) => {
-            draft.valid(provider::check_url(&format!("{field}.keys.url"), url, way))?;
+            draft.valid(provider::check_url(draft, &format!("{field}.keys.url"), url, way))?;
             Some(KeySource::Url(url.clone()))
         }
         (None, Some(secret)) => {

@@ -32,7 +32,7 @@ const RESERVED_PARAMETERS: [&str; 12] = [
 /// Returns the login; `None` only if `draft` has the reason.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, field: &str, wanted: &OidcSettings) -> Option<Oidc> {
     let way = wanted.provider.as_ref();
-    draft.valid(provider::check_issuer(&format!("{field}.issuer"), &wanted.issuer, way));
+    draft.valid(provider::check_issuer(draft, &format!("{field}.issuer"), &wanted.issuer, way));
     if wanted.client_id.is_empty() {
         draft.refuse(format!("`{field}.clientID` is empty: use the ID that the provider has for the client"));
     }
