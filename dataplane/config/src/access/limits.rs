@@ -35,6 +35,24 @@ impl Config {
     }
 }
 
+/// Chooses the AccessPolicy whose word a limit takes for the identity of a client. `authenticating` has the enforced policies that
+/// authenticate the request, from the highest down, each with its name. `is_above_routes` says whether a policy covers the listener.
+///
+/// It is the lowest one in the namespace of the limit's `policy`, which for the limits of a listener must not be one of a route.
+/// Otherwise the highest decides, or a tenant could choose the counter in a limit of the Gateway's owner.
+pub fn identifying<'n, T>(
+    policy: &str,
+    is_of_listener: bool,
+    mut authenticating: impl DoubleEndedIterator<Item = (&'n str, T)>,
+    is_above_routes: impl Fn(&str) -> bool,
+) -> Option<T> {
+    let highest = authenticating.next()?;
+    let is_trusted = |name: &str| {
+        name.split('/').next() == policy.split('/').next() && (!is_of_listener || is_above_routes(name))
+    };
+    Some(authenticating.rfind(|(name, _)| is_trusted(name)).unwrap_or(highest).1)
+}
+
 /// The compiled `matches` and `exempt_addresses` of a [`Limit`].
 #[derive(Debug)]
 pub struct Counted {

@@ -1,6 +1,6 @@
 //! Which rate limits cover a request, and which of them count it.
 
-use postern_config::access::limits::Counted;
+use postern_config::access::limits::{Counted, identifying};
 use postern_config::{Config, KeyPart, Quota};
 use serde_json::{Value, json};
 
@@ -66,4 +66,19 @@ fn keys_and_quotas_are_printed_as_users_write_them() {
     let rate = |burst| Quota::Rate { requests: 100, per: std::time::Duration::from_secs(60), burst };
     let texts = [rate(100), rate(20), Quota::Concurrent(1)].map(|it| it.to_string());
     assert_eq!(texts, ["100 requests per 1m", "100 requests per 1m, burst 20", "1 concurrent request"]);
+}
+
+#[test]
+fn identity_is_that_of_the_lowest_policy_in_the_namespace_of_the_limit_or_else_of_the_highest() {
+    let policies = ["infra/gateway", "infra/listener", "shop/route", "shop/rule", "infra/route"];
+    let chosen = |limit, is_of_listener, count| {
+        let named = policies.iter().take(count).map(|it| (*it, *it));
+        identifying(limit, is_of_listener, named, |name| policies[..2].contains(&name))
+    };
+    assert_eq!(chosen("shop/limit", false, 5), Some("shop/rule"));
+    assert_eq!(chosen("infra/limit", false, 5), Some("infra/route"));
+    assert_eq!(chosen("infra/limit", true, 5), Some("infra/listener"));
+    assert_eq!(chosen("shop/limit", true, 5), Some("infra/gateway"));
+    assert_eq!(chosen("other/limit", false, 5), Some("infra/gateway"));
+    assert_eq!(chosen("shop/limit", false, 0), None);
 }

@@ -1,5 +1,7 @@
 //! Chooses whose word a limit takes for the identity of a client.
 
+use postern_config::access::limits::identifying;
+
 use super::policy::Attached;
 use crate::guards::authentication::Verified;
 use crate::guards::{Chain, Policy};
@@ -22,15 +24,12 @@ impl<'a> Clients<'a> {
         Self { chain, earlier: &[], latest: None }
     }
 
-    /// Returns the identity for the limits of an attachment: that of the lowest enforced policy in their own namespace, which for
-    /// the limits of a listener must not be one of a route. Otherwise the highest decides, or a tenant could choose the counter in
-    /// a limit of the Gateway's owner.
+    /// Returns the identity for the limits of an attachment.
     pub(super) fn principal(self, attached: &Attached) -> Option<&'a Principal<'a>> {
-        let mut enforced = self.earlier.iter().chain(self.latest).filter(|(it, _)| !it.settings.audits);
-        let highest = enforced.next()?;
-        let of_listener = || self.chain.policies.iter().take(self.chain.of_listener);
-        let is_below =
-            |policy: &Policy| attached.is_of_listener && of_listener().all(|it| it.name != policy.name);
-        Some(enforced.rfind(|(it, _)| attached.is_in_namespace_of(it) && !is_below(it)).unwrap_or(highest))
+        let enforced = self.earlier.iter().chain(self.latest).filter(|(it, _)| !it.settings.audits);
+        let is_above_routes =
+            |name: &str| self.chain.policies.iter().take(self.chain.of_listener).any(|it| &*it.name == name);
+        let named = enforced.map(|it| (&*it.0.name, it));
+        identifying(&attached.policy.name, attached.is_of_listener, named, is_above_routes)
     }
 }

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_config::{KeyPart, Method, PolicyName, RequestAttribute};
+use postern_config::access::limits::identifying;
+use postern_config::{AccessPolicy, AttachedLimits, KeyPart, Method, PolicyName, RequestAttribute};
 use postern_translate::api::{Kind, LimitSettings, RateLimitPolicySpec};
 
 use super::{Finding, Linted};
 use crate::describe::access::Place;
-use crate::describe::policy::limits::covering;
 use crate::describe::{self, first_few};
 
 /// Where requests have a value for a part of a key that comes from their identity.
@@ -90,24 +90,45 @@ fn coverages(linted: &Linted) -> Coverages {
             let Some(rule) = place.rule.filter(|_| !is_closed && !place.is_redirect_to_https()) else {
                 continue;
             };
-            // The identity is that of the highest policy that authenticates.
-            let methods = place.enforced().map(|it| &it.policy.authentication).find(|it| !it.is_empty());
-            let has_tokens =
-                methods.into_iter().flatten().any(|it| matches!(it.method, Method::Jwt(_) | Method::Oidc(_)));
-            for limit in covering(config, listener, Some((route, rule.index))) {
-                for (index, part) in limit.limit().key.iter().enumerate() {
-                    let is_provided = match part {
-                        KeyPart::Request(_) => continue,
-                        KeyPart::Claim(name) if name != "sub" => has_tokens,
-                        KeyPart::Claim(_) | KeyPart::ClientId => methods.is_some(),
-                    };
-                    let coverage =
-                        all.entry((limit.policy().clone(), limit.limit().name.clone(), index)).or_default();
-                    coverage.is_provided_anywhere |= is_provided;
-                    coverage.lacking.extend((!is_provided).then(|| describe::rule(route, rule.index)));
+            let of_listener = config.limits(listener, None);
+            for attached in config.limits(listener, Some((route, rule.index))) {
+                let Some(policy) = config.rate_limit_policies.get(&attached.policy) else { continue };
+                let identifier = identifier(&place, attached, of_listener.contains(&attached));
+                for limit in &policy.limits {
+                    for (index, part) in limit.key.iter().enumerate() {
+                        let Some(is_provided) = provides(identifier, part) else { continue };
+                        let coverage =
+                            all.entry((attached.policy.clone(), limit.name.clone(), index)).or_default();
+                        coverage.is_provided_anywhere |= is_provided;
+                        coverage.lacking.extend((!is_provided).then(|| describe::rule(route, rule.index)));
+                    }
                 }
             }
         }
     }
     all
+}
+
+/// Returns the AccessPolicy from which data planes take the identity of clients for these limits.
+fn identifier<'c>(
+    place: &Place<'c>,
+    attached: &AttachedLimits,
+    is_of_listener: bool,
+) -> Option<&'c AccessPolicy> {
+    let authenticating = place.enforced().filter(|it| !it.policy.authentication.is_empty());
+    let named = Vec::from_iter(authenticating.map(|it| (it.name.as_str(), &**it.policy)));
+    let is_above_routes = |name: &str| place.listener.guards.levels.iter().flatten().any(|it| it == name);
+    identifying(&attached.policy, is_of_listener, named.into_iter(), is_above_routes)
+}
+
+/// Returns whether the identities of a policy have a value for a part of a key; `None` if the part needs no identity.
+fn provides(policy: Option<&AccessPolicy>, part: &KeyPart) -> Option<bool> {
+    let mut methods = policy.into_iter().flat_map(|it| &it.authentication);
+    match part {
+        KeyPart::Request(_) => None,
+        KeyPart::Claim(name) if name != "sub" => {
+            Some(methods.any(|it| matches!(it.method, Method::Jwt(_) | Method::Oidc(_))))
+        }
+        KeyPart::Claim(_) | KeyPart::ClientId => Some(policy.is_some()),
+    }
 }

@@ -116,6 +116,30 @@ fn lint_finds_limits_that_count_otherwise_than_they_seem_to() {
 }
 
 #[test]
+fn lint_takes_claims_from_the_policy_that_data_planes_take_them_from() {
+    const KEYS: &str = "{apiKey: {secretRefs: [{name: clients}]}}";
+    const TOKENS: &str = "{jwt: {issuer: 'https://login.example.com', audiences: [shop]}}";
+    let warned = |of_gateway: &str, of_route: &str| {
+        let limits = edited(&[
+            (KEYS, of_route),
+            ("key: [client.id]", "key: [claim.tenant]"),
+            ("key: [client.address]", "key: [claim.tenant], match: [{path: {value: /api}}]"),
+        ]);
+        let input = format!(
+            "{limits}---\napiVersion: postern.dev/v1alpha1\nkind: AccessPolicy\nmetadata: {{name: all, namespace: shop}}\nspec:\n  \
+             targetRefs: [{{group: gateway.networking.k8s.io, kind: Gateway, name: web}}]\n  authentication: {{anyOf: [{of_gateway}]}}\n"
+        );
+        let seen = seen("lint -f -", &input);
+        ["edge", "api"].map(|name| {
+            seen.contains(&format!("shop/{name}: spec.limits[0].key[0]: no AccessPolicy verifies"))
+        })
+    };
+    // The limit on the Gateway never takes the word of a route's policy.
+    assert_eq!(warned(KEYS, TOKENS), [true, false]);
+    assert_eq!(warned(TOKENS, KEYS), [false, true]);
+}
+
+#[test]
 fn kinds_of_the_same_name_in_other_groups_are_ignored() {
     let foreign = ["kuadrant.io/v1", "gateway.nginx.org/v1alpha1"].map(|version| {
         format!("---\n{{apiVersion: {version}, kind: RateLimitPolicy, metadata: {{name: edge, namespace: shop}}, spec: {{limits: {{}}}}}}\n")
