@@ -25,7 +25,9 @@ mod telemetry;
 mod tls;
 
 pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_good};
-pub use self::filters::{Preview, PreviewRequest, PreviewResponse, is_navigation, normalized_path, preview};
+pub use self::filters::{
+    Preview, PreviewRequest, PreviewResponse, is_navigation, normalized_path, preview, preview_headers,
+};
 pub use self::net::own_cgroups;
 pub use self::settings::{
     AccessLogOutput, Arguments, Binds, ClientAddress, Dns, ForwardedCertificate, Limits, Location, Options,

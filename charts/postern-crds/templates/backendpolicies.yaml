@@ -37,7 +37,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, and TLS without a CA."
+        description: "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, the version of HTTP, and TLS without a CA."
         properties:
           spec:
             description: >-
@@ -85,6 +85,7 @@ spec:
                   - limits
                   - connection
                   - tls
+                  - protocol
                   type: string
                 maxItems: 16
                 type: array
@@ -263,8 +264,14 @@ spec:
                     (has(self.hashOn) && size(self.hashOn) > 0)
                 - message: slowStart cannot be set if algorithm is ConsistentHash
                   rule: "!(has(self.slowStart) && has(self.algorithm) && self.algorithm == 'ConsistentHash')"
+              protocol:
+                description: "The version of HTTP that the backend speaks. `HTTP2` is h2c, or h2 if the backend has TLS. GRPCRoutes always use HTTP/2. Default: inherited, or else the `appProtocol` of the port or the `protocol` of the XBackend decides."
+                enum:
+                - HTTP1
+                - HTTP2
+                type: string
               targetRefs:
-                description: "The Services, ServiceImports and XBackends that the policy applies to. `sectionName` names a port. Default: none."
+                description: "The Services, ServiceImports and XBackends that the policy applies to. `sectionName` is the name of a port, or its number if no port has that name. Default: none."
                 items:
                   properties:
                     group:
@@ -427,7 +434,7 @@ spec:
                 (has(self.targetRefs) && size(self.targetRefs) > 0) ||
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
             - message: enforce can only name settings that this policy sets
-              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)))"
+              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)) || (f == 'protocol' && has(self.protocol)))"
           status:
             description: The state of the object, as controllers report it.
             properties:

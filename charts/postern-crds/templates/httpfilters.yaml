@@ -372,6 +372,12 @@ spec:
                     - 307
                     - 308
                     type: integer
+                  template:
+                    description: "Whether `location` is also a template, as `value` in `setHeaders` is. It may then begin with `%{url.scheme}://`. Set `keepQuery: false` if it has `%{url.target}`, which includes the query. Default: `false`."
+                    type: boolean
+                  trimSlash:
+                    description: "Whether one `/` is removed from the end of the whole location, unless that is just `/`. Default: `false`."
+                    type: boolean
                 required:
                 - location
                 - pattern
@@ -463,15 +469,20 @@ spec:
                     type: array
                 type: object
               setHeaders:
-                description: "Sets headers from attributes of the request. A header is removed if the request lacks the attribute. Default: none."
+                description: "Sets headers from attributes of the request. The entries of each list apply in order. Default: none."
                 properties:
                   request:
                     description: "Headers of the request to the backend. Default: none."
                     items:
-                      description: A header whose value is an attribute of the request.
+                      description: >-
+                        A header whose value is computed from the request. It has either `from` or
+                        `value`.
                       properties:
+                        append:
+                          description: "Whether the value is added to the headers of this name instead of replacing them. An empty or missing value then changes nothing. Default: `false`."
+                          type: boolean
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
+                          description: "The attribute that is the value: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded. The header is removed if the request lacks the attribute. Exactly one of `from` and `value` must be set. Default: none."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -481,19 +492,62 @@ spec:
                           maxLength: 256
                           pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                           type: string
+                        statuses:
+                          description: "The status codes of the responses that are changed, such as `404` or `200-299`. It is not allowed for request headers. Default: all."
+                          items:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 599
+                            minimum: 100
+                            pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
+                            x-kubernetes-int-or-string: true
+                          maxItems: 32
+                          type: array
+                        value:
+                          description: "The value as a template, in which `%{ATTRIBUTE}` is an attribute as in `from`, `%{ATTRIBUTE|escape}` is the attribute percent-encoded, and `%%{` is the text `%{`. A missing attribute is empty. The header is removed if the result is empty. Default: none."
+                          maxLength: 16384
+                          type: string
+                        when:
+                          description: "A condition on the request. If it does not hold, the header stays as it is. Default: none."
+                          properties:
+                            attribute:
+                              description: The attribute, as in `from`. A missing attribute is empty.
+                              maxLength: 512
+                              pattern: >-
+                                ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                              type: string
+                            pattern:
+                              description: The regular expression that has to match the whole attribute.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - attribute
+                          - pattern
+                          type: object
                       required:
-                      - from
                       - name
                       type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of from and value must be set
+                        rule: has(self.from) != has(self.value)
                     maxItems: 64
                     type: array
+                    x-kubernetes-validations:
+                    - message: statuses can only be set for response headers
+                      rule: self.all(h, !has(h.statuses))
                   response:
                     description: "Headers of the response. Default: none."
                     items:
-                      description: A header whose value is an attribute of the request.
+                      description: >-
+                        A header whose value is computed from the request. It has either `from` or
+                        `value`.
                       properties:
+                        append:
+                          description: "Whether the value is added to the headers of this name instead of replacing them. An empty or missing value then changes nothing. Default: `false`."
+                          type: boolean
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
+                          description: "The attribute that is the value: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded. The header is removed if the request lacks the attribute. Exactly one of `from` and `value` must be set. Default: none."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -503,10 +557,45 @@ spec:
                           maxLength: 256
                           pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                           type: string
+                        statuses:
+                          description: "The status codes of the responses that are changed, such as `404` or `200-299`. It is not allowed for request headers. Default: all."
+                          items:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 599
+                            minimum: 100
+                            pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
+                            x-kubernetes-int-or-string: true
+                          maxItems: 32
+                          type: array
+                        value:
+                          description: "The value as a template, in which `%{ATTRIBUTE}` is an attribute as in `from`, `%{ATTRIBUTE|escape}` is the attribute percent-encoded, and `%%{` is the text `%{`. A missing attribute is empty. The header is removed if the result is empty. Default: none."
+                          maxLength: 16384
+                          type: string
+                        when:
+                          description: "A condition on the request. If it does not hold, the header stays as it is. Default: none."
+                          properties:
+                            attribute:
+                              description: The attribute, as in `from`. A missing attribute is empty.
+                              maxLength: 512
+                              pattern: >-
+                                ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                              type: string
+                            pattern:
+                              description: The regular expression that has to match the whole attribute.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - attribute
+                          - pattern
+                          type: object
                       required:
-                      - from
                       - name
                       type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of from and value must be set
+                        rule: has(self.from) != has(self.value)
                     maxItems: 64
                     type: array
                 type: object

@@ -102,6 +102,27 @@ spec:
                     backendRef:
                       description: "The Service that provides the new body. Default: none."
                       properties:
+                        headers:
+                          description: "Further headers of the request to the Service. They replace Postern's own of the same name, and an empty value removes the header. Default: none."
+                          items:
+                            description: A header with its value.
+                            properties:
+                              name:
+                                description: The name of the header.
+                                maxLength: 256
+                                pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                type: string
+                              value:
+                                description: The value of the header.
+                                maxLength: 16384
+                                pattern: ^[\t -~]*$
+                                type: string
+                            required:
+                            - name
+                            - value
+                            type: object
+                          maxItems: 64
+                          type: array
                         name:
                           description: The name of the Service.
                           maxLength: 253
@@ -123,6 +144,9 @@ spec:
                           maximum: 65535
                           minimum: 1
                           type: integer
+                        useStatus:
+                          description: "Whether the client gets the status of the Service's response, whatever it is. Otherwise, the page is used only if that status is 200 or the status of the error. Default: `false`."
+                          type: boolean
                       required:
                       - name
                       - port
@@ -225,6 +249,8 @@ spec:
                     rule: "(has(self.bodies) && size(self.bodies) > 0 ? 1 : 0) + (has(self.backendRef) ? 1 : 0) + (has(self.redirect) ? 1 : 0) == 1"
                   - message: "statusCode cannot be set together with redirect: use redirect.statusCode"
                     rule: "!(has(self.redirect) && has(self.statusCode))"
+                  - message: statusCode cannot be set together with backendRef.useStatus
+                    rule: "!(has(self.statusCode) && has(self.backendRef) && has(self.backendRef.useStatus) && self.backendRef.useStatus)"
                 maxItems: 32
                 type: array
               requestBody:
@@ -279,6 +305,68 @@ spec:
                       - name
                       - value
                       type: object
+                    maxItems: 64
+                    type: array
+                  computed:
+                    description: "Headers that depend on the request or on the status of the response, as in `setHeaders` of an HTTPFilter. They apply in order, after `set`, `add` and `remove`. Default: none."
+                    items:
+                      description: >-
+                        A header whose value is computed from the request. It has either `from` or
+                        `value`.
+                      properties:
+                        append:
+                          description: "Whether the value is added to the headers of this name instead of replacing them. An empty or missing value then changes nothing. Default: `false`."
+                          type: boolean
+                        from:
+                          description: "The attribute that is the value: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded. The header is removed if the request lacks the attribute. Exactly one of `from` and `value` must be set. Default: none."
+                          maxLength: 512
+                          pattern: >-
+                            ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                          type: string
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        statuses:
+                          description: "The status codes of the responses that are changed, such as `404` or `200-299`. It is not allowed for request headers. Default: all."
+                          items:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 599
+                            minimum: 100
+                            pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
+                            x-kubernetes-int-or-string: true
+                          maxItems: 32
+                          type: array
+                        value:
+                          description: "The value as a template, in which `%{ATTRIBUTE}` is an attribute as in `from`, `%{ATTRIBUTE|escape}` is the attribute percent-encoded, and `%%{` is the text `%{`. A missing attribute is empty. The header is removed if the result is empty. Default: none."
+                          maxLength: 16384
+                          type: string
+                        when:
+                          description: "A condition on the request. If it does not hold, the header stays as it is. Default: none."
+                          properties:
+                            attribute:
+                              description: The attribute, as in `from`. A missing attribute is empty.
+                              maxLength: 512
+                              pattern: >-
+                                ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                              type: string
+                            pattern:
+                              description: The regular expression that has to match the whole attribute.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - attribute
+                          - pattern
+                          type: object
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of from and value must be set
+                        rule: has(self.from) != has(self.value)
                     maxItems: 64
                     type: array
                   remove:

@@ -1318,7 +1318,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, and TLS without a CA."
+        description: "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, the version of HTTP, and TLS without a CA."
         properties:
           spec:
             description: >-
@@ -1366,6 +1366,7 @@ spec:
                   - limits
                   - connection
                   - tls
+                  - protocol
                   type: string
                 maxItems: 16
                 type: array
@@ -1544,8 +1545,14 @@ spec:
                     (has(self.hashOn) && size(self.hashOn) > 0)
                 - message: slowStart cannot be set if algorithm is ConsistentHash
                   rule: "!(has(self.slowStart) && has(self.algorithm) && self.algorithm == 'ConsistentHash')"
+              protocol:
+                description: "The version of HTTP that the backend speaks. `HTTP2` is h2c, or h2 if the backend has TLS. GRPCRoutes always use HTTP/2. Default: inherited, or else the `appProtocol` of the port or the `protocol` of the XBackend decides."
+                enum:
+                - HTTP1
+                - HTTP2
+                type: string
               targetRefs:
-                description: "The Services, ServiceImports and XBackends that the policy applies to. `sectionName` names a port. Default: none."
+                description: "The Services, ServiceImports and XBackends that the policy applies to. `sectionName` is the name of a port, or its number if no port has that name. Default: none."
                 items:
                   properties:
                     group:
@@ -1708,7 +1715,7 @@ spec:
                 (has(self.targetRefs) && size(self.targetRefs) > 0) ||
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
             - message: enforce can only name settings that this policy sets
-              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)))"
+              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)) || (f == 'protocol' && has(self.protocol)))"
           status:
             description: The state of the object, as controllers report it.
             properties:
@@ -2189,6 +2196,12 @@ spec:
                     - 307
                     - 308
                     type: integer
+                  template:
+                    description: "Whether `location` is also a template, as `value` in `setHeaders` is. It may then begin with `%{url.scheme}://`. Set `keepQuery: false` if it has `%{url.target}`, which includes the query. Default: `false`."
+                    type: boolean
+                  trimSlash:
+                    description: "Whether one `/` is removed from the end of the whole location, unless that is just `/`. Default: `false`."
+                    type: boolean
                 required:
                 - location
                 - pattern
@@ -2280,15 +2293,20 @@ spec:
                     type: array
                 type: object
               setHeaders:
-                description: "Sets headers from attributes of the request. A header is removed if the request lacks the attribute. Default: none."
+                description: "Sets headers from attributes of the request. The entries of each list apply in order. Default: none."
                 properties:
                   request:
                     description: "Headers of the request to the backend. Default: none."
                     items:
-                      description: A header whose value is an attribute of the request.
+                      description: >-
+                        A header whose value is computed from the request. It has either `from` or
+                        `value`.
                       properties:
+                        append:
+                          description: "Whether the value is added to the headers of this name instead of replacing them. An empty or missing value then changes nothing. Default: `false`."
+                          type: boolean
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
+                          description: "The attribute that is the value: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded. The header is removed if the request lacks the attribute. Exactly one of `from` and `value` must be set. Default: none."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -2298,19 +2316,62 @@ spec:
                           maxLength: 256
                           pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                           type: string
+                        statuses:
+                          description: "The status codes of the responses that are changed, such as `404` or `200-299`. It is not allowed for request headers. Default: all."
+                          items:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 599
+                            minimum: 100
+                            pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
+                            x-kubernetes-int-or-string: true
+                          maxItems: 32
+                          type: array
+                        value:
+                          description: "The value as a template, in which `%{ATTRIBUTE}` is an attribute as in `from`, `%{ATTRIBUTE|escape}` is the attribute percent-encoded, and `%%{` is the text `%{`. A missing attribute is empty. The header is removed if the result is empty. Default: none."
+                          maxLength: 16384
+                          type: string
+                        when:
+                          description: "A condition on the request. If it does not hold, the header stays as it is. Default: none."
+                          properties:
+                            attribute:
+                              description: The attribute, as in `from`. A missing attribute is empty.
+                              maxLength: 512
+                              pattern: >-
+                                ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                              type: string
+                            pattern:
+                              description: The regular expression that has to match the whole attribute.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - attribute
+                          - pattern
+                          type: object
                       required:
-                      - from
                       - name
                       type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of from and value must be set
+                        rule: has(self.from) != has(self.value)
                     maxItems: 64
                     type: array
+                    x-kubernetes-validations:
+                    - message: statuses can only be set for response headers
+                      rule: self.all(h, !has(h.statuses))
                   response:
                     description: "Headers of the response. Default: none."
                     items:
-                      description: A header whose value is an attribute of the request.
+                      description: >-
+                        A header whose value is computed from the request. It has either `from` or
+                        `value`.
                       properties:
+                        append:
+                          description: "Whether the value is added to the headers of this name instead of replacing them. An empty or missing value then changes nothing. Default: `false`."
+                          type: boolean
                         from:
-                          description: "The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded."
+                          description: "The attribute that is the value: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded. The header is removed if the request lacks the attribute. Exactly one of `from` and `value` must be set. Default: none."
                           maxLength: 512
                           pattern: >-
                             ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
@@ -2320,10 +2381,45 @@ spec:
                           maxLength: 256
                           pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                           type: string
+                        statuses:
+                          description: "The status codes of the responses that are changed, such as `404` or `200-299`. It is not allowed for request headers. Default: all."
+                          items:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 599
+                            minimum: 100
+                            pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
+                            x-kubernetes-int-or-string: true
+                          maxItems: 32
+                          type: array
+                        value:
+                          description: "The value as a template, in which `%{ATTRIBUTE}` is an attribute as in `from`, `%{ATTRIBUTE|escape}` is the attribute percent-encoded, and `%%{` is the text `%{`. A missing attribute is empty. The header is removed if the result is empty. Default: none."
+                          maxLength: 16384
+                          type: string
+                        when:
+                          description: "A condition on the request. If it does not hold, the header stays as it is. Default: none."
+                          properties:
+                            attribute:
+                              description: The attribute, as in `from`. A missing attribute is empty.
+                              maxLength: 512
+                              pattern: >-
+                                ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                              type: string
+                            pattern:
+                              description: The regular expression that has to match the whole attribute.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - attribute
+                          - pattern
+                          type: object
                       required:
-                      - from
                       - name
                       type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of from and value must be set
+                        rule: has(self.from) != has(self.value)
                     maxItems: 64
                     type: array
                 type: object
@@ -4197,6 +4293,27 @@ spec:
                     backendRef:
                       description: "The Service that provides the new body. Default: none."
                       properties:
+                        headers:
+                          description: "Further headers of the request to the Service. They replace Postern's own of the same name, and an empty value removes the header. Default: none."
+                          items:
+                            description: A header with its value.
+                            properties:
+                              name:
+                                description: The name of the header.
+                                maxLength: 256
+                                pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                                type: string
+                              value:
+                                description: The value of the header.
+                                maxLength: 16384
+                                pattern: ^[\t -~]*$
+                                type: string
+                            required:
+                            - name
+                            - value
+                            type: object
+                          maxItems: 64
+                          type: array
                         name:
                           description: The name of the Service.
                           maxLength: 253
@@ -4218,6 +4335,9 @@ spec:
                           maximum: 65535
                           minimum: 1
                           type: integer
+                        useStatus:
+                          description: "Whether the client gets the status of the Service's response, whatever it is. Otherwise, the page is used only if that status is 200 or the status of the error. Default: `false`."
+                          type: boolean
                       required:
                       - name
                       - port
@@ -4320,6 +4440,8 @@ spec:
                     rule: "(has(self.bodies) && size(self.bodies) > 0 ? 1 : 0) + (has(self.backendRef) ? 1 : 0) + (has(self.redirect) ? 1 : 0) == 1"
                   - message: "statusCode cannot be set together with redirect: use redirect.statusCode"
                     rule: "!(has(self.redirect) && has(self.statusCode))"
+                  - message: statusCode cannot be set together with backendRef.useStatus
+                    rule: "!(has(self.statusCode) && has(self.backendRef) && has(self.backendRef.useStatus) && self.backendRef.useStatus)"
                 maxItems: 32
                 type: array
               requestBody:
@@ -4374,6 +4496,68 @@ spec:
                       - name
                       - value
                       type: object
+                    maxItems: 64
+                    type: array
+                  computed:
+                    description: "Headers that depend on the request or on the status of the response, as in `setHeaders` of an HTTPFilter. They apply in order, after `set`, `add` and `remove`. Default: none."
+                    items:
+                      description: >-
+                        A header whose value is computed from the request. It has either `from` or
+                        `value`.
+                      properties:
+                        append:
+                          description: "Whether the value is added to the headers of this name instead of replacing them. An empty or missing value then changes nothing. Default: `false`."
+                          type: boolean
+                        from:
+                          description: "The attribute that is the value: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded. The header is removed if the request lacks the attribute. Exactly one of `from` and `value` must be set. Default: none."
+                          maxLength: 512
+                          pattern: >-
+                            ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                          type: string
+                        name:
+                          description: The name of the header.
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        statuses:
+                          description: "The status codes of the responses that are changed, such as `404` or `200-299`. It is not allowed for request headers. Default: all."
+                          items:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            maximum: 599
+                            minimum: 100
+                            pattern: ^[1-5][0-9]{2}(-[1-5][0-9]{2})?$
+                            x-kubernetes-int-or-string: true
+                          maxItems: 32
+                          type: array
+                        value:
+                          description: "The value as a template, in which `%{ATTRIBUTE}` is an attribute as in `from`, `%{ATTRIBUTE|escape}` is the attribute percent-encoded, and `%%{` is the text `%{`. A missing attribute is empty. The header is removed if the result is empty. Default: none."
+                          maxLength: 16384
+                          type: string
+                        when:
+                          description: "A condition on the request. If it does not hold, the header stays as it is. Default: none."
+                          properties:
+                            attribute:
+                              description: The attribute, as in `from`. A missing attribute is empty.
+                              maxLength: 512
+                              pattern: >-
+                                ^((client|server)\.(address|port)|url\.(scheme|path|query|target)|http\.request\.method|(url\.query|http\.request\.(header|cookie))\.[!-%'-:<>-~]+)$
+                              type: string
+                            pattern:
+                              description: The regular expression that has to match the whole attribute.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - attribute
+                          - pattern
+                          type: object
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of from and value must be set
+                        rule: has(self.from) != has(self.value)
                     maxItems: 64
                     type: array
                   remove:

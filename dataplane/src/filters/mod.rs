@@ -4,6 +4,7 @@
 
 pub(crate) mod callout;
 pub(crate) mod compression;
+mod computed_headers;
 mod cors;
 mod external_auth;
 mod fail;
@@ -26,13 +27,17 @@ use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_config::{BackendKey, ClaimsFilter, ExternalCheck, Filter, Scheme};
 
 use self::compression::Compression;
+use self::computed_headers::ComputedValues;
 pub use self::external_auth::is_navigation;
 pub(crate) use self::fail::failing;
-pub use self::preview::{Preview, PreviewRequest, PreviewResponse, normalized_path, preview};
+pub use self::preview::{
+    Preview, PreviewRequest, PreviewResponse, normalized_path, preview, preview_headers,
+};
 pub(crate) use self::request_mirror::MirrorCopy;
 use self::traffic::Traffic;
 use crate::backend::{Backend, BackendIndex, Caller};
 use crate::codec::RequestHeader;
+use crate::codec::attributes::Attributes;
 use crate::codec::fault::Fault;
 use crate::codec::forwarding::Forwarding;
 use crate::codec::identity::Identity;
@@ -128,6 +133,11 @@ impl<'a> FilteredRequest<'a> {
         Self { head, rewrites, after_prefix, client, scheme, port, mirrors: Vec::new(), extensions }
     }
 
+    /// Returns its attributes. Those of the URL are the client's, whatever filters have rewritten.
+    pub(crate) fn attributes(&self) -> Attributes<'_> {
+        Attributes { head: self.head, client: self.client, scheme: self.scheme, port: self.port }
+    }
+
     /// Returns who sent the request, if there is more to know than its connection says.
     pub(crate) fn identity(&self) -> Option<&Identity> {
         self.extensions.get()
@@ -195,6 +205,8 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) backend_ref: Option<&'a Filters>,
     /// The settings of the request's TrafficPolicies: those of its listener, and then those of its rule.
     pub(crate) traffic: Option<Arc<Traffic>>,
+    /// What the computed headers of those settings yield for the request.
+    pub(crate) computed: ComputedValues,
     /// The call, if the request was translated from gRPC-Web. Its response is translated before any other filter sees it.
     pub(crate) grpc_web: Option<Box<Call>>,
     /// The compression of the response, which comes after all filters.
@@ -226,7 +238,7 @@ fn compile(
         Filter::RegexRewrite(rewrite) => own::regex::rewrite(rewrite),
         Filter::RegexRedirect(redirect) => own::regex::redirect(redirect),
         Filter::DirectResponse(response) => Box::new(own::DirectResponse::new(response)),
-        Filter::SetHeaders(headers) => Box::new(own::SetHeaders::new(headers)),
+        Filter::SetHeaders(headers) => own::set_headers::compile(headers),
         Filter::ResponseRewrite(rewrite) => Box::new(own::ResponseRewrite::new(rewrite)),
         Filter::Credential(_) => return None,
         Filter::Claims(_) => failing("a backendRef cannot have a Claims filter".into()),
@@ -367,7 +379,8 @@ impl PassedFilters<'_> {
             call.response(&mut response);
         }
         if let Some(changes) = self.policy_headers() {
-            changes.apply(response.headers);
+            changes.fixed.apply(response.headers);
+            changes.computed.apply(&self.computed, status, response.headers);
         }
         for filter in self.iter().flat_map(|filters| &filters.filters) {
             filter.response(&mut response);

@@ -1,13 +1,15 @@
 //! Runs filters on a request that is not sent, so that explanations come from the code that serves traffic.
 
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr};
 
 use http::request::Parts;
-use http::{Extensions, HeaderMap, header};
-use postern_config::{Filter, Scheme};
+use http::{Extensions, HeaderMap, StatusCode, header};
+use postern_config::{ComputedHeader, Filter, HeaderModifier, HeaderValue, Scheme};
 
+use super::computed_headers::ComputedHeaders;
 use super::{FilteredRequest, Filters, failing};
 use crate::backend::BackendIndex;
+use crate::codec::attributes::Attributes;
 use crate::codec::target::{self, Rewrites};
 use crate::codec::{RequestHeader, raw_target};
 use crate::net::Client;
@@ -25,6 +27,16 @@ pub struct PreviewRequest<'a> {
     pub port: u16,
     /// How many bytes at the end of the path follow the matched PathPrefix; `None` for other matches.
     pub after_prefix: Option<usize>,
+    /// The address of the client, if it is known.
+    pub client: Option<IpAddr>,
+}
+
+impl PreviewRequest<'_> {
+    fn build(&self) -> Option<(RequestHeader, Client)> {
+        let mut head = Parts::clone(self.head);
+        raw_target::set(&mut head, self.target.as_bytes()).ok()?;
+        Some((head.into(), Client { ip: self.client.unwrap_or(Ipv4Addr::UNSPECIFIED.into()), port: None }))
+    }
 }
 
 /// What filters make of a request.
@@ -64,15 +76,13 @@ pub fn normalized_path(target: &str) -> Option<String> {
 ///
 /// Returns `None` if the request could not be sent either, for example because its target is not a path.
 pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Preview> {
-    let PreviewRequest { head, target, scheme, port, after_prefix } = request;
-    let mut head = Parts::clone(head);
-    raw_target::set(&mut head, target.as_bytes()).ok()?;
-    let mut built = RequestHeader::from(head);
+    let PreviewRequest { scheme, port, after_prefix, .. } = request;
+    let (mut built, client) = request.build()?;
     let mut request = FilteredRequest {
         head: &mut built,
         rewrites: Rewrites::default(),
         after_prefix: *after_prefix,
-        client: Client { ip: Ipv4Addr::UNSPECIFIED.into(), port: None },
+        client,
         scheme: *scheme,
         port: *port,
         mirrors: Vec::new(),
@@ -93,4 +103,27 @@ pub fn preview(filters: &[Filter], request: &PreviewRequest<'_>) -> Option<Previ
         location: reply.headers.get(header::LOCATION).and_then(|url| Some(url.to_str().ok()?.to_owned())),
     });
     Some(Preview { response, host, path_and_query, headers })
+}
+
+/// Returns the changes that computed headers make to a response with this status, in order. Returns `None` as [`preview`] does.
+pub fn preview_headers(
+    headers: &[ComputedHeader],
+    request: &PreviewRequest<'_>,
+    status: StatusCode,
+) -> Option<Vec<HeaderModifier>> {
+    let (head, client) = request.build()?;
+    let computed = ComputedHeaders::new(headers)?;
+    let values =
+        computed.read(Attributes { head: &head, client, scheme: request.scheme, port: request.port });
+    let changes =
+        computed.changes(&values).filter(|(entry, _)| entry.covers(status)).map(|(entry, value)| {
+            let (name, mut change) = (entry.name.to_string(), HeaderModifier::default());
+            match value.map(|it| String::from_utf8_lossy(it.as_bytes()).into_owned()) {
+                Some(value) if entry.appends => change.add.push(HeaderValue { name, value }),
+                Some(value) => change.set.push(HeaderValue { name, value }),
+                None => change.remove.push(name),
+            }
+            change
+        });
+    Some(changes.collect())
 }

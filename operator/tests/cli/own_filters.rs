@@ -42,3 +42,13 @@ fn no_command_shows_the_credential() {
         assert!(text.contains("key token of Secret shop/api") && !text.contains("canary"), "{text}");
     }
 }
+
+#[test]
+fn route_and_diff_show_what_templates_yield() {
+    let host = r"/app}, headers: [{name: Host, type: RegularExpression, value: '[^.]+\.test'}]";
+    let one_label = changed("templates.yaml", &[("/app}", host)]);
+    check("template_route", "route -f - GET http://Shop.test/app", &one_label);
+    check("template_redirect", "route -f - GET http://a.shop.test/app/", &one_label);
+    let new = changed("templates.yaml", &[("200-299", "200"), ("HTTP2", "HTTP1"), ("trimSlash: true, ", "")]);
+    check("template_diff", "diff templates.yaml -", &new);
+}

@@ -71,8 +71,12 @@ impl RouteRule {
     /// Returns whether it answers every request with a redirect to https, and tells no other server about it.
     pub fn only_redirects_to_https(&self) -> bool {
         let RuleAction::Forward { filters, backends, .. } = &self.action else { return false };
-        let redirects =
-            |it: &Filter| matches!(it, Filter::RequestRedirect(to) if to.scheme == Some(Scheme::Https));
+        let redirects = |it: &Filter| match it {
+            Filter::RequestRedirect(to) => to.scheme == Some(Scheme::Https),
+            // A path that it does not match gets 500, since the rule has no backends.
+            Filter::RegexRedirect(to) => to.is_to_https(),
+            _ => false,
+        };
         let changes_headers = |it: &Filter| {
             matches!(
                 it,

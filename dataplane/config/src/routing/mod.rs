@@ -44,7 +44,7 @@ pub use explain::{Condition, ExplainedCandidate, Explanation, Mismatch, Verdict}
 pub use host::host;
 pub use layer4::{Layer4Candidate, Layer4Table};
 pub use rank::{Advantage, HostnameRank, PathRank, Rank};
-pub use regex::check_regex;
+pub use regex::{TextMatcher, TextPattern, check_regex};
 pub use rewrite::{InvalidRewrite, Redirector, RewriteError, Rewriter};
 pub use table::{ListenerTable, PortTable, RouteTable, TooLong};
 

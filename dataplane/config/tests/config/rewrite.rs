@@ -14,7 +14,14 @@ fn rewrite(pattern: &str, substitution: &str) -> RegexRewrite {
 }
 
 fn redirect(pattern: &str, location: &str) -> RegexRedirect {
-    RegexRedirect { pattern: pattern.into(), location: location.into(), status_code: 302, keep_query: true }
+    RegexRedirect {
+        pattern: pattern.into(),
+        location: location.into(),
+        status_code: 302,
+        keep_query: true,
+        template: false,
+        trim_slash: false,
+    }
 }
 
 fn rewritten(pattern: &str, substitution: &str, target: &str) -> Applied {
@@ -26,7 +33,7 @@ fn rewritten(pattern: &str, substitution: &str, target: &str) -> Applied {
 fn redirected(pattern: &str, location: &str, target: &str) -> Applied {
     let settings = redirect(pattern, location);
     assert_eq!(Redirector::check(&settings), Ok(()));
-    Redirector::new(&settings).expect("it compiles").apply(target)
+    Redirector::new(&settings).expect("it compiles").apply(target, &|_| None)
 }
 
 /// The table in the section "Replacement" of GEP-4359. A backslash is percent-encoded in a path.
@@ -105,7 +112,7 @@ fn redirect_expands_the_location_for_the_first_match() {
         assert_eq!(redirected(pattern, location, target), expected, "{location} {target}");
     }
     let without_query = Redirector::new(&RegexRedirect { keep_query: false, ..redirect("a", "/b?c") });
-    assert_eq!(without_query.expect("it compiles").apply("/a?d"), Ok(Some("/b?c".into())));
+    assert_eq!(without_query.expect("it compiles").apply("/a?d", &|_| None), Ok(Some("/b?c".into())));
 }
 
 #[test]
@@ -237,7 +244,7 @@ proptest! {
     ) {
         let separator = if start.ends_with("test") && !tail.starts_with(r"\1") { "/" } else { "" };
         let redirector = Redirector::new(&redirect(pattern, &format!("{start}{separator}{tail}")));
-        let Some(Ok(Some(location))) = redirector.map(|it| it.apply(&path)) else { return Ok(()) };
+        let Some(Ok(Some(location))) = redirector.map(|it| it.apply(&path, &|_| None)) else { return Ok(()) };
         let uri: http::Uri = location.parse().expect("a valid URL");
         let authority = uri.authority().map_or("", |it| it.as_str());
         match start {

@@ -4,11 +4,10 @@ pub(super) mod credential;
 mod direct_response;
 pub(super) mod regex;
 mod response_rewrite;
-mod set_headers;
+pub(super) mod set_headers;
 
 pub(super) use self::direct_response::DirectResponse;
 pub(super) use self::response_rewrite::ResponseRewrite;
-pub(super) use self::set_headers::SetHeaders;
 use super::fail::Fail;
 use super::{FilteredRequest, HttpFilter};
 use crate::codec::fault::Fault;

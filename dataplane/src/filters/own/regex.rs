@@ -1,5 +1,7 @@
 //! RegexRewrite and RegexRedirect. Both search the normalized path as earlier filters have left it.
 
+use std::borrow::Cow;
+
 use http::{HeaderValue, StatusCode, header};
 use postern_config::routing::{Redirector, RewriteError, Rewriter};
 use postern_config::{RegexRedirect, RegexRewrite};
@@ -45,7 +47,10 @@ impl HttpFilter for Rewrite {
 
 impl HttpFilter for Redirect {
     fn request(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
-        let location = self.redirector.apply(request.rewrites.path_and_query(request.head)).transpose()?;
+        let attributes = request.attributes();
+        let target = request.rewrites.path_and_query(request.head);
+        let location =
+            self.redirector.apply(target, &|it| attributes.get(it).map(Cow::into_owned)).transpose()?;
         // The query may have characters beyond ASCII, about whose encoding in a header clients disagree.
         let location = location.and_then(|location| {
             HeaderValue::try_from(raw_target::to_ascii(&location)).map_err(|_| RewriteError::Unsafe)

@@ -57,8 +57,8 @@ impl Replacement {
     ) -> Option<Self> {
         let source = match &entry.action {
             ErrorAction::Bodies(bodies) => Source::Bodies(bodies.clone()),
-            ErrorAction::Service { backend: key, protocol, path } => {
-                Source::Service(PageService::new(key, backend(key), *protocol, path)?)
+            ErrorAction::Service { backend: key, protocol, path, headers, use_status } => {
+                Source::Service(PageService::new(key, backend(key), *protocol, path, headers, *use_status)?)
             }
             ErrorAction::Redirect(location) => Source::Redirect(HeaderValue::from_str(location).ok()?),
         };
@@ -87,6 +87,7 @@ impl Replacement {
         request: &FailedRequest<'_>,
         context: &FilterContext<'_>,
     ) -> Option<Page> {
+        let mut status = request.status;
         let (headers, body, is_negotiated) = match &self.source {
             Source::Bodies(bodies) => {
                 let Body { content_type, text } = Body::choose(bodies, &request.head.headers)?;
@@ -94,8 +95,9 @@ impl Replacement {
                 (headers, Bytes::from_owner(Arc::<[u8]>::from(Arc::clone(text))), bodies.len() > 1)
             }
             Source::Service(service) => {
-                let (headers, body) = service.fetch(request, context).await?;
-                (headers, body, true)
+                let page = service.fetch(request, context).await?;
+                status = page.status;
+                (page.headers, page.body, true)
             }
             Source::Redirect(location) => {
                 if is_requested(location, request.head, context.caller.inbound.scheme()) {
@@ -104,7 +106,7 @@ impl Replacement {
                 (HeaderMap::from_iter([(header::LOCATION, location.clone())]), Bytes::new(), false)
             }
         };
-        Some(Page { status: self.status.unwrap_or(request.status), headers, body, is_negotiated })
+        Some(Page { status: self.status.unwrap_or(status), headers, body, is_negotiated })
     }
 }
 

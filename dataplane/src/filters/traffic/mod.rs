@@ -17,6 +17,7 @@ use postern_config::{
 pub(crate) use self::error_responses::{FailedRequest, Replacement};
 pub(crate) use self::table::TrafficTable;
 use super::PassedFilters;
+use super::computed_headers::ComputedHeaders;
 use super::header_modifier::ResponseHeaders;
 use crate::backend::BackendIndex;
 
@@ -30,7 +31,14 @@ pub(crate) struct Traffic {
     request_body: Option<u64>,
     request_buffer: Option<u64>,
     error_responses: Option<Arc<[Replacement]>>,
-    response_headers: Option<Arc<ResponseHeaders>>,
+    response_headers: Option<Arc<PolicyHeaders>>,
+}
+
+/// The setting `responseHeaders`, whose parts apply in this order.
+#[derive(Debug)]
+pub(super) struct PolicyHeaders {
+    pub(super) fixed: ResponseHeaders,
+    pub(super) computed: ComputedHeaders,
 }
 
 /// A policy, and the number of its level.
@@ -48,7 +56,10 @@ impl Traffic {
             request_buffer: policy.request_buffer,
             error_responses: (policy.error_responses.as_ref())
                 .map(|all| all.iter().filter_map(|it| Replacement::compile(it, backend)).collect()),
-            response_headers: policy.response_headers.as_ref().map(|it| Arc::new(ResponseHeaders::new(it))),
+            response_headers: policy.response_headers.as_ref().map(|it| {
+                let computed = ComputedHeaders::new(&policy.computed_headers).unwrap_or_default();
+                Arc::new(PolicyHeaders { fixed: ResponseHeaders::new(it), computed })
+            }),
         }
     }
 
@@ -79,6 +90,11 @@ impl Traffic {
     /// Returns the timeouts for a rule that has `own`; `None` if the policies have none, or the rule sets any itself.
     pub(crate) fn timeouts(&self, own: &Timeouts) -> Option<&DefaultTimeouts> {
         self.timeouts.as_ref().filter(|_| !own.is_set())
+    }
+
+    /// Returns the response headers that are computed from the request, if there are any.
+    pub(crate) fn computed_headers(&self) -> Option<&ComputedHeaders> {
+        self.response_headers.as_ref().map(|it| &it.computed).filter(|it| !it.is_empty())
     }
 
     /// Returns the retries of rules that have none of their own.
@@ -118,7 +134,7 @@ impl PassedFilters<'_> {
 
     /// Returns the changes that policies make to the headers of all responses.
     #[inline]
-    pub(super) fn policy_headers(&self) -> Option<&ResponseHeaders> {
+    pub(super) fn policy_headers(&self) -> Option<&PolicyHeaders> {
         self.traffic.as_ref()?.response_headers.as_deref()
     }
 }

@@ -2,14 +2,15 @@
 
 use bytes::Bytes;
 use http::uri::PathAndQuery;
-use http::{HeaderMap, HeaderName, Method, StatusCode, header};
+use http::{HeaderName, HeaderValue, Method, StatusCode, header};
 use postern_config::{AppProtocol, BackendKey};
 
 use super::FailedRequest;
 use crate::backend::BackendIndex;
 use crate::codec::{RequestHeader, target, via};
 use crate::filters::FilterContext;
-use crate::filters::callout::Callout;
+use crate::filters::callout::{Callout, CalloutResponse};
+use crate::filters::header_modifier::is_changeable;
 
 /// A service that provides error pages.
 #[derive(Debug)]
@@ -19,27 +20,38 @@ pub(super) struct PageService {
     index: BackendIndex,
     protocol: AppProtocol,
     path: PathAndQuery,
+    /// Headers that replace those of the request to it. An empty one is not sent.
+    headers: Vec<(HeaderName, HeaderValue)>,
+    /// Whether the client gets its status.
+    uses_status: bool,
 }
 
 impl PageService {
-    /// Returns `None` if the path cannot be requested.
+    /// Returns `None` if the path cannot be requested, or a header cannot be sent.
     pub(super) fn new(
         key: &BackendKey,
         index: BackendIndex,
         protocol: AppProtocol,
         path: &str,
+        headers: &[postern_config::HeaderValue],
+        uses_status: bool,
     ) -> Option<Self> {
         let path = Some(path).filter(|path| path.starts_with('/'))?.parse().ok()?;
-        Some(Self { name: key.to_string(), index, protocol, path })
+        let header = |it: &postern_config::HeaderValue| {
+            let name = HeaderName::try_from(&it.name).ok().filter(is_changeable)?;
+            Some((name, HeaderValue::from_str(it.value.trim_ascii()).ok()?))
+        };
+        let headers = headers.iter().map(header).collect::<Option<_>>()?;
+        Some(Self { name: key.to_string(), index, protocol, path, headers, uses_status })
     }
 
-    /// Returns the page for an error, with the headers that describe it. Returns `None` if the service fails, exceeds the limits of
-    /// callouts, or responds with a status that is neither 200 nor that of the error.
+    /// Returns the page for an error, with the status and the headers that the client gets. Returns `None` if the service fails or
+    /// exceeds the limits of callouts. Unless its status is used, that has to be 200 or the status of the error.
     pub(super) async fn fetch(
         &self,
         request: &FailedRequest<'_>,
         context: &FilterContext<'_>,
-    ) -> Option<(HeaderMap, Bytes)> {
+    ) -> Option<CalloutResponse> {
         // The backends may have been renumbered since the request began.
         let backend = context.backends.get(self.index.0).filter(|it| *it.name == *self.name)?;
         let responded =
@@ -54,12 +66,18 @@ impl PageService {
                 );
             })
             .ok()?;
-        if response.status != StatusCode::OK && response.status != request.status {
+        let is_page = match self.uses_status {
+            true => !response.status.is_informational(),
+            false => response.status == StatusCode::OK || response.status == request.status,
+        };
+        if !is_page {
             tracing::debug!(backend = self.name, status = response.status.as_u16(), "no error page");
             return None;
         }
-        let described = response.headers.iter().filter(|(name, _)| is_passed_on(name));
-        Some((described.map(|(name, value)| (name.clone(), value.clone())).collect(), response.body))
+        let status = if self.uses_status { response.status } else { request.status };
+        let described = response.headers.iter().filter(|(name, _)| is_passed_on(name, status));
+        let headers = described.map(|(name, value)| (name.clone(), value.clone())).collect();
+        Some(CalloutResponse { status, headers, ..response })
     }
 
     /// Builds the request. The service may belong to another team, so it gets none of the client's credentials and cookies.
@@ -74,6 +92,12 @@ impl PageService {
         }
         if let Some((name, id)) = request.identity.and_then(|identity| identity.id.as_ref()) {
             head.insert_header(name, id).ok()?;
+        }
+        for (name, value) in &self.headers {
+            match value.is_empty() {
+                true => _ = head.remove_header(name),
+                false => head.insert_header(name, value).ok()?,
+            }
         }
         // The service may be behind this gateway itself, and `Via` ends such a loop.
         via::check(&from.headers).ok()?;
@@ -91,7 +115,8 @@ impl PageService {
     }
 }
 
-/// Returns whether the client gets a header of the service's response: only those that describe the page.
-fn is_passed_on(name: &HeaderName) -> bool {
-    name.as_str().starts_with("content-") && *name != header::CONTENT_LENGTH
+/// Returns whether the client gets a header of the service's response: only those that describe the page, or where it is.
+fn is_passed_on(name: &HeaderName, status: StatusCode) -> bool {
+    (name.as_str().starts_with("content-") && *name != header::CONTENT_LENGTH)
+        || (status.is_redirection() && *name == header::LOCATION)
 }

@@ -48,7 +48,6 @@ use crate::codec::fault::{Fault, invalid};
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
 use crate::codec::{max_forwards, sanitize};
-use crate::filters::compression::Compression;
 use crate::filters::{FilteredRequest, PassedFilters};
 use crate::net::Step;
 use crate::state::{self, Behavior, State};
@@ -84,9 +83,12 @@ pub(super) async fn serve(
     record.progress.is_grpc = is_grpc(&downstream.request().headers);
     let mut filters = PassedFilters::default();
     let routed = route(downstream, context, deadlines, timer.as_mut(), &mut filters, &mut record).await;
-    if let Some(settings) = filters.traffic.as_ref().and_then(|it| it.compression.as_ref()) {
-        filters.compression =
-            Compression::new(settings, downstream.request(), &context.shared.bodies.encoders);
+    if filters.traffic.is_some() {
+        let matched = match &routed {
+            Ok(ControlFlow::Continue((matched, _))) => Some(matched),
+            _ => None,
+        };
+        traffic::prepare_response(downstream.request(), context, matched, &mut filters);
     }
     let (matched, state) = match routed {
         Ok(ControlFlow::Continue(routed)) => routed,

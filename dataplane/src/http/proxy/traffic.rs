@@ -1,17 +1,62 @@
-//! Applies the settings of TrafficPolicies that concern a request before it is sent: timeouts, the body limit and buffering.
+//! Applies the settings of TrafficPolicies that concern a request before it is sent: timeouts, the body limit and buffering. It
+//! also reads what the settings of responses need to know about the request.
 
-use postern_config::Timeouts;
+use postern_config::{RequestAttribute, Timeouts};
 use tokio::time::Instant;
 
 use super::MatchedRoute;
+use super::matched::guards;
 use super::record::RequestRecord;
+use crate::codec::attributes::Attributes;
 use crate::codec::deadlines::{Deadlines, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
-use crate::codec::upgrade;
+use crate::codec::{RequestHeader, upgrade};
+use crate::filters::compression::Compression;
 use crate::filters::traffic::Traffic;
 use crate::filters::{FilteredRequest, PassedFilters};
 use crate::http::context::ConnectionContext;
+
+/// Reads what compression and computed headers need of a request, before guards or the filters of a rule can change or end it.
+pub(super) fn prepare_response(
+    head: &RequestHeader,
+    context: &ConnectionContext,
+    matched: Option<&MatchedRoute>,
+    filters: &mut PassedFilters<'_>,
+) {
+    let Some(traffic) = &filters.traffic else { return };
+    if let Some(settings) = &traffic.compression {
+        filters.compression = Compression::new(settings, head, &context.shared.bodies.encoders);
+    }
+    let Some(computed) = traffic.computed_headers() else { return };
+    let is_header =
+        |it: &RequestAttribute| matches!(it, RequestAttribute::Header(_) | RequestAttribute::Cookie(_));
+    let cleaned =
+        computed.attributes().any(is_header).then(|| without_credentials(head, context, matched)).flatten();
+    let inbound = &context.inbound;
+    let client = filters.identity().map_or_else(|| inbound.client.into(), |it| it.client);
+    let head = cleaned.as_ref().unwrap_or(head);
+    filters.computed =
+        computed.read(Attributes { head, client, scheme: inbound.scheme(), port: inbound.port });
+}
+
+/// Returns a request without the credentials of its AccessPolicies; `None` if those have none. A TrafficPolicy may belong to a tenant,
+/// whose scripts must not find the passwords of the Gateway's users in response headers.
+fn without_credentials(
+    head: &RequestHeader,
+    context: &ConnectionContext,
+    matched: Option<&MatchedRoute>,
+) -> Option<RequestHeader> {
+    let chain = match matched {
+        Some(matched) => matched.guards.clone()?,
+        None => guards::of_listener(head, context, &context.shared.state.load())?.1,
+    };
+    let mut cleaned = None;
+    for methods in chain.policies.iter().filter_map(|it| it.authenticator.as_ref()) {
+        methods.remove_credentials(cleaned.get_or_insert_with(|| head.clone()), None);
+    }
+    cleaned
+}
 
 /// Starts the timeouts of the policies for a request that `began` earlier, unless its rule has any of its `own`.
 pub(super) fn start_timeouts(

@@ -127,3 +127,33 @@ fn forwarded_address_counts_only_behind_a_trusted_proxy() {
         assert_eq!(send(&gateway, "GET /a", "X-Forwarded-For: 192.0.2.1, 203.0.113.1\r\n").status, 403);
     }
 }
+
+#[test]
+fn computed_headers_are_on_refusals_and_never_reveal_a_credential() {
+    let backend = Backend::echo();
+    let mut config = on_listener(two_rules(&backend), "shop/key", api_key());
+    let computed = json!([{ "name": "x-seen", "value": "%{url.path}:%{http.request.header.x-api-key}" }]);
+    config["trafficPolicies"] = json!({ "shop/t": { "responseHeaders": {}, "computedHeaders": computed } });
+    config["listenerPolicies"] = json!({ "http": [["shop/t"]] });
+    let gateway = Gateway::with(|_| (), config);
+    for (path, key, status) in [("/a", KEY, 200), ("/a", "X-Api-Key: wrong\r\n", 401), ("/unknown", KEY, 404)]
+    {
+        let answer = send(&gateway, &format!("GET {path}"), key);
+        assert_eq!((answer.status, answer.header("x-seen")), (status, Some(&*format!("{path}:"))));
+    }
+}
+
+#[test]
+fn only_a_template_for_the_same_url_in_https_redirects_without_credentials() {
+    for (location, status) in
+        [("https://%{server.address}%{url.target}", 308), ("https://b%{url.target}", 401)]
+    {
+        let redirect = json!({
+            "type": "regexRedirect", "pattern": "^", "location": location, "statusCode": 308, "keepQuery": false, "template": true,
+        });
+        let mut rule = filtered("/", WEB, json!([redirect]));
+        rule["action"]["backends"] = json!([]);
+        let gateway = Gateway::with(|_| (), on_listener(config(&[rule], &[]), "shop/key", api_key()));
+        assert_eq!(send(&gateway, "GET /a", "").status, status);
+    }
+}

@@ -1,6 +1,7 @@
 //! SetHeaders and ResponseRewrite.
 
-use postern_dataplane_support::blocking::{Backend, Gateway, filtered};
+use postern_config::{HeaderMatch, ValueMatch};
+use postern_dataplane_support::blocking::{Backend, Gateway, config, filtered, h2c};
 use serde_json::{Value, json};
 
 use super::{answering, get, serve};
@@ -102,4 +103,83 @@ fn response_rewrite_leaves_the_redirect_of_a_filter_alone() {
     let redirect = json!({ "type": "regexRedirect", "pattern": "^/$", "location": "/shop/", "statusCode": 302, "keepQuery": true });
     let answer = serve(json!([response_rewrite(), redirect]), &Backend::echo()).ask(&get("/"));
     assert_eq!(answer.header("location"), Some("/shop/"));
+}
+
+#[test]
+fn templates_replace_append_and_remove_in_order() {
+    let backend = Backend::echo();
+    let when = |pattern| json!({ "attribute": "url.query.v", "pattern": pattern });
+    let request = json!([
+        { "name": "x-url", "value": "%{url.scheme}://%{http.request.header.host}%{url.target|escape} %%{" },
+        { "name": "x-gone", "value": "%{url.query.missing}" },
+        { "name": "x-list", "value": "%{url.query.missing}", "append": true },
+        { "name": "x-list", "value": "two", "append": true },
+        { "name": "x-version", "value": "any" },
+        { "name": "x-version", "value": "whole", "when": when("1.") },
+        { "name": "x-version", "value": "part", "when": when("1") },
+    ]);
+    let rewrite = json!({ "type": "regexRewrite", "pattern": "a", "substitution": "b" });
+    let gateway = serve(json!([rewrite, { "type": "setHeaders", "request": request }]), &backend);
+    gateway.ask("GET /a?v=12 HTTP/1.1\r\nHost: A:80\r\nX-Gone: 1\r\nX-List: one\r\n\r\n");
+    let received = &backend.received()[0];
+    assert_eq!(
+        ["x-url", "x-gone", "x-list", "x-version"].map(|name| received.header(name).join(",")),
+        ["http://A:80%2Fa%3Fv%3D12 %{", "", "one,two", "whole"]
+    );
+    assert_eq!(gateway.ask(&get(&format!("/?v={}", "1".repeat(9000)))).status, 431);
+}
+
+#[test]
+fn backend_gets_the_headers_of_proxies_as_the_filter_sets_them() {
+    let backend = Backend::echo();
+    let names = [
+        "x-forwarded-for",
+        "x-forwarded-host",
+        "x-forwarded-port",
+        "x-forwarded-proto",
+        "x-real-ip",
+        "x-scheme",
+        "x-request-id",
+    ];
+    let mut request = Vec::from_iter(names.map(|name| json!({ "name": name, "value": "set" })));
+    request.push(json!({ "name": "forwarded", "value": "" }));
+    let rule = filtered("/", "shop/web:80", json!([{ "type": "setHeaders", "request": request }]));
+    let config = config(&[rule], &[("shop/web:80", backend.address())]);
+    Gateway::with(|it| it.request_id = "x-request-id".parse().ok(), config).ask(&get("/"));
+    let received = &backend.received()[0];
+    assert_eq!(names.map(|name| received.header(name).join(",")), ["set"; 7]);
+    assert!(received.header("forwarded").is_empty(), "{}", received.head);
+}
+
+#[test]
+fn response_entry_applies_to_its_statuses() {
+    let entry = |name, statuses| json!({ "name": name, "value": "set", "statuses": [statuses] });
+    let filter = json!({ "type": "setHeaders", "response": [entry("x-a", "200-299"), entry("x-b", "404")] });
+    let answer = serve(json!([filter]), &answering("404 Not Found\r\nX-A: own")).ask(&get("/"));
+    assert_eq!(["x-a", "x-b"].map(|name| answer.headers(name)), [["own"], ["set"]]);
+}
+
+#[test]
+fn host_is_matched_and_read_in_http2_and_in_absolute_form() {
+    let backend = Backend::echo();
+    let request = json!([{ "name": "x-host", "value": "%{http.request.header.host} %{server.address}" }]);
+    let mut rule = filtered("/", "shop/web:80", json!([{ "type": "setHeaders", "request": request }]));
+    let one_label =
+        HeaderMatch { name: "host".into(), value: ValueMatch::RegularExpression(r"[^.]+\.test".into()) };
+    rule["matches"][0]["headers"] = json!([one_label]);
+    let gateway = Gateway::start(&[rule], &[("shop/web:80", backend.address())]);
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+    let sender = runtime.block_on(h2c::connect(gateway.address(80)));
+    for (host, status) in [("A.test:80", 200), ("b.a.test", 404)] {
+        assert_eq!(
+            runtime.block_on(h2c::ask(&sender, h2c::get(host, "/"))).expect("a response").head.status,
+            status
+        );
+        assert_eq!(
+            gateway.ask(&format!("GET http://{host}/ HTTP/1.1\r\nHost: {host}\r\n\r\n")).status,
+            status
+        );
+    }
+    let hosts = Vec::from_iter(backend.received().iter().map(|it| it.header("x-host").join(",")));
+    assert_eq!(hosts, ["A.test:80 a.test"; 2]);
 }

@@ -85,3 +85,50 @@ fn rule_with_a_redirect_needs_no_backend() {
     let gateway = Gateway::start(&[rule], &[]);
     assert_eq!(["/old", "/other"].map(|path| gateway.ask(&get(path)).status), [308, 500]);
 }
+
+fn template(location: &str) -> Value {
+    json!({ "type": "regexRedirect", "pattern": "^/([a-z]*)", "location": location, "statusCode": 308, "keepQuery": false, "template": true })
+}
+
+#[test]
+fn template_keeps_the_spelling_of_the_client_and_the_host_of_its_author() {
+    let backend = Backend::echo();
+    for (location, target, expected) in [
+        ("https://%{server.address}%{url.target}", "//x/../%61?b=c?d", Some("https://a//x/../%61?b=c?d")),
+        ("%{url.scheme}://%{http.request.header.host}/app", "/", Some("http://a/app")),
+        (
+            "https://b.test:%{server.port}%{url.path}?%{url.query}",
+            "/x?a=1&b",
+            Some("https://b.test:80/x?a=1&b"),
+        ),
+        (r"/login/\1?next=%{url.target|escape}", "/x?a&b", Some("/login/x?next=%2Fx%3Fa%26b")),
+        ("/new%{url.target}?c", "/x?a", Some("/new/x?a&c")),
+        ("%{url.target}", "//evil.test/", Some("/evil.test/")),
+        ("/%{url.query.to}", r"/?to=\evil.test?a", Some("/%5Cevil.test%3Fa")),
+        ("https://b.test%{url.query.to}", "/?to=.evil.test", Some("https://b.test/.evil.test")),
+        ("https://%{url.query.to}.b.test", "/?to=eu", Some("https://eu.b.test/")),
+        ("https://%{url.query.to}.b.test", "/?to=evil.test/", None),
+        ("https://%{url.query.to}.b.test", "/?to=evil.test:", None),
+        ("https://%{url.query.to}/a", "/", None),
+        ("/docs/%{url.query.to}", "/?to=../admin", None),
+    ] {
+        let answer = serve(json!([template(location)]), &backend).ask(&get(target));
+        let status = if expected.is_some() { 308 } else { 400 };
+        assert_eq!((answer.status, answer.header("location")), (status, expected), "{location} {target}");
+    }
+}
+
+#[test]
+fn one_slash_is_trimmed_from_the_end_of_the_location() {
+    let backend = Backend::echo();
+    for (location, target, expected) in [
+        ("https://b%{url.target}", "/", "https://b"),
+        ("https://b%{url.target}", "/a//", "https://b/a/"),
+        ("https://b%{url.target}", "/a/?c=/", "https://b/a/?c="),
+        ("/", "/a", "/"),
+    ] {
+        let mut filter = template(location);
+        filter["trimSlash"] = true.into();
+        assert_eq!(serve(json!([filter]), &backend).ask(&get(target)).header("location"), Some(expected));
+    }
+}

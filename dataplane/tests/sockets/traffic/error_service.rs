@@ -90,3 +90,21 @@ fn service_that_leads_back_to_the_gateway_causes_no_endless_loop() {
     gateway.apply(under(from_service(), config(&[rule("/web", WEB)], &[(PAGES, gateway.address(80))])));
     assert_eq!(gateway.ask(&get("/unknown", "")).body, "no route for this request\n");
 }
+
+#[test]
+fn service_gets_fixed_headers_and_may_decide_the_status() {
+    let mut policy = from_service();
+    let service = &mut policy["errorResponses"][0]["action"]["service"];
+    service["headers"] =
+        json!([{ "name": "x-team", "value": "shop" }, { "name": "x-original-uri", "value": "" }]);
+    service["useStatus"] = true.into();
+    for (status, location) in [(200, None), (302, Some("/sorry")), (500, None)] {
+        let pages = answering(response(status, "location: /sorry\r\n", "page"));
+        let answer =
+            serving(policy.clone(), &[rule("/web", WEB)], &[(PAGES, pages.address())]).ask(&get("/", ""));
+        assert_eq!((answer.status, answer.header("location"), &*answer.body), (status, location, "page"));
+        let asked = pages.received().remove(0);
+        let told = ["x-team", "x-code", "x-original-uri"].map(|it| asked.header(it).join(","));
+        assert_eq!(told, ["shop", "404", ""]);
+    }
+}

@@ -63,3 +63,32 @@ fn policy_cannot_change_how_a_response_is_framed() {
     let framing = ["content-length", "transfer-encoding", "connection"].map(|name| answer.header(name));
     assert_eq!((framing, &*answer.body), ([Some("5"), None, None], "hello"));
 }
+
+#[test]
+fn computed_headers_follow_the_others_on_all_responses() {
+    let backend = answering(response(200, "", ""));
+    let direct = json!([{ "type": "directResponse", "statusCode": 204 }]);
+    let moved = json!([{ "type": "requestRedirect", "statusCode": 301 }]);
+    let rules = [rule("/web", WEB), filtered("/direct", WEB, direct), filtered("/moved", WEB, moved)];
+    let origin = "http.request.header.origin";
+    let computed = json!([
+        { "name": "x-all", "value": "%{url.path}", "append": true },
+        { "name": "x-ok", "value": "yes", "statuses": ["200-299"] },
+        { "name": "x-origin", "from": origin, "when": { "attribute": origin, "pattern": "https://.*" } },
+    ]);
+    let fixed = json!({ "set": [{ "name": "x-all", "value": "fixed" }] });
+    let policy = json!({ "responseHeaders": fixed, "computedHeaders": computed, "requestBody": 1 });
+    let gateway = serving(policy, &rules, &[(WEB, backend.address())]);
+    for (request, status, expected) in [
+        (get("/web", "Origin: https://b\r\n"), 200, ["fixed,/web", "yes", "https://b"]),
+        (get("/web", &format!("Origin: https://{}\r\n", "b".repeat(9000))), 200, ["fixed,/web", "yes", ""]),
+        (get("/direct", "Origin: http://b\r\n"), 204, ["fixed,/direct", "yes", ""]),
+        (get("/moved", ""), 301, ["fixed,/moved", "", ""]),
+        (get("/unknown", ""), 404, ["fixed,/unknown", "", ""]),
+        (super::post("/web", 2), 413, ["fixed,/web", "", ""]),
+    ] {
+        let answer = gateway.ask(&request);
+        let values = ["x-all", "x-ok", "x-origin"].map(|name| answer.headers(name).join(","));
+        assert_eq!((answer.status, values), (status, expected.map(String::from)));
+    }
+}

@@ -137,6 +137,13 @@ impl Node {
         }
     }
 
+    pub(super) fn as_bool(&self) -> Option<bool> {
+        match self.content {
+            Content::Bool(value) => Some(value),
+            _ => None,
+        }
+    }
+
     /// Returns the string value of a field.
     pub(super) fn text(&self, name: &str) -> Option<&str> {
         self.field(name)?.as_text()

@@ -42,10 +42,12 @@ impl<'a> Filtered<'a> {
 
 fn preview(filters: &[Filter], request: &ExplainRequest, after_prefix: Option<usize>) -> Option<Preview> {
     let (head, target) = (&request.head()?, &request.target());
-    let (scheme, port) = (request.scheme, request.port);
+    let (scheme, port, client) = (request.scheme, request.port, request.client);
     let (filters, is_refused) = tokens::assumed(filters, request);
-    let mut preview =
-        postern_dataplane::preview(&filters, &PreviewRequest { head, target, scheme, port, after_prefix })?;
+    let mut preview = postern_dataplane::preview(
+        &filters,
+        &PreviewRequest { head, target, scheme, port, after_prefix, client },
+    )?;
     let refusal = PreviewResponse { status: 401, location: None, reason: Some(UNAUTHENTICATED) };
     preview.response = preview.response.or(is_refused.then_some(refusal));
     Some(preview)

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use http::header;
+use http::{StatusCode, header};
 use postern_config::{
     Body, ErrorAction, ErrorResponse, ErrorSource, Filter, HeaderModifier, RouteRule, RuleAction,
-    TrafficField,
+    TrafficField, TrafficPolicy,
 };
+use postern_dataplane::{PreviewRequest, preview_headers};
 
 use super::request::ExplainRequest;
 use super::view::{Explained, Replaced};
@@ -54,8 +55,11 @@ pub fn apply(explained: &mut Explained, policies: &Policies<'_>, request: &Expla
     if let Some((_, policy)) = policies.decider(&settings, TrafficField::ResponseHeaders) {
         // The filters of a rule do not change errors.
         let rule = rule.filter(|_| !is_error);
-        explained.response_headers =
-            policy.response_headers.iter().flat_map(|it| headers(it, rule)).collect();
+        // What a backend responds is not known.
+        let status = explained.answer.as_ref().and_then(|it| it.status).unwrap_or(200);
+        let mut changes = Vec::from_iter(policy.response_headers.clone());
+        changes.extend(computed(policy, request, status).unwrap_or_default());
+        explained.response_headers = headers(&changes, rule);
     }
     explained.own_settings = settings.iter().filter(|it| it.policy.is_none()).cloned().collect();
     explained.settings = settings;
@@ -115,15 +119,24 @@ fn replace_error(
     explained.replaced = Some(Replaced { status, policy: policy.into(), with: error_action(&action) });
 }
 
+/// Returns the changes that the computed headers of a policy make to a response.
+fn computed(policy: &TrafficPolicy, request: &ExplainRequest, status: u16) -> Option<Vec<HeaderModifier>> {
+    let (head, target) = (&request.head()?, &request.target());
+    let (scheme, port, client) = (request.scheme, request.port, request.client);
+    let request = PreviewRequest { head, target, scheme, port, after_prefix: None, client };
+    preview_headers(&policy.computed_headers, &request, StatusCode::from_u16(status).ok()?)
+}
+
 /// Returns the values that the Gateway gives the headers that a policy names, after the filters of the rule have changed them too.
-fn headers(of_policy: &HeaderModifier, rule: Option<&RouteRule>) -> BTreeMap<String, Vec<String>> {
-    let named = of_policy.set.iter().chain(&of_policy.add).map(|it| &it.name).chain(&of_policy.remove);
+fn headers(of_policy: &[HeaderModifier], rule: Option<&RouteRule>) -> BTreeMap<String, Vec<String>> {
+    let named =
+        of_policy.iter().flat_map(|it| it.set.iter().chain(&it.add).map(|it| &it.name).chain(&it.remove));
     let mut headers = BTreeMap::from_iter(named.map(|name| (name.clone(), Vec::new())));
     let of_rule = rule.into_iter().flat_map(describe::filters).filter_map(|filter| match filter {
         Filter::ResponseHeaderModifier(modifier) => Some(modifier),
         _ => None,
     });
-    for HeaderModifier { set, add, remove } in std::iter::once(of_policy).chain(of_rule) {
+    for HeaderModifier { set, add, remove } in of_policy.iter().chain(of_rule) {
         for (name, values) in &mut headers {
             if let Some(header) = set.iter().rfind(|it| it.name == *name) {
                 *values = vec![header.value.clone()];

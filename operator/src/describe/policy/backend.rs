@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::value::{Described, duration, sentence, statuses};
 
 /// The names of the settings, in the order of the API.
-pub const NAMES: [&str; 5] = ["loadBalancing", "health", "limits", "connection", "tls"];
+pub const NAMES: [&str; 6] = ["loadBalancing", "health", "limits", "connection", "tls", "protocol"];
 
 /// Describes one setting; `None` if the backend does not have it. `spec` is that of the policy that decides it.
 pub(super) fn describe(
@@ -23,6 +23,11 @@ pub(super) fn describe(
         "health" => settings.health.as_ref().map(health),
         "limits" => settings.limits.as_ref().map(limits),
         "connection" => settings.connection.as_ref().map(connection),
+        "protocol" => {
+            let value = &spec?[name];
+            let version = if *value == "HTTP2" { "HTTP/2" } else { "HTTP/1.1" };
+            Some(Described::new(value.clone(), [version.to_owned()], ""))
+        }
         _ => {
             let tls = backend?.tls.as_ref().map_or("invalid, so requests fail".into(), ToString::to_string);
             Some(Described::new(spec?[name].clone(), [tls], ""))

@@ -44,12 +44,12 @@ impl Policies<'_> {
 
     /// Returns the BackendPolicies that target a backend or its port.
     pub(super) fn backend_policies(&self, backend: &BackendKey) -> Vec<Covering> {
-        let (kind, object, port) = (backend.kind.as_str(), &backend.object, self.port_name(backend));
+        let (kind, object, port) = (backend.kind.as_str(), &backend.object, self.port_sections(backend));
         let policies =
             self.objects.backend_policies.iter().filter(|(key, _)| key.namespace == object.namespace);
         let covering = policies.filter_map(|(key, policy)| {
             let targets = |section| self.targets(BackendPolicySpec::KIND, key, (kind, object, section));
-            let of_port = (port.is_some() && targets(port)).then_some(Level::Port);
+            let of_port = port.iter().any(|it| targets(Some(it.as_str()))).then_some(Level::Port);
             let level = of_port.or_else(|| targets(None).then_some(Level::Backend))?;
             Some(Covering { name: key.to_string(), level, spec: json!(policy.spec) })
         });
@@ -97,15 +97,22 @@ impl Policies<'_> {
             && (found.target_refs.iter().any(names) || found.target_selectors.iter().any(selects))
     }
 
-    fn port_name(&self, BackendKey { kind, object, port }: &BackendKey) -> Option<&str> {
+    /// Returns the section names that stand for the port of a backend: its name, and its number unless that is the name of a port.
+    fn port_sections(&self, BackendKey { kind, object, port }: &BackendKey) -> Vec<String> {
         let ports = match kind {
-            BackendKind::Service => self.objects.services.get(object)?.spec.as_ref()?.ports.as_ref()?,
-            BackendKind::ServiceImport => &self.objects.service_imports.get(object)?.spec.ports,
-            BackendKind::XBackend => return None,
+            BackendKind::Service => {
+                self.objects.services.get(object).and_then(|it| it.spec.as_ref()?.ports.as_ref())
+            }
+            BackendKind::ServiceImport => self.objects.service_imports.get(object).map(|it| &it.spec.ports),
+            BackendKind::XBackend => None,
         };
+        let Some(ports) = ports else { return Vec::new() };
+        let number = Some(port.number.to_string())
+            .filter(|it| ports.iter().all(|port| port.name.as_ref() != Some(it)));
         let protocol = if port.transport == Transport::Udp { "UDP" } else { "TCP" };
         let mut ports = ports.iter().filter(|it| it.protocol.as_deref().unwrap_or("TCP") == protocol);
-        ports.find(|it| it.port == i32::from(port.number))?.name.as_deref()
+        let name = ports.find(|it| it.port == i32::from(port.number)).and_then(|it| it.name.clone());
+        name.into_iter().chain(number).collect()
     }
 }
 

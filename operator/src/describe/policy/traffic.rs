@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use postern_config::{
-    Body, Compression, DefaultRetry, DefaultTimeouts, ErrorAction, ErrorResponse, ErrorSource,
-    HeaderModifier, Timeouts, TrafficField, TrafficPolicy,
+    Body, Compression, ComputedHeader, DefaultRetry, DefaultTimeouts, ErrorAction, ErrorResponse,
+    ErrorSource, HeaderModifier, Timeouts, TrafficField, TrafficPolicy,
 };
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -31,7 +31,9 @@ pub(super) fn describe(policy: &TrafficPolicy, field: TrafficField) -> Option<De
             )
         }),
         TrafficField::Compression => policy.compression.as_ref().map(compression),
-        TrafficField::ResponseHeaders => policy.response_headers.as_ref().map(response_headers),
+        TrafficField::ResponseHeaders => {
+            policy.response_headers.as_ref().map(|it| response_headers(it, &policy.computed_headers))
+        }
         TrafficField::ErrorResponses => policy.error_responses.as_ref().map(|all| {
             let (values, parts): (Vec<_>, Vec<_>) = all.iter().map(error_response).unzip();
             Described::new(values.into(), parts, "none")
@@ -72,11 +74,16 @@ fn compression(Compression { encodings, min_bytes, types }: &Compression) -> Des
     Described::new(value, (!names.is_empty()).then_some(text), "off")
 }
 
-fn response_headers(headers: &HeaderModifier) -> Described {
+fn response_headers(headers: &HeaderModifier, computed: &[ComputedHeader]) -> Described {
     let set = headers.set.iter().map(|it| format!("set {}: {}", it.name, it.value));
     let add = headers.add.iter().map(|it| format!("add {}: {}", it.name, it.value));
     let remove = headers.remove.iter().map(|name| format!("remove {name}"));
-    Described::new(json!(headers), set.chain(add).chain(remove), "unchanged")
+    let mut value = json!(headers);
+    if !computed.is_empty() {
+        value["computed"] = json!(computed);
+    }
+    let computed = computed.iter().map(|it| format!("computed {it}"));
+    Described::new(value, set.chain(add).chain(remove).chain(computed), "unchanged")
 }
 
 fn error_response(response: &ErrorResponse) -> (Value, String) {
@@ -89,10 +96,16 @@ fn error_response(response: &ErrorResponse) -> (Value, String) {
     let status = response.status_code;
     match &response.action {
         ErrorAction::Bodies(bodies) => value["bodies"] = bodies.iter().map(body).collect(),
-        ErrorAction::Service { backend, path, .. } => {
+        ErrorAction::Service { backend, path, headers, use_status, .. } => {
             let (object, port) = (&backend.object, backend.port.number);
             value["backendRef"] =
                 json!({ "namespace": object.namespace, "name": object.name, "port": port, "path": path });
+            if !headers.is_empty() {
+                value["backendRef"]["headers"] = json!(headers);
+            }
+            if *use_status {
+                value["backendRef"]["useStatus"] = true.into();
+            }
         }
         ErrorAction::Redirect(location) => {
             value["redirect"] = json!({ "location": location, "statusCode": status })
@@ -122,7 +135,15 @@ pub fn error_action(action: &ErrorAction) -> String {
             let each = bodies.iter().map(|it| format!("{} ({} bytes)", it.content_type, it.text.len()));
             Vec::from_iter(each).join(" or ")
         }
-        ErrorAction::Service { backend, path, .. } => format!("the page {path} of {backend}"),
+        ErrorAction::Service { backend, path, headers, use_status, .. } => {
+            let headers = Vec::from_iter(headers.iter().map(|it| format!("{}: {}", it.name, it.value)));
+            let headers =
+                if headers.is_empty() { String::new() } else { format!(" ({})", headers.join(", ")) };
+            format!(
+                "the page {path} of {backend}{headers}{}",
+                if *use_status { " with its status" } else { "" }
+            )
+        }
         ErrorAction::Redirect(location) => format!("a redirect to {location}"),
     }
 }

@@ -13,7 +13,7 @@ use postern_api::types::{
 };
 use postern_config::{AppProtocol, BackendKey, BackendKind, ObjectKey, ProxyProtocol, Transport};
 
-use self::services::name_of;
+use self::services::{ServiceView, name_of};
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::{Target, TargetEntry};
@@ -140,8 +140,16 @@ fn has_tls_policy(inputs: &Inputs<'_>, backend: &BackendKey, port: &ServicePort)
     let policies = inputs.policies_of::<BackendTlsPolicy>(&target);
     let covers = |entry: &TargetEntry| entry.section.as_ref().is_none_or(|name| name == name_of(port));
     let own = || inputs.policies_of::<BackendPolicy>(&target);
+    let has_number = |entry: &TargetEntry| {
+        let names =
+            || ServiceView::get(inputs, backend.kind, &backend.object).unwrap_or_default().port_names(true);
+        entry
+            .section
+            .as_deref()
+            .is_some_and(|it| it.parse() == Ok(backend.port.number) && !names().contains(&it))
+    };
     policies.iter().any(|(entry, _)| covers(entry))
-        || own().iter().any(|(entry, it)| covers(entry) && it.spec.tls.is_some())
+        || own().iter().any(|(entry, it)| (covers(entry) || has_number(entry)) && it.spec.tls.is_some())
 }
 
 /// Returns what a Service port speaks. Fails with an `appProtocol` that we do not speak.

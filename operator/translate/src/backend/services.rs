@@ -145,7 +145,7 @@ pub(crate) fn port_name<'a>(inputs: &Inputs<'a>, backend: &BackendKey) -> Option
 }
 
 /// Returns the name of a port, which can be empty.
-pub(super) fn name_of(port: &ServicePort) -> &str {
+pub(crate) fn name_of(port: &ServicePort) -> &str {
     port.name.as_deref().unwrap_or_default()
 }
 

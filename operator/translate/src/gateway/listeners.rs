@@ -21,7 +21,7 @@ use crate::inputs::parents::{Exposure, ListenerKey, ParentKey, ParentListener};
 use crate::refusal::{Reason, Refusal, one_of};
 use crate::tls::certificates;
 use crate::tls::certificates::{Certificates, Pair};
-use crate::{backend, filters};
+use crate::{filters, policy};
 
 /// A listener of a Gateway of ours, or of a ListenerSet of such a Gateway.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -86,7 +86,11 @@ pub(crate) fn resolve(
         let untrusted = clients.and_then(|clients| clients.validation.as_ref().err()).cloned();
         let extensions = own::extensions(inputs, own_filters, from.namespace);
         let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter, warning } =
-            filters::of_listener(spec, &|reference| backend::resolve(inputs, from, reference), &extensions);
+            filters::of_listener(
+                spec,
+                &|reference| policy::backend::resolve(inputs, from, reference),
+                &extensions,
+            );
         let insecure = unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter);
         let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
         let is_passthrough =

@@ -166,9 +166,12 @@ fn of_ingress(classes: &Objects<IngressClass>, ingress: &Ingress) -> Amounts {
     [default + rules.count(), default + paths.count(), expressions, 0]
 }
 
-/// Returns what an HTTPFilter amounts to. Data planes compile its expression once, however many rules name it.
+/// Returns what an HTTPFilter amounts to. Data planes compile its expressions once, however many rules name it.
 fn of_filter(filter: &OwnFilter) -> Amounts {
-    [0, 0, usize::from(filter.spec.regex_rewrite.is_some() || filter.spec.regex_redirect.is_some()), 0]
+    let spec = &filter.spec;
+    let headers = spec.set_headers.iter().flat_map(|it| it.request.iter().chain(&it.response));
+    let conditions = headers.filter(|it| it.when.is_some()).count();
+    [0, 0, usize::from(spec.regex_rewrite.is_some() || spec.regex_redirect.is_some()) + conditions, 0]
 }
 
 /// Counts the regular expressions.

@@ -95,14 +95,16 @@ impl<'i, P: Policy> Attached<'i, P> {
     pub(crate) fn new(inputs: &'i Inputs<'_>, target: &Target) -> Self {
         let is_supported = P::TARGETS.contains(&target.kind);
         let entries = if is_supported { inputs.policies_of::<P::Object>(target) } else { Vec::new() };
-        let policy = |(entry, object): (&'i TargetEntry, &'i Arc<P::Object>)| AttachedPolicy {
-            key: &entry.policy,
-            object,
-            target: &entry.target,
-            section: entry.section.as_deref().filter(|_| P::HAS_SECTIONS),
-            is_widened: false,
-        };
-        let mut attached = Self(entries.into_iter().map(policy).collect());
+        let mut attached = Self(Vec::with_capacity(entries.len()));
+        for (TargetEntry { policy: key, target, section, .. }, object) in entries {
+            let section = section.as_deref().filter(|_| P::HAS_SECTIONS);
+            let policy = |section| AttachedPolicy { key, object, target, section, is_widened: false };
+            let number = section.filter(|_| P::HAS_PORT_NUMBERS);
+            match number.and_then(|it| target::ports_numbered(inputs, target, it)) {
+                Some(names) => attached.0.extend(names.into_iter().map(Some).map(policy)),
+                None => attached.0.push(policy(section)),
+            }
+        }
         attached.sort();
         attached
     }

@@ -35,6 +35,8 @@ pub(crate) trait Policy: Sized {
     const HAS_SECTIONS: bool = true;
     /// Whether it covers the UDP ports of a Service, too.
     const COVERS_UDP: bool = false;
+    /// Whether a `sectionName` may be the number of a port, if no port has that name.
+    const HAS_PORT_NUMBERS: bool = false;
     /// How several policies that cover one request combine.
     const MERGE: Merge;
 

@@ -5,10 +5,10 @@ use postern_api::types::{
     Gateway, GrpcRoute, HttpRoute, Listener, ListenerSet, PolicyTargetReference, Service, ServiceImport,
     TargetSelector, TcpRoute, TlsRoute, UdpRoute, XBackend,
 };
-use postern_config::{BackendKind, RouteKind, RouteName};
+use postern_config::{BackendKind, Port, RouteKind, RouteName, Transport};
 
 use super::Policy;
-use crate::backend::services::ServiceView;
+use crate::backend::services::{ServiceView, name_of};
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::inputs::{Inputs, selectors};
 use crate::refusal::{Reason, Refusal, quoted};
@@ -31,6 +31,25 @@ pub(super) fn sections<'a, P: Policy>(inputs: &Inputs<'a>, target: &Target) -> O
     Some(sections)
 }
 
+/// Returns the names of the ports that a `sectionName` stands for as a number; `None` if there are none. The name of a Service's only
+/// port may be empty.
+pub(super) fn ports_numbered<'a>(
+    inputs: &Inputs<'a>,
+    target: &Target,
+    section: &str,
+) -> Option<Vec<&'a str>> {
+    let number = section.parse().ok()?;
+    let kind = match target.kind {
+        ObjectKind::Service => BackendKind::Service,
+        ObjectKind::ServiceImport => BackendKind::ServiceImport,
+        _ => return None,
+    };
+    let service = ServiceView::get(inputs, kind, &target.key)?;
+    let ports = [Transport::Tcp, Transport::Udp].map(|transport| service.port(Port { number, transport }));
+    let names = Vec::from_iter(ports.into_iter().flatten().map(name_of));
+    (!names.is_empty() && !service.port_names(true).contains(&section)).then_some(names)
+}
+
 fn rule_names(route: RouteObject<'_>) -> Vec<&str> {
     match route {
         RouteObject::GrpcRoute(it) => it.spec.rules.iter().filter_map(|rule| rule.name.as_deref()).collect(),
@@ -43,7 +62,8 @@ fn rule_names(route: RouteObject<'_>) -> Vec<&str> {
 
 /// Refuses a `sectionName` that is not among the `sections` of its target: "the Policy must fail to attach".
 pub(super) fn missing_section(target: &Target, sections: &[&str], wanted: &str) -> Option<Refusal> {
-    (!sections.contains(&wanted)).then(|| {
+    // An empty name is that of a port which a policy has named by its number.
+    (!wanted.is_empty() && !sections.contains(&wanted)).then(|| {
         let there = if sections.is_empty() { "only unnamed ones".into() } else { quoted(sections) };
         let noun = target.kind.section_noun();
         Reason::TargetNotFound.because(format!("{target} has no {noun} named `{wanted}`: it has {there}"))

@@ -125,7 +125,7 @@ configs:
               type: PathPrefix
               value: /no-page
         - action:
-            message: "HTTPFilter `shop/host`: `setHeaders.request[0].name` is `Host`, which an HTTPFilter cannot set: use a URLRewrite filter"
+            message: "HTTPFilter `shop/host`: `setHeaders.request[0].name` is `Host`, which cannot be set here: use a URLRewrite filter"
             reason: ReferenceUnresolved
             type: fail
           index: 10
@@ -134,7 +134,7 @@ configs:
               type: PathPrefix
               value: /host
         - action:
-            message: "HTTPFilter `shop/length`: `setHeaders.response[0].name` is `Content_Length`, which an HTTPFilter cannot set: use another header"
+            message: "HTTPFilter `shop/length`: `setHeaders.response[0].name` is `Content_Length`, which cannot be set here: use another header"
             reason: ReferenceUnresolved
             type: fail
           index: 11
@@ -244,12 +244,12 @@ policies:
   HTTPFilter shop/host:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "False/Invalid: `setHeaders.request[0].name` is `Host`, which an HTTPFilter cannot set: use a URLRewrite filter"
+      Accepted: "False/Invalid: `setHeaders.request[0].name` is `Host`, which cannot be set here: use a URLRewrite filter"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   HTTPFilter shop/length:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "False/Invalid: `setHeaders.response[0].name` is `Content_Length`, which an HTTPFilter cannot set: use another header"
+      Accepted: "False/Invalid: `setHeaders.response[0].name` is `Content_Length`, which cannot be set here: use another header"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   HTTPFilter shop/newer:
   - ancestor: Gateway shop/web

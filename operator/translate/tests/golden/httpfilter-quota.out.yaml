@@ -29,7 +29,7 @@ configs:
               type: PathPrefix
               value: /blog
         - action:
-            message: "HTTPFilter `shop/strip`: Namespace `shop` has more than 1 HTTPFilters with a regular expression, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.expressions`"
+            message: "HTTPFilter `shop/strip`: Namespace `shop` has more than 1 regular expressions in its HTTPFilters, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.expressions`"
             reason: ReferenceUnresolved
             type: fail
           index: 1
@@ -83,7 +83,7 @@ httpRoutes:
   shop/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/ReferenceUnresolved: Rule 1: HTTPFilter `shop/strip`: Namespace `shop` has more than 1 HTTPFilters with a regular expression, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.expressions`"
+      ResolvedRefs: "False/ReferenceUnresolved: Rule 1: HTTPFilter `shop/strip`: Namespace `shop` has more than 1 regular expressions in its HTTPFilters, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.expressions`"
     parent: Gateway shop/web http
 policies:
   HTTPFilter shop/moved:
@@ -95,7 +95,7 @@ policies:
   HTTPFilter shop/strip:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "False/QuotaExceeded: Namespace `shop` has more than 1 HTTPFilters with a regular expression, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.expressions`"
+      Accepted: "False/QuotaExceeded: Namespace `shop` has more than 1 regular expressions in its HTTPFilters, and only the oldest are served: remove some, or ask the Postern administrator to raise the chart value `quotas.expressions`"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   HTTPFilter shop/urls:
   - ancestor: Gateway shop/web

@@ -18,7 +18,9 @@ impl Display for RegexRewrite {
 impl Display for RegexRedirect {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let query = if self.keep_query { "" } else { ", without the query" };
-        write!(f, "{} from {} to {}{query}", self.status_code, self.pattern, self.location)
+        let kind = if self.template { "the template " } else { "" };
+        let slash = if self.trim_slash { ", without a final slash" } else { "" };
+        write!(f, "{} from {} to {kind}{}{query}{slash}", self.status_code, self.pattern, self.location)
     }
 }
 
@@ -37,9 +39,9 @@ impl Display for DirectResponse {
 impl Display for SetHeaders {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let lists = [("request", &self.request), ("response", &self.response)];
-        let headers = lists.iter().flat_map(|(message, headers)| {
-            headers.iter().map(move |it| format!("{message} {} from {}", it.name, it.from))
-        });
+        let headers = lists
+            .iter()
+            .flat_map(|(message, headers)| headers.iter().map(move |it| format!("{message} {it}")));
         f.write_str(&headers.collect::<Vec<_>>().join(", "))
     }
 }

@@ -4,7 +4,7 @@ mod display;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Body, ClaimHeader, HeaderValue, Jwt, RequestAttribute, SecretText};
+use crate::{Body, ClaimHeader, ComputedHeader, HeaderValue, Jwt, SecretText};
 
 /// A rewrite of the path that earlier filters have left. [`Rewriter`](crate::routing::Rewriter) applies it.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -28,6 +28,19 @@ pub struct RegexRedirect {
     pub status_code: u16,
     /// Whether the query of the request is appended.
     pub keep_query: bool,
+    /// Whether the location is also a [`Template`](crate::Template).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub template: bool,
+    /// Whether one `/` is removed from the end of the whole location.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub trim_slash: bool,
+}
+
+impl RegexRedirect {
+    /// Returns whether it leads to the requested URL with the scheme https.
+    pub fn is_to_https(&self) -> bool {
+        self.template && self.location == "https://%{server.address}%{url.target}"
+    }
 }
 
 /// A fixed response.
@@ -44,26 +57,16 @@ pub struct DirectResponse {
     pub bodies: Vec<Body>,
 }
 
-/// Headers whose values are attributes of the request. A header is removed if the request lacks its attribute.
+/// Headers whose values are computed from the request. The entries of each list apply in order.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct SetHeaders {
     /// Headers of the request to the backend.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub request: Vec<AttributeHeader>,
+    pub request: Vec<ComputedHeader>,
     /// Headers of the response.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub response: Vec<AttributeHeader>,
-}
-
-/// A header whose value is an attribute of the request.
-#[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct AttributeHeader {
-    /// The name, in lower case.
-    pub name: String,
-    /// The attribute.
-    pub from: RequestAttribute,
+    pub response: Vec<ComputedHeader>,
 }
 
 /// Rewrites of the headers of a backend's response. In each list, the first entry that matches applies.

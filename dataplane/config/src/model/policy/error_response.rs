@@ -6,7 +6,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use super::Body;
-use crate::{AppProtocol, BackendKey};
+use crate::{AppProtocol, BackendKey, HeaderValue};
 
 /// A replacement for the error responses that match.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -49,6 +49,12 @@ pub enum ErrorAction {
         protocol: AppProtocol,
         /// The path that is requested.
         path: String,
+        /// Further headers of the request. One with an empty value is not sent.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        headers: Vec<HeaderValue>,
+        /// Whether the client gets the status of the service's response, whatever that is.
+        #[serde(default, rename = "useStatus", skip_serializing_if = "std::ops::Not::not")]
+        use_status: bool,
     },
     /// A redirect to this location.
     Redirect(String),

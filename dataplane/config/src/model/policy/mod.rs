@@ -5,6 +5,7 @@
 
 mod attribute;
 mod backend;
+mod computed_header;
 mod error_response;
 mod inherit;
 mod negotiation;
@@ -17,6 +18,7 @@ pub use backend::{
     ActiveCheck, Algorithm, BackendLimits, BackendSettings, ConnectionSettings, Ejection, Failure, Health,
     HttpCheck, LoadBalancing,
 };
+pub use computed_header::{AttributeCondition, ComputedHeader};
 pub use error_response::{ErrorAction, ErrorResponse, ErrorSource, StatusRange};
 pub use inherit::{Inherited, inherit};
 pub use negotiation::{Body, preferences};

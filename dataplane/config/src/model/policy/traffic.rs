@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{ErrorAction, ErrorResponse};
+use super::{ComputedHeader, ErrorAction, ErrorResponse};
 use crate::model::milliseconds;
 use crate::{BackendKey, Config, HeaderModifier, Retry, RouteName, Timeouts};
 
@@ -40,6 +40,9 @@ pub struct TrafficPolicy {
     /// Changes of the headers of all responses. The filters of rules come after them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub response_headers: Option<HeaderModifier>,
+    /// Further changes, which follow `response_headers` and belong to that setting.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub computed_headers: Vec<ComputedHeader>,
     /// Replacements for error responses. The first that matches applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error_responses: Option<Vec<ErrorResponse>>,

@@ -6,6 +6,7 @@ mod memo;
 mod search;
 mod set;
 mod size;
+mod text;
 
 use std::fmt;
 use std::sync::{Arc, Weak};
@@ -20,6 +21,7 @@ use self::literals::{Required, TrigramSet};
 pub(super) use self::memo::TextMemo;
 pub(super) use self::search::Search;
 pub(super) use self::set::RegexSet;
+pub use self::text::{TextMatcher, TextPattern};
 use super::budget::Budget;
 use crate::SharedMap;
 

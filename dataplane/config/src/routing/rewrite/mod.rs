@@ -12,7 +12,7 @@ use std::sync::Arc;
 use regex_automata::util::captures::Captures;
 
 pub use self::redirect::Redirector;
-use self::template::{Place, Query, Template};
+use self::template::{Place, Query, Template, Values};
 use super::regex::Search;
 use super::{TooLong, path};
 use crate::RegexRewrite;
@@ -88,14 +88,16 @@ impl Rewriter {
                 let captures = captures?;
                 let Some(found) = captures.get_match() else { continue };
                 Place::Path.push(&mut changed, &path.as_bytes()[copied..found.start()]);
-                self.path.expand(&mut changed, Place::Path, &path, &captures)?;
+                let values = Values { path: &path, captures: &captures, attribute: &|_| None };
+                self.path.expand(&mut changed, Place::Path, values)?;
                 copied = found.end();
                 first.get_or_insert(captures);
             }
             let Some(first): Option<Captures> = first else { continue };
             Place::Path.push(&mut changed, &path.as_bytes()[copied..]);
             let mut changed = absolute(&changed)?;
-            self.query.append(&mut changed, query, &path, &first)?;
+            let values = Values { path: &path, captures: &first, attribute: &|_| None };
+            self.query.append(&mut changed, query, values)?;
             return bounded(changed).map(Some);
         }
         Ok(None)

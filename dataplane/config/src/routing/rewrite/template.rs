@@ -1,20 +1,32 @@
-//! Texts with references to captures, and how a capture is encoded in each part of a URL.
+//! Texts with references to captures and attributes, and how those are encoded in each part of a URL.
 
 use std::fmt::Write;
 
 use regex_automata::util::captures::Captures;
 
 use super::{MAX_RESULT, RewriteError};
+use crate::{RequestAttribute, TemplatePart, TemplateReference};
 
 /// A text in visible ASCII with references to captures.
 #[derive(Debug, Default)]
 pub(super) struct Template(pub(super) Vec<Piece>);
 
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+#[derive(Clone, Debug, Eq, PartialEq)]
 pub(super) enum Piece {
     Byte(u8),
     /// The capture of a group, which is empty if the group has not matched.
     Capture(u8),
+    /// An attribute of the request. Boxed, since most pieces are bytes.
+    Reference(Box<TemplateReference>),
+}
+
+/// What the references of a template stand for in one request.
+#[derive(Clone, Copy)]
+pub(super) struct Values<'a> {
+    /// The text that was searched.
+    pub(super) path: &'a str,
+    pub(super) captures: &'a Captures,
+    pub(super) attribute: &'a dyn Fn(&RequestAttribute) -> Option<Vec<u8>>,
 }
 
 /// The part of a URL that a text is written into.
@@ -23,6 +35,8 @@ pub(super) enum Place {
     Path,
     /// A name or a value in the query, or the fragment.
     Parameter,
+    /// A text that may hold several parameters of the query.
+    Query,
 }
 
 /// The query of a template.
@@ -68,11 +82,24 @@ impl Template {
         Ok(Self(pieces))
     }
 
-    /// Returns the text with an `x` for each capture.
+    /// Parses a text that may also refer to attributes of the request.
+    pub(super) fn parse_with_attributes(text: &str, groups: usize) -> Result<Self, String> {
+        let mut pieces = Vec::new();
+        for part in text.parse::<crate::Template>()?.parts() {
+            match part {
+                TemplatePart::Text(text) => pieces.extend(Self::parse(text, groups)?.0),
+                TemplatePart::Reference(reference) => pieces.push(Piece::Reference(reference.clone().into())),
+            }
+        }
+        Ok(Self(pieces))
+    }
+
+    /// Returns the text with an `x` for each capture, and a `1` for each attribute, which may be a port.
     pub(super) fn sample(&self) -> String {
         let character = |piece: &Piece| match piece {
             Piece::Byte(byte) => char::from(*byte),
             Piece::Capture(_) => 'x',
+            Piece::Reference(_) => '1',
         };
         self.0.iter().map(character).collect()
     }
@@ -83,20 +110,22 @@ impl Template {
         Some(Self(self.0.drain(at..).skip(1).collect()))
     }
 
-    /// Appends the text with the captures of a match in `path`. Fails if `out` gets too long.
+    /// Appends the text with the values of its references. Fails if `out` gets too long.
     pub(super) fn expand(
         &self,
         out: &mut String,
         place: Place,
-        path: &str,
-        captures: &Captures,
+        values: Values<'_>,
     ) -> Result<(), RewriteError> {
         for piece in &self.0 {
             match *piece {
                 // The author's own separators keep their meaning.
                 Piece::Byte(byte) if place == Place::Parameter && is_separator(byte) => out.push(byte.into()),
                 Piece::Byte(byte) => place.push(out, &[byte]),
-                Piece::Capture(group) => place.push(out, captured(path, captures, group)),
+                Piece::Capture(group) => place.push(out, values.captured(group)),
+                Piece::Reference(ref reference) => {
+                    place.push_attribute(out, reference, &values.of(reference))
+                }
             }
             if out.len() > MAX_RESULT {
                 return Err(RewriteError::TooLong);
@@ -106,9 +135,33 @@ impl Template {
     }
 }
 
-/// Returns what a group has captured of `path`.
-pub(super) fn captured<'a>(path: &'a str, captures: &Captures, group: u8) -> &'a [u8] {
-    captures.get_group(group.into()).map_or(&[][..], |span| &path.as_bytes()[span.range()])
+impl Piece {
+    /// Returns the attribute that it stands for, unless that is escaped.
+    pub(super) fn attribute(&self) -> Option<&RequestAttribute> {
+        match self {
+            Self::Reference(reference) if !reference.is_escaped => Some(&reference.attribute),
+            _ => None,
+        }
+    }
+
+    /// Returns whether it stands for the path of the request, with or without the query.
+    pub(super) fn is_path(&self) -> bool {
+        matches!(self.attribute(), Some(RequestAttribute::Path | RequestAttribute::Target))
+    }
+}
+
+impl<'a> Values<'a> {
+    /// Returns what a group has captured of the path.
+    pub(super) fn captured(self, group: u8) -> &'a [u8] {
+        self.captures.get_group(group.into()).map_or(&[][..], |span| &self.path.as_bytes()[span.range()])
+    }
+
+    /// Returns the value of an attribute, escaped if the reference says so.
+    pub(super) fn of(self, reference: &TemplateReference) -> Vec<u8> {
+        let mut value = Vec::new();
+        reference.push(&mut value, &(self.attribute)(&reference.attribute).unwrap_or_default());
+        value
+    }
 }
 
 /// Returns whether a byte has a meaning in a query that it does not have in a path.
@@ -121,7 +174,8 @@ impl Place {
     pub(super) fn push(self, out: &mut String, text: &[u8]) {
         for &byte in text {
             let is_encoded = !byte.is_ascii_graphic()
-                || matches!(byte, b'\\' | b'#' | b'?' | b'"' | b'<' | b'>' | b'`')
+                || byte == b'#'
+                || (self != Self::Query && matches!(byte, b'\\' | b'?' | b'"' | b'<' | b'>' | b'`'))
                 || (self == Self::Parameter && is_separator(byte));
             match is_encoded {
                 // Writing to a string cannot fail.
@@ -129,6 +183,21 @@ impl Place {
                 false => out.push(byte.into()),
             }
         }
+    }
+
+    /// Appends the value of an attribute. In a query it keeps its separators, since the author can escape them. In a path, only
+    /// `url.target` can begin the query.
+    fn push_attribute(self, out: &mut String, reference: &TemplateReference, value: &[u8]) {
+        let query = match self {
+            Self::Path if reference.attribute == RequestAttribute::Target => {
+                value.iter().position(|it| *it == b'?')
+            }
+            Self::Path => None,
+            Self::Parameter | Self::Query => Some(0),
+        };
+        let (path, query) = value.split_at(query.unwrap_or(value.len()));
+        Self::Path.push(out, path);
+        Self::Query.push(out, query);
     }
 }
 
@@ -145,13 +214,14 @@ impl Query {
         &self,
         out: &mut String,
         original: Option<&str>,
-        path: &str,
-        captures: &Captures,
+        values: Values<'_>,
     ) -> Result<(), RewriteError> {
-        let has_parameters = !self.parameters.0.is_empty();
-        if has_parameters {
-            out.push('?');
-            self.parameters.expand(out, Place::Parameter, path, captures)?;
+        // `url.target` may have begun the query.
+        let mut has_parameters = out.contains('?');
+        if !self.parameters.0.is_empty() {
+            out.push(if has_parameters { '&' } else { '?' });
+            self.parameters.expand(out, Place::Parameter, values)?;
+            has_parameters = true;
         }
         match original.filter(|_| self.keeps_original) {
             Some(original) if !has_parameters => out.extend(["?", original]),

@@ -21,7 +21,7 @@ use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetRe
     namespaced,
     status = "PolicyStatus",
     label("gateway.networking.k8s.io/policy", "Direct"),
-    doc = "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, and TLS without a CA.",
+    doc = "Settings for Services, their ports, ServiceImports and XBackends: load balancing, health checks, limits, connections, the version of HTTP, and TLS without a CA.",
     crates(kube_core = "kube_core"),
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name"),
     printcolumn(
@@ -44,7 +44,8 @@ use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetRe
 #[serde(rename_all = "camelCase")]
 #[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::BACKEND_ENFORCE]))]
 pub struct BackendPolicySpec {
-    /// The Services, ServiceImports and XBackends that the policy applies to. `sectionName` names a port. Default: none.
+    /// The Services, ServiceImports and XBackends that the policy applies to. `sectionName` is the name of a port, or its number
+    /// if no port has that name. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::target_refs", extend("x-kubernetes-validations" = [rules::BACKEND_TARGETS]))]
     pub target_refs: Vec<PolicyTargetReference>,
@@ -74,6 +75,9 @@ pub struct BackendPolicySpec {
     /// inherited, or else none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<UnverifiedTlsSettings>,
+    /// The version of HTTP.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub protocol: Option<BackendHttpVersion>,
     /// Fields of a newer API.
     #[serde(flatten)]
     #[schemars(skip)]
@@ -94,6 +98,20 @@ pub enum BackendSetting {
     Connection,
     /// `tls`
     Tls,
+    /// `protocol`
+    Protocol,
+}
+
+/// The version of HTTP that the backend speaks. `HTTP2` is h2c, or h2 if the backend has TLS. GRPCRoutes always use HTTP/2. Default:
+/// inherited, or else the `appProtocol` of the port or the `protocol` of the XBackend decides.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum BackendHttpVersion {
+    /// HTTP/1.1
+    #[serde(rename = "HTTP1")]
+    Http1,
+    /// HTTP/2
+    #[serde(rename = "HTTP2")]
+    Http2,
 }
 
 /// How an endpoint is chosen.

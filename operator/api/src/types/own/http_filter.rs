@@ -4,7 +4,7 @@ use kube_derive::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BodyVariant, JwtSettings, KeyReference, NamedValue, rules, values};
+use super::{BodyVariant, JwtSettings, KeyReference, NamedValue, StatusCodes, rules, values};
 use crate::types::{DescendantSpec, Kind, OWN_GROUP, PolicyStatus, UnknownFields};
 
 /// One filter. `type` names the one other field that is set.
@@ -53,7 +53,7 @@ pub struct OwnFilterSpec {
     /// Responds without a backend. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub direct_response: Option<DirectResponseSettings>,
-    /// Sets headers from attributes of the request. A header is removed if the request lacks the attribute. Default: none.
+    /// Sets headers from attributes of the request. The entries of each list apply in order. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub set_headers: Option<SetHeadersSettings>,
     /// Rewrites `Location` and the domain and path of cookies in responses. In each list, the first entry that matches applies.
@@ -121,6 +121,13 @@ pub struct RegexRedirectSettings {
     /// Whether the query of the request is appended. Default: `true`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep_query: Option<bool>,
+    /// Whether `location` is also a template, as `value` in `setHeaders` is. It may then begin with `%{url.scheme}://`. Set
+    /// `keepQuery: false` if it has `%{url.target}`, which includes the query. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub template: Option<bool>,
+    /// Whether one `/` is removed from the end of the whole location, unless that is just `/`. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trim_slash: Option<bool>,
 }
 
 /// A fixed response.
@@ -141,32 +148,65 @@ pub struct DirectResponseSettings {
     pub bodies: Vec<BodyVariant>,
 }
 
-/// Headers from attributes of the request. A header is removed if the request lacks the attribute.
+/// Headers from attributes of the request. The entries of each list apply in order.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SetHeadersSettings {
     /// Headers of the request to the backend. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(max = 64))]
-    pub request: Vec<HeaderFromAttribute>,
+    #[schemars(length(max = 64), extend("x-kubernetes-validations" = [rules::STATUSES_OF_RESPONSES]))]
+    pub request: Vec<ComputedHeaderSettings>,
     /// Headers of the response. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
-    pub response: Vec<HeaderFromAttribute>,
+    pub response: Vec<ComputedHeaderSettings>,
 }
 
-/// A header whose value is an attribute of the request.
+/// A header whose value is computed from the request. It has either `from` or `value`.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct HeaderFromAttribute {
+#[schemars(extend("x-kubernetes-validations" = [rules::ONE_VALUE]))]
+pub struct ComputedHeaderSettings {
     /// The name of the header.
     #[schemars(schema_with = "values::header_name")]
     pub name: String,
-    /// The attribute: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`, `url.path`, `url.query`,
-    /// `url.target` (the path with the query), `url.query.NAME`, `http.request.method`, `http.request.header.NAME` or
-    /// `http.request.cookie.NAME`. Values are not percent-decoded.
+    /// The attribute that is the value: `client.address`, `client.port`, `server.address`, `server.port`, `url.scheme`,
+    /// `url.path`, `url.query`, `url.target` (the path with the query), `url.query.NAME`, `http.request.method`,
+    /// `http.request.header.NAME` or `http.request.cookie.NAME`. Values are not percent-decoded. The header is removed if the
+    /// request lacks the attribute. Exactly one of `from` and `value` must be set. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::attribute")]
-    pub from: String,
+    pub from: Option<String>,
+    /// The value as a template, in which `%{ATTRIBUTE}` is an attribute as in `from`, `%{ATTRIBUTE|escape}` is the attribute
+    /// percent-encoded, and `%%{` is the text `%{`. A missing attribute is empty. The header is removed if the result is empty.
+    /// Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 16384))]
+    pub value: Option<String>,
+    /// Whether the value is added to the headers of this name instead of replacing them. An empty or missing value then changes
+    /// nothing. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub append: Option<bool>,
+    /// The status codes of the responses that are changed, such as `404` or `200-299`. It is not allowed for request headers.
+    /// Default: all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "values::statuses")]
+    pub statuses: Vec<StatusCodes>,
+    /// A condition on the request. If it does not hold, the header stays as it is. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub when: Option<HeaderCondition>,
+}
+
+/// A condition on an attribute of the request.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct HeaderCondition {
+    /// The attribute, as in `from`. A missing attribute is empty.
+    #[schemars(schema_with = "values::attribute")]
+    pub attribute: String,
+    /// The regular expression that has to match the whole attribute.
+    #[schemars(length(max = 4096))]
+    pub pattern: String,
 }
 
 /// Rewrites of response headers. In each list, the first entry that matches applies.

@@ -38,7 +38,8 @@ rules! {
         "enforce can only name settings that this policy sets";
     BACKEND_ENFORCE = "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || \
         (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || \
-        (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)))",
+        (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)) || \
+        (f == 'protocol' && has(self.protocol)))",
         "enforce can only name settings that this policy sets";
 
     ACCESS_TARGETS = "self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'] && \
@@ -86,6 +87,10 @@ rules! {
         "exactly one of bodies, backendRef and redirect must be set";
     STATUS_OF_REDIRECT = "!(has(self.redirect) && has(self.statusCode))",
         "statusCode cannot be set together with redirect: use redirect.statusCode";
+    STATUS_OF_SERVICE = "!(has(self.statusCode) && has(self.backendRef) && has(self.backendRef.useStatus) && self.backendRef.useStatus)",
+        "statusCode cannot be set together with backendRef.useStatus";
+    ONE_VALUE = "has(self.from) != has(self.value)", "exactly one of from and value must be set";
+    STATUSES_OF_RESPONSES = "self.all(h, !has(h.statuses))", "statuses can only be set for response headers";
     ONE_SOURCE = "has(self.text) != has(self.configMapRef)", "exactly one of text and configMapRef must be set";
     /// `maxLength` counts characters. This is the most expensive rule: 26,215 for each of the 256 bodies of a TrafficPolicy.
     BODY_SIZE = "size(bytes(self)) <= 65536", "text must have at most 65536 bytes";

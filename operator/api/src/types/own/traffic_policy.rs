@@ -4,7 +4,7 @@ use kube_derive::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{BodyVariant, NamedValue, StatusCodes, TargetSelector, rules, values};
+use super::{BodyVariant, ComputedHeaderSettings, NamedValue, StatusCodes, TargetSelector, rules, values};
 use crate::types::{
     DescendantSpec, Kind, OWN_GROUP, PolicyStatus, PolicyTargetReference, Quantity, UnknownFields,
 };
@@ -199,7 +199,7 @@ pub enum ContentEncoding {
     Gzip,
 }
 
-/// Changes of response headers, in the order `set`, `add`, `remove`.
+/// Changes of response headers, in the order `set`, `add`, `remove`, `computed`.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ResponseHeaderSettings {
@@ -215,12 +215,17 @@ pub struct ResponseHeaderSettings {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "values::header_names")]
     pub remove: Vec<String>,
+    /// Headers that depend on the request or on the status of the response, as in `setHeaders` of an HTTPFilter. They apply in
+    /// order, after `set`, `add` and `remove`. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub computed: Vec<ComputedHeaderSettings>,
 }
 
 /// A replacement for error responses. It has one of `bodies`, `backendRef` and `redirect`.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::ONE_REPLACEMENT, rules::STATUS_OF_REDIRECT]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::ONE_REPLACEMENT, rules::STATUS_OF_REDIRECT, rules::STATUS_OF_SERVICE]))]
 pub struct ErrorResponseRule {
     /// The status codes from 400 to 599 that it replaces, such as `404` or `500-599`.
     #[schemars(schema_with = "values::error_statuses")]
@@ -273,6 +278,15 @@ pub struct ErrorPageService {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::request_target")]
     pub path: Option<String>,
+    /// Further headers of the request to the Service. They replace Postern's own of the same name, and an empty value removes the
+    /// header. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub headers: Vec<NamedValue>,
+    /// Whether the client gets the status of the Service's response, whatever it is. Otherwise, the page is used only if that
+    /// status is 200 or the status of the error. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub use_status: Option<bool>,
 }
 
 /// A redirect in place of an error.

@@ -1,10 +1,13 @@
-//! Translates SetHeaders, and checks the names of the headers that HTTPFilters set.
+//! Translates SetHeaders and the computed headers of TrafficPolicies, and checks the names of the headers that they set.
 
 use std::collections::BTreeSet;
 
-use postern_api::types::{HeaderFromAttribute, SetHeadersSettings};
+use postern_api::types::{ComputedHeaderSettings, HeaderCondition, SetHeadersSettings, StatusCodes};
 use postern_config::access::spelling;
-use postern_config::{AttributeHeader, SetHeaders};
+use postern_config::routing::check_regex;
+use postern_config::{
+    AttributeCondition, ComputedHeader, RequestAttribute, SetHeaders, StatusRange, Template,
+};
 
 use super::{entries, invalid, text};
 use crate::filters::is_framing;
@@ -12,33 +15,86 @@ use crate::refusal::Refusal;
 
 /// The headers beside those that frame a message that are for one hop. Data planes would not send them.
 const NOT_FORWARDED: [&str; 4] = ["expect", "http2-settings", "proxy-authenticate", "proxy-authorization"];
+/// The longest template of a header's value, in bytes. A Content-Security-Policy can be longer than other texts.
+const MAX_VALUE: usize = 16 << 10;
 
 pub(super) fn translate(wanted: &SetHeadersSettings) -> Result<SetHeaders, Refusal> {
     if wanted.request.is_empty() && wanted.response.is_empty() {
         return invalid("`setHeaders` has no header: add one to `request` or `response`".into());
     }
+    if let Some(index) = wanted.request.iter().position(|it| !it.statuses.is_empty()) {
+        return invalid(format!("`setHeaders.request[{index}].statuses` is only for responses: remove it"));
+    }
     Ok(SetHeaders {
-        request: headers("setHeaders.request", &wanted.request)?,
-        response: headers("setHeaders.response", &wanted.response)?,
+        request: computed_headers("setHeaders.request", &wanted.request)?,
+        response: computed_headers("setHeaders.response", &wanted.response)?,
     })
 }
 
-fn headers(field: &str, wanted: &[HeaderFromAttribute]) -> Result<Vec<AttributeHeader>, Refusal> {
-    let mut seen = BTreeSet::new();
-    entries(field, wanted, |field, header| {
-        let name = name(&format!("{field}.name"), &header.name)?;
-        if !seen.insert(name.clone()) {
+/// Translates the list at `field`. Entries apply in order, so a name may be repeated, except to copy two attributes into one header.
+pub(crate) fn computed_headers(
+    field: &str,
+    wanted: &[ComputedHeaderSettings],
+) -> Result<Vec<ComputedHeader>, Refusal> {
+    let mut copied = BTreeSet::new();
+    entries(field, wanted, |field, wanted| {
+        let header = computed_header(field, wanted)?;
+        let ComputedHeader { name, from, append, statuses, when, .. } = &header;
+        if from.is_some() && !append && statuses.is_empty() && when.is_none() && !copied.insert(name.clone())
+        {
             return invalid(format!("`{field}.name` repeats the header `{name}`: remove one of the two"));
         }
-        match text(&format!("{field}.from"), &header.from)?.parse() {
-            Ok(from) => Ok(AttributeHeader { name, from }),
-            Err(error) => invalid(format!("`{field}.from`: {error}")),
-        }
+        Ok(header)
     })
 }
 
-/// Returns the name of a header in lower case, if a filter may set it.
-pub(super) fn name(field: &str, name: &str) -> Result<String, Refusal> {
+fn computed_header(field: &str, wanted: &ComputedHeaderSettings) -> Result<ComputedHeader, Refusal> {
+    let name = name(&format!("{field}.name"), &wanted.name)?;
+    let (from, value) = match (&wanted.from, &wanted.value) {
+        (Some(from), None) => (Some(attribute(&format!("{field}.from"), from)?), None),
+        (None, Some(value)) => (None, Some(template(&format!("{field}.value"), value)?)),
+        _ => return invalid(format!("`{field}` needs exactly one of `from` and `value`")),
+    };
+    Ok(ComputedHeader {
+        name,
+        from,
+        value,
+        append: wanted.append.unwrap_or(false),
+        statuses: entries(&format!("{field}.statuses"), &wanted.statuses, status_range)?,
+        when: wanted.when.as_ref().map(|it| condition(&format!("{field}.when"), it)).transpose()?,
+    })
+}
+
+fn attribute(field: &str, wanted: &str) -> Result<RequestAttribute, Refusal> {
+    text(field, wanted)?.parse::<RequestAttribute>().or_else(|error| invalid(format!("`{field}`: {error}")))
+}
+
+fn template(field: &str, wanted: &str) -> Result<Template, Refusal> {
+    if wanted.len() > MAX_VALUE {
+        return invalid(format!("`{field}` is longer than {MAX_VALUE} bytes: shorten it"));
+    }
+    wanted.parse::<Template>().or_else(|problem| invalid(format!("`{field}` cannot be used: {problem}")))
+}
+
+fn status_range(field: &str, wanted: &StatusCodes) -> Result<StatusRange, Refusal> {
+    match wanted.range() {
+        Some(range) => Ok(range),
+        None => invalid(format!(
+            "`{field}` is invalid: use a status code such as 404, or a range such as 200-299"
+        )),
+    }
+}
+
+fn condition(field: &str, wanted: &HeaderCondition) -> Result<AttributeCondition, Refusal> {
+    let attribute = attribute(&format!("{field}.attribute"), &wanted.attribute)?;
+    match check_regex(text(&format!("{field}.pattern"), &wanted.pattern)?) {
+        Ok(()) => Ok(AttributeCondition { attribute, pattern: wanted.pattern.clone() }),
+        Err(problem) => invalid(format!("`{field}.pattern` cannot be used: {problem}")),
+    }
+}
+
+/// Returns the name of a header in lower case, if a filter or a policy may set it.
+pub(crate) fn name(field: &str, name: &str) -> Result<String, Refusal> {
     let Ok(parsed) = http::HeaderName::try_from(text(field, name)?) else {
         return invalid(format!(
             "`{field}` is `{name}`, which is not a header name: use letters, digits and `-`"
@@ -48,7 +104,7 @@ pub(super) fn name(field: &str, name: &str) -> Result<String, Refusal> {
     let folded = spelling::folded(parsed.as_str());
     if is_framing(&folded) || NOT_FORWARDED.contains(&folded.as_str()) {
         let fix = if folded == "host" { "use a URLRewrite filter" } else { "use another header" };
-        return invalid(format!("`{field}` is `{name}`, which an HTTPFilter cannot set: {fix}"));
+        return invalid(format!("`{field}` is `{name}`, which cannot be set here: {fix}"));
     }
     Ok(parsed.as_str().into())
 }

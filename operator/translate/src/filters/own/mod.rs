@@ -1,7 +1,7 @@
 //! Translates HTTPFilters, once for all rules and listeners that name them with `ExtensionRef`.
 
 pub mod credential;
-mod headers;
+pub(crate) mod headers;
 mod reference;
 mod response;
 
@@ -78,7 +78,7 @@ fn check(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Result<(
     }
     inputs.admit(OwnFilterSpec::KIND, key, 0).map_err(|refusal| {
         refusal.reason.because(format!(
-            "namespace `{}` has more than {} HTTPFilters with a regular expression, and only the oldest are served: remove \
+            "namespace `{}` has more than {} regular expressions in its HTTPFilters, and only the oldest are served: remove \
              some, or ask the Postern administrator to raise the chart value `quotas.expressions`",
             key.namespace, inputs.settings.quotas.expressions
         ))
@@ -155,6 +155,8 @@ fn redirect(wanted: &RegexRedirectSettings) -> Result<RegexRedirect, Refusal> {
         location: text("regexRedirect.location", &wanted.location)?.into(),
         status_code,
         keep_query: wanted.keep_query.unwrap_or(true),
+        template: wanted.template.unwrap_or(false),
+        trim_slash: wanted.trim_slash.unwrap_or(false),
     };
     Redirector::check(&redirect).map_err(|error| unusable("regexRedirect", &error))?;
     Ok(redirect)

@@ -8,9 +8,9 @@ use postern_config::{
 };
 
 use super::{Draft, auth_request, headers};
-use crate::backend;
 use crate::filters::external_auth::{names, path_prefix};
 use crate::inputs::grants::Referrer;
+use crate::policy::backend;
 use crate::refusal::Refusal;
 
 /// Returns the check; `None` only if `draft` has the reason.

@@ -35,8 +35,8 @@ pub(super) struct CheckedBackend {
 }
 
 impl CheckedBackend {
-    /// Looks up a backend. What is missing of it has the defaults.
-    pub(super) fn new(inputs: &Inputs<'_>, key: &BackendKey) -> Self {
+    /// Looks up a backend. What is missing of it has the defaults. `protocol` is that of its policies.
+    pub(super) fn new(inputs: &Inputs<'_>, key: &BackendKey, protocol: Option<AppProtocol>) -> Self {
         let authority = key.authority();
         let host = authority.rsplit_once(':').map_or(authority.as_str(), |(host, _)| host).to_owned();
         if key.kind == BackendKind::XBackend {
@@ -44,14 +44,14 @@ impl CheckedBackend {
             let external = spec.and_then(|spec| spec.external_hostname.as_ref());
             return Self {
                 host: external.map_or(host, |external| external.hostname.clone()),
-                protocol: spec.map(backend::x_backend_protocol).unwrap_or_default(),
+                protocol: protocol.or(spec.map(backend::x_backend_protocol)).unwrap_or_default(),
                 endpoint_port: Some(key.port.number.into()),
             };
         }
         let port = ServiceView::get(inputs, key.kind, &key.object).and_then(|service| service.port(key.port));
         Self {
             host,
-            protocol: port.and_then(|port| backend::protocol(port).ok()).unwrap_or_default(),
+            protocol: protocol.or_else(|| backend::protocol(port?).ok()).unwrap_or_default(),
             endpoint_port: port.and_then(|port| match &port.target_port {
                 None | Some(IntOrString::Int(0)) => Some(port.port),
                 Some(IntOrString::Int(number)) => Some(*number),

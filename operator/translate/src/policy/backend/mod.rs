@@ -10,12 +10,16 @@ pub(super) mod values;
 
 use std::collections::BTreeMap;
 
-use postern_api::types::{BackendPolicy, BackendPolicySpec, BackendSetting, UnverifiedTlsSettings};
-use postern_config::{BackendKey, BackendSettings, Inherited, ObjectKey, Transport, inherit};
+use postern_api::types::{
+    BackendHttpVersion, BackendPolicy, BackendPolicySpec, BackendSetting, ObjectReference,
+    UnverifiedTlsSettings,
+};
+use postern_config::{AppProtocol, BackendKey, BackendSettings, Inherited, ObjectKey, Transport, inherit};
 
 use self::health::CheckedBackend;
 use super::{AttachedPolicy, Merge, Policy, Scope, effective};
 use crate::inputs::Inputs;
+use crate::inputs::grants::Referrer;
 use crate::inputs::targets::ObjectKind;
 use crate::refusal::{Reason, Refusal};
 
@@ -23,11 +27,31 @@ impl Policy for BackendPolicy {
     type Object = Self;
     const TARGETS: &[ObjectKind] = &[ObjectKind::Service, ObjectKind::ServiceImport, ObjectKind::XBackend];
     const COVERS_UDP: bool = true;
+    const HAS_PORT_NUMBERS: bool = true;
     const MERGE: Merge = Merge::Settings;
 }
 
-/// Returns the settings that BackendPolicies give a backend, of `tls` only its origin; `None` if they give it none. A UDP port gets only
-/// `loadBalancing`, since the others are about connections and requests.
+/// Follows a reference for HTTP requests. The `protocol` of a BackendPolicy takes precedence over what the backend says of itself.
+pub(crate) fn resolve(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    reference: &ObjectReference,
+) -> Result<(BackendKey, AppProtocol), Refusal> {
+    let (key, own) = crate::backend::resolve(inputs, from, reference)?;
+    let policies = effective::<BackendPolicy>(inputs, &Scope::backend(inputs, &key));
+    let protocol = inherited(&policies, BackendSetting::Protocol, protocol).map_or(own, |it| it.value);
+    Ok((key, protocol))
+}
+
+fn protocol(spec: &BackendPolicySpec) -> Option<AppProtocol> {
+    spec.protocol.map(|version| match version {
+        BackendHttpVersion::Http1 => AppProtocol::Http1,
+        BackendHttpVersion::Http2 => AppProtocol::H2c,
+    })
+}
+
+/// Returns the settings that BackendPolicies give a backend, of `tls` and `protocol` only the origin; `None` if they give it none. A UDP
+/// port gets only `loadBalancing`, since the others are about connections and requests.
 pub(crate) fn settings(inputs: &Inputs<'_>, key: &BackendKey) -> Option<BackendSettings> {
     let policies = effective::<BackendPolicy>(inputs, &Scope::port(inputs, key));
     if policies.is_empty() {
@@ -41,7 +65,7 @@ pub(crate) fn settings(inputs: &Inputs<'_>, key: &BackendKey) -> Option<BackendS
         ..BackendSettings::default()
     };
     if key.port.transport == Transport::Tcp {
-        let backend = CheckedBackend::new(inputs, key);
+        let backend = CheckedBackend::new(inputs, key, decisions.decide(BackendSetting::Protocol, protocol));
         settings.health = decisions
             .decide(BackendSetting::Health, |spec| health::translate(spec.health.as_ref()?, &backend).ok());
         settings.limits =
@@ -127,6 +151,7 @@ fn checked_settings(spec: &BackendPolicySpec) -> impl Iterator<Item = (BackendSe
         (BackendSetting::Limits, spec.limits.as_ref().map(|it| capacity::limits(it).map(drop))),
         (BackendSetting::Connection, spec.connection.as_ref().map(|it| capacity::connection(it).map(drop))),
         (BackendSetting::Tls, spec.tls.as_ref().map(|_| Ok(()))),
+        (BackendSetting::Protocol, spec.protocol.map(|_| Ok(()))),
     ];
     verdicts.into_iter().filter_map(|(setting, verdict)| Some((setting, verdict?)))
 }
@@ -144,5 +169,6 @@ pub(crate) fn name_of(setting: BackendSetting) -> &'static str {
         BackendSetting::Limits => "limits",
         BackendSetting::Connection => "connection",
         BackendSetting::Tls => "tls",
+        BackendSetting::Protocol => "protocol",
     }
 }

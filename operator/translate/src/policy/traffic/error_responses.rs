@@ -5,13 +5,14 @@ use postern_api::types::{
     ErrorOrigin, ErrorPageService, ErrorRedirect, ErrorResponseRule, Kind, ObjectReference, StatusCodes,
     TrafficPolicySpec,
 };
-use postern_config::{ErrorAction, ErrorResponse, ErrorSource, StatusRange};
+use postern_config::{ErrorAction, ErrorResponse, ErrorSource, HeaderValue, StatusRange};
 
 use super::bounded;
-use crate::backend;
 use crate::bodies::{self, Bodies};
+use crate::filters::own::headers;
 use crate::inputs::Inputs;
 use crate::inputs::grants::{Referrer, SERVICE};
+use crate::policy::backend;
 use crate::refusal::{Reason, Refusal};
 
 /// The most bytes in all bodies of one policy. The limit is not one of the Gateway, so that no policy takes room from another.
@@ -39,6 +40,11 @@ pub(super) fn translate(
                 unresolved.extend(stale);
                 size += bodies.iter().flatten().map(|body| body.text.len()).sum::<usize>();
                 bodies.map(ErrorAction::Bodies)
+            }
+            ([], Some(wanted), None) if status_code.is_some() && wanted.use_status == Some(true) => {
+                return Err(format!(
+                    "`{field}` has both `statusCode` and `backendRef.useStatus`: remove one of them"
+                ));
             }
             ([], Some(wanted), None) => service(inputs, namespace, &field, wanted),
             ([], None, Some(_)) if status_code.is_some() => {
@@ -112,6 +118,7 @@ fn service(
             "`{field}.backendRef.path` is `{path}`: use a percent-encoded path that begins with `/`"
         )));
     }
+    let headers = service_headers(&format!("{field}.backendRef.headers"), wanted)?;
     let reference = ObjectReference {
         group: SERVICE.group.into(),
         kind: SERVICE.kind.into(),
@@ -121,7 +128,27 @@ fn service(
     };
     let from = Referrer { kind: TrafficPolicySpec::KIND, namespace };
     let (backend, protocol) = backend::resolve(inputs, from, &reference)?;
-    Ok(ErrorAction::Service { backend, protocol, path: path.into() })
+    Ok(ErrorAction::Service {
+        backend,
+        protocol,
+        path: path.into(),
+        headers,
+        use_status: wanted.use_status.unwrap_or(false),
+    })
+}
+
+fn service_headers(field: &str, wanted: &ErrorPageService) -> Result<Vec<HeaderValue>, Refusal> {
+    let wanted = bounded(field, &wanted.headers).map_err(|message| Reason::Invalid.because(message))?;
+    let all = wanted.iter().enumerate().map(|(index, header)| {
+        let name = headers::name(&format!("{field}[{index}].name"), &header.name)?;
+        match http::HeaderValue::from_str(&header.value) {
+            Ok(_) => Ok(HeaderValue { name, value: header.value.clone() }),
+            Err(_) => Err(Reason::Invalid.because(format!(
+                "`{field}[{index}].value` has a line break or another control character: remove it"
+            ))),
+        }
+    });
+    all.collect()
 }
 
 fn redirect_status(field: &str, wanted: &ErrorRedirect) -> Result<u16, String> {

@@ -60,6 +60,7 @@ pub(crate) struct TranslatedPolicy {
 fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> TranslatedPolicy {
     let (mut invalid, mut unresolved) = (Mistakes::default(), Vec::new());
     let responses = |rules: &Vec<_>| error_responses::translate(inputs, namespace, rules, &mut unresolved);
+    let mut computed = Vec::new();
     let mut settings = config::TrafficPolicy {
         enforce: Vec::new(),
         timeouts: invalid.check(TrafficField::Timeouts, &spec.timeouts, settings::timeouts),
@@ -71,11 +72,12 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
             settings::size("requestBuffer.size", &it.size)
         }),
         compression: invalid.check(TrafficField::Compression, &spec.compression, settings::compression),
-        response_headers: invalid.check(
-            TrafficField::ResponseHeaders,
-            &spec.response_headers,
-            settings::headers,
-        ),
+        response_headers: invalid.check(TrafficField::ResponseHeaders, &spec.response_headers, |it| {
+            let fixed;
+            (fixed, computed) = settings::headers(it)?;
+            Ok(fixed)
+        }),
+        computed_headers: computed,
         error_responses: invalid
             .check(TrafficField::ErrorResponses, &spec.error_responses, responses)
             .flatten(),

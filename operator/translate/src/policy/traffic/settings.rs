@@ -8,10 +8,13 @@ use postern_api::types::{
     CompressionSettings, ContentEncoding, HeaderModifierFilter, HttpHeader, NamedValue, PolicyRetry,
     PolicyTimeouts, Quantity, ResponseHeaderSettings,
 };
-use postern_config::{Compression, DefaultRetry, DefaultTimeouts, Encoding, HeaderModifier, Retry, Timeouts};
+use postern_config::{
+    Compression, ComputedHeader, DefaultRetry, DefaultTimeouts, Encoding, HeaderModifier, Retry, Timeouts,
+};
 
 use super::bounded;
 use crate::bodies::is_media_name;
+use crate::filters::own::headers::computed_headers;
 use crate::filters::translate_header_modifier;
 
 pub(super) fn timeouts(wanted: &PolicyTimeouts) -> Result<DefaultTimeouts, String> {
@@ -96,7 +99,9 @@ fn media_range(text: &str) -> Result<String, String> {
     })
 }
 
-pub(super) fn headers(wanted: &ResponseHeaderSettings) -> Result<HeaderModifier, String> {
+pub(super) fn headers(
+    wanted: &ResponseHeaderSettings,
+) -> Result<(HeaderModifier, Vec<ComputedHeader>), String> {
     let list = |field: &str, headers: &[NamedValue]| {
         let header = |it: &NamedValue| HttpHeader { name: it.name.clone(), value: it.value.clone() };
         bounded(field, headers).map(|headers| Vec::from_iter(headers.iter().map(header)))
@@ -107,5 +112,7 @@ pub(super) fn headers(wanted: &ResponseHeaderSettings) -> Result<HeaderModifier,
         remove: bounded("responseHeaders.remove", &wanted.remove)?.to_vec(),
         ..HeaderModifierFilter::default()
     };
-    translate_header_modifier(&filter).map_err(|refusal| refusal.message)
+    let fixed = translate_header_modifier(&filter).map_err(|refusal| refusal.message)?;
+    let computed = computed_headers("responseHeaders.computed", &wanted.computed);
+    Ok((fixed, computed.map_err(|refusal| refusal.message)?))
 }

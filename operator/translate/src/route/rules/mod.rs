@@ -19,7 +19,7 @@ use crate::filters::{Context, Position};
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::refusal::{Reason, Refusal};
-use crate::{backend, filters};
+use crate::{filters, policy};
 
 /// The rules of one route.
 pub(crate) struct Rules {
@@ -260,6 +260,6 @@ fn backend(
     reference: &ObjectReference,
 ) -> Result<(BackendKey, AppProtocol), Refusal> {
     let from = Referrer { kind: route.kind.as_str(), namespace: &route.key.namespace };
-    let (key, protocol) = backend::resolve(inputs, from, reference)?;
+    let (key, protocol) = policy::backend::resolve(inputs, from, reference)?;
     Ok((key, if route.kind == RouteKind::Grpc { AppProtocol::H2c } else { protocol }))
 }

@@ -87,6 +87,13 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::STATUS_OF_REDIRECT, |rule| {
         violated(rule.has("redirect") && rule.has("statusCode")).within("statusCode")
     }),
+    (cel::STATUS_OF_SERVICE, |rule| {
+        let uses_status =
+            rule.field("backendRef").and_then(|it| it.field("useStatus")).and_then(Node::as_bool);
+        violated(rule.has("statusCode") && uses_status == Some(true)).within("statusCode")
+    }),
+    (cel::ONE_VALUE, |header| violated(header.has("from") == header.has("value"))),
+    (cel::STATUSES_OF_RESPONSES, |headers| violating_items(headers, |_, header| header.has("statuses"))),
     (cel::ONE_SOURCE, |body| violated(body.has("text") == body.has("configMapRef"))),
     (cel::BODY_SIZE, |text| violated(text.as_text().is_some_and(|it| it.len() > 65_536))),
     (cel::HASH_ON, |balancing| {

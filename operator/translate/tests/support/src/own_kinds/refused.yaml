@@ -53,6 +53,9 @@ RateLimitPolicy:
 - ["spec.limits[0].cost", unknown field, {limits: [{name: a, concurrent: 1, cost: 2}]}]
 - [spec.scope, unsupported value, {scope: Cluster, limits: [{name: a, concurrent: 1}]}]
 TrafficPolicy:
+- ["spec.responseHeaders.computed[0]", exactly one of from and value, {responseHeaders: {computed: [{name: a, from: url.path, value: b}]}}]
+- ["spec.errorResponses[0].statusCode", together with backendRef.useStatus,
+   {errorResponses: [{statuses: [404], statusCode: 200, backendRef: {name: a, port: 80, useStatus: true}}]}]
 - [spec, at least one entry, {targetRefs: [], targetSelectors: []}]
 - ["spec.targetRefs[0]", a target must be a Gateway, {targetRefs: [{group: "", kind: Service, name: a}]}]
 - ["spec.targetRefs[0]", a target must be a Gateway, {targetRefs: [{group: networking.istio.io, kind: Gateway, name: a}]}]
@@ -104,7 +107,12 @@ BackendPolicy:
 - [spec.tls.fingerprints, fingerprints must be set,
    {tls: {verify: None, fingerprints: [9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08]}}]
 - ["spec.tls.fingerprints[0]", a SHA-256 fingerprint, {tls: {verify: Pinned, fingerprints: ["9f:86"]}}]
+- [spec.protocol, unsupported value, {protocol: HTTP3}]
+- ["spec.enforce[0]", enforce can only name, {enforce: [protocol]}]
 HTTPFilter:
+- ["spec.setHeaders.request[0]", exactly one of from and value, {type: SetHeaders, setHeaders: {request: [{name: a}]}}]
+- ["spec.setHeaders.request[0]", only be set for response headers,
+   {type: SetHeaders, setHeaders: {request: [{name: a, value: b, statuses: [200]}]}}]
 - [spec.type, is required, {}]
 - [spec.regexRewrite, regexRewrite must be set, {type: RegexRewrite}]
 - [spec.regexRedirect, regexRedirect must be set, {type: RegexRedirect}]

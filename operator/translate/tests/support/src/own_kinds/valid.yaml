@@ -91,6 +91,9 @@ spec:
     set: [{name: Strict-Transport-Security, value: max-age=31536000; includeSubDomains}]
     add: [{name: X-Empty, value: ""}]
     remove: [Server]
+    computed:
+    - {name: Vary, value: Origin, append: true, statuses: [404, 200-299], when: {attribute: url.scheme, pattern: https}}
+    - {name: X-Path, from: url.path}
   errorResponses:
   - statuses: [404, "410", 500-599]
     from: Any
@@ -99,6 +102,7 @@ spec:
     - {contentType: text/html; charset=utf-8, configMapRef: {name: pages, key: sorry.html}}
     - {contentType: application/problem+json, text: '{"title": "Später"}'}
   - {statuses: [502], from: Backend, backendRef: {name: pages, namespace: platform, port: 80, path: "/errors?a=b"}}
+  - {statuses: [503], backendRef: {name: pages, port: 80, headers: [{name: X-Team, value: shop}], useStatus: true}}
   - {statuses: [401], redirect: {location: "https://login.example/?a=b", statusCode: 303}}
 ---
 apiVersion: postern.dev/v1alpha1
@@ -109,7 +113,8 @@ spec:
   - {group: "", kind: Service, name: app, sectionName: http}
   - {group: multicluster.x-k8s.io, kind: ServiceImport, name: app}
   targetSelectors: [{kind: XBackend, matchLabels: {team: red}}]
-  enforce: [loadBalancing, health, limits, connection, tls]
+  enforce: [loadBalancing, health, limits, connection, tls, protocol]
+  protocol: HTTP2
   loadBalancing:
     algorithm: ConsistentHash
     hashOn: [client.address, http.request.header.x-user, http.request.cookie.SID, url.query.id]
@@ -152,7 +157,7 @@ kind: HTTPFilter
 metadata: {name: redirect, namespace: shop}
 spec:
   type: RegexRedirect
-  regexRedirect: {pattern: ^/old/(.*)$, location: 'https://shop.example/\1', statusCode: 308, keepQuery: false}
+  regexRedirect: {pattern: ^/old/(.*)$, location: 'https://shop.example/\1', statusCode: 308, keepQuery: false, template: true, trimSlash: true}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: HTTPFilter
@@ -170,8 +175,12 @@ metadata: {name: headers, namespace: shop}
 spec:
   type: SetHeaders
   setHeaders:
-    request: [{name: X-Real-IP, from: client.address}]
-    response: [{name: X-Request, from: http.request.header.x-request-id}]
+    request:
+    - {name: X-Real-IP, from: client.address}
+    - {name: X-Url, value: "%{url.target|escape}", append: true, when: {attribute: url.query, pattern: .+}}
+    response:
+    - {name: X-Request, from: http.request.header.x-request-id}
+    - {name: X-Old, value: "", append: false, statuses: [200], when: {attribute: url.query, pattern: ""}}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: HTTPFilter

@@ -1,0 +1,143 @@
+//! Headers whose values are computed from the request, for SetHeaders filters and for TrafficPolicies.
+
+use http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
+use postern_config::routing::{TextMatcher, TextPattern};
+use postern_config::{ComputedHeader, RequestAttribute, StatusRange, Template};
+
+use super::header_modifier::is_changeable;
+use crate::codec::attributes::Attributes;
+
+/// A compiled list of entries.
+#[derive(Debug, Default)]
+pub(crate) struct ComputedHeaders(Vec<Entry>);
+
+#[derive(Debug)]
+pub(super) struct Entry {
+    pub(super) name: HeaderName,
+    pub(super) appends: bool,
+    source: Source,
+    statuses: Vec<StatusRange>,
+    when: Option<(RequestAttribute, TextPattern)>,
+}
+
+#[derive(Debug)]
+enum Source {
+    /// A template without references; `None` if it is empty.
+    Fixed(Option<HeaderValue>),
+    Attribute(RequestAttribute),
+    Template(Template),
+}
+
+/// What the entries of a list yield for one request.
+#[derive(Clone, Default)]
+pub(crate) struct ComputedValues {
+    /// The entries that change something, by index. One without a value removes its header.
+    changes: Vec<(usize, Option<HeaderValue>)>,
+    /// Whether an entry is left out because the request is too large for its condition.
+    pub(super) is_undecided: bool,
+}
+
+impl Entry {
+    fn new(name: HeaderName, settings: &ComputedHeader) -> Option<Self> {
+        let source = match (&settings.from, &settings.value) {
+            (Some(attribute), None) => Source::Attribute(attribute.clone()),
+            (None, Some(value)) if value.attributes().next().is_some() => Source::Template(value.clone()),
+            (None, Some(value)) => {
+                let value = HeaderValue::from_str(value.sample("").trim_ascii()).ok()?;
+                Source::Fixed(Some(value).filter(|it| !it.is_empty()))
+            }
+            _ => return None,
+        };
+        let when = match &settings.when {
+            Some(when) => Some((when.attribute.clone(), TextPattern::new(&when.pattern)?)),
+            None => None,
+        };
+        Some(Self { name, appends: settings.append, source, statuses: settings.statuses.clone(), when })
+    }
+
+    /// Returns the value; `None` if the request lacks it, or a header cannot hold it.
+    fn value(&self, request: Attributes<'_>) -> Option<HeaderValue> {
+        match &self.source {
+            Source::Fixed(value) => value.clone(),
+            // HTTP/2 forbids whitespace around a value, and a cookie may have some.
+            Source::Attribute(from) => HeaderValue::from_bytes(request.get(from)?.trim_ascii()).ok(),
+            Source::Template(template) => request.header_value(template),
+        }
+    }
+
+    fn attributes(&self) -> impl Iterator<Item = &RequestAttribute> {
+        let (from, template) = match &self.source {
+            Source::Fixed(_) => (None, None),
+            Source::Attribute(from) => (Some(from), None),
+            Source::Template(template) => (None, Some(template)),
+        };
+        let when = self.when.iter().map(|(attribute, _)| attribute);
+        when.chain(from).chain(template.into_iter().flat_map(Template::attributes))
+    }
+
+    /// Returns whether it changes a response with this status.
+    pub(super) fn covers(&self, status: StatusCode) -> bool {
+        self.statuses.is_empty() || self.statuses.iter().any(|range| range.contains(status.as_u16()))
+    }
+}
+
+impl ComputedHeaders {
+    /// Compiles a list; `None` if an entry cannot be compiled. Skips names that cannot be set, which translation has rejected.
+    pub(super) fn new(settings: &[ComputedHeader]) -> Option<Self> {
+        let name = |it: &ComputedHeader| HeaderName::try_from(&it.name).ok().filter(is_changeable);
+        let entries = settings.iter().filter_map(|it| Some(Entry::new(name(it)?, it)));
+        entries.collect::<Option<_>>().map(Self)
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the headers that it may change.
+    pub(super) fn names(&self) -> impl Iterator<Item = &HeaderName> {
+        self.0.iter().map(|entry| &entry.name)
+    }
+
+    /// Returns the attributes that it may read.
+    pub(crate) fn attributes(&self) -> impl Iterator<Item = &RequestAttribute> {
+        self.0.iter().flat_map(Entry::attributes)
+    }
+
+    /// Evaluates the conditions and the values for a request.
+    pub(crate) fn read(&self, request: Attributes<'_>) -> ComputedValues {
+        let (mut values, mut matcher) = (ComputedValues::default(), TextMatcher::default());
+        for (index, entry) in self.0.iter().enumerate() {
+            if let Some((attribute, pattern)) = &entry.when {
+                let matched = matcher.matches(pattern, &request.get(attribute).unwrap_or_default());
+                values.is_undecided |= matched.is_err();
+                if !matched.unwrap_or(false) {
+                    continue;
+                }
+            }
+            let value = entry.value(request);
+            if !entry.appends || value.as_ref().is_some_and(|it| !it.is_empty()) {
+                values.changes.push((index, value));
+            }
+        }
+        values
+    }
+
+    /// Returns the changes for what [`Self::read`] has yielded, in order. One without a value removes its header.
+    pub(super) fn changes<'a>(
+        &'a self,
+        values: &'a ComputedValues,
+    ) -> impl Iterator<Item = (&'a Entry, Option<&'a HeaderValue>)> {
+        values.changes.iter().filter_map(|(index, value)| Some((self.0.get(*index)?, value.as_ref())))
+    }
+
+    /// Changes the headers of a response.
+    pub(super) fn apply(&self, values: &ComputedValues, status: StatusCode, headers: &mut HeaderMap) {
+        for (entry, value) in self.changes(values).filter(|(entry, _)| entry.covers(status)) {
+            match value {
+                Some(value) if entry.appends => _ = headers.append(&entry.name, value.clone()),
+                Some(value) => _ = headers.insert(&entry.name, value.clone()),
+                None => _ = headers.remove(&entry.name),
+            }
+        }
+    }
+}
