@@ -21,6 +21,7 @@ mod observability;
 mod outages;
 mod parameters;
 mod policies;
+mod release;
 mod report;
 mod request;
 mod restore;

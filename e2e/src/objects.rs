@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
 use kube::ResourceExt;
-use kube::api::{Api, DynamicObject, Patch, PatchParams, PostParams};
+use kube::api::{Api, DeleteParams, DynamicObject, Patch, PatchParams, PostParams};
 use kube::core::GroupVersionKind;
 use kube::core::discovery::ApiResource;
 use serde_json::Value;
@@ -48,6 +48,13 @@ impl Cluster {
     pub async fn change_one(&self, object: Value) -> Result<(), Error> {
         let (api, object) = self.with_api(object)?;
         api.patch(&object.name_any(), &PatchParams::default(), &Patch::Merge(&object)).await?;
+        Ok(())
+    }
+
+    /// Deletes the object of this kind, namespace and name.
+    pub async fn delete_one(&self, object: Value) -> Result<(), Error> {
+        let (api, object) = self.with_api(object)?;
+        api.delete(&object.name_any(), &DeleteParams::default()).await?;
         Ok(())
     }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
-use kube::api::{Api, ListParams, Patch, PatchParams};
+use kube::api::{Api, DeleteParams, ListParams, Patch, PatchParams};
 use serde_json::json;
 
 use crate::cluster::{Cluster, Error, poll};
@@ -50,6 +50,21 @@ impl Cluster {
             Vec::from_iter(pods.map(|pod| (pod.metadata.name, pod.status.and_then(|it| it.conditions))));
         let state = json!({ "status": deployments.get(deployment).await?.status, "pods": pods });
         Err(format!("Deployment {deployment} is not rolled out within {TIMEOUT:?}: {state}").into())
+    }
+
+    /// Holds back the rollout of a Deployment, or lets it go on. The operator does not set this field.
+    pub async fn pause_rollout(&self, namespace: &str, deployment: &str, paused: bool) -> Result<(), Error> {
+        let patch = Patch::Merge(json!({ "spec": { "paused": paused } }));
+        self.deployments(namespace).patch(deployment, &PatchParams::default(), &patch).await?;
+        Ok(())
+    }
+
+    /// Deletes the pods of a Deployment without a grace period.
+    pub async fn kill_pods(&self, namespace: &str, deployment: &str) -> Result<(), Error> {
+        for pod in self.pods_of(namespace, deployment).await? {
+            self.pods(namespace).delete(&pod.name_any(), &DeleteParams::default().grace_period(0)).await?;
+        }
+        Ok(())
     }
 
     /// Scales a Deployment, and waits until that is done.

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::TIMEOUT;
-use super::fixture::{Fixture, HOST, IN_EFFECT, api, request, route, target};
+use super::fixture::{Fixture, HOST, IN_EFFECT, api, request, secret, target};
 use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
 use crate::report::{Report, print_line};
 use crate::request::get;
@@ -51,7 +51,7 @@ async fn changes(fixture: &Fixture<'_>, report: &mut Report, older: Option<&str>
     let keyed = async || Ok::<_, Error>(status(address, KEY).await);
     let keyless = async || Ok::<_, Error>(fixture.get(GUARDED, "/").await.status);
 
-    write_route(fixture, "api", true).await?;
+    fixture.write_route("guarded", "api", Some(POLICY.1)).await?;
     report.eventually("a rule gets 500 until its required policy exists", TIMEOUT, 500, keyed).await?;
     fixture.apply(POLICY.0, POLICY.1, &policy()).await?;
     fixture
@@ -89,16 +89,13 @@ async fn changes(fixture: &Fixture<'_>, report: &mut Report, older: Option<&str>
     report.eventually("the restored policy is used", TIMEOUT, 200, keyed).await?;
 
     // From here on, only the policy's own target protects the rule.
-    write_route(fixture, "renamed", false).await?;
+    fixture.write_route("guarded", "renamed", None).await?;
     fixture
         .expect(report, "the status names a renamed section", POLICY, &["Accepted=False/TargetNotFound: api"])
         .await?;
     report.equal("the policy then covers the whole route", (keyless().await?, keyed().await?), (401, 200));
 
-    for pod in cluster.pods_of(OPERATOR_NAMESPACE, OPERATOR).await? {
-        let name = pod.metadata.name.unwrap_or_default();
-        cluster.pods(OPERATOR_NAMESPACE).delete(&name, &DeleteParams::default().grace_period(0)).await?;
-    }
+    cluster.kill_pods(OPERATOR_NAMESPACE, OPERATOR).await?;
     report.equal("the policy holds without the operator", (keyless().await?, keyed().await?), (401, 200));
     write_key(fixture, "another").await?;
     report.eventually("a new operator follows the Secret", TIMEOUT, 401, keyed).await?;
@@ -131,16 +128,6 @@ fn policy() -> Value {
 }
 
 async fn write_key(fixture: &Fixture<'_>, key: &str) -> Result<(), Error> {
-    let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "keys" }, "stringData": { "acme": key } });
+    let secret = secret(fixture.namespace, "keys", &json!({ "acme": key }));
     fixture.cluster.apply(fixture.namespace, &secret.to_string()).await
-}
-
-async fn write_route(fixture: &Fixture<'_>, section: &str, requires_policy: bool) -> Result<(), Error> {
-    let mut rule = json!({ "name": section, "backendRefs": [{ "name": "echo", "port": 80 }] });
-    if requires_policy {
-        let reference = json!({ "group": "postern.dev", "kind": POLICY.0, "name": POLICY.1 });
-        rule["filters"] = json!([{ "type": "ExtensionRef", "extensionRef": reference }]);
-    }
-    let route = route(fixture.namespace, "guarded", GUARDED, &rule);
-    fixture.cluster.apply(fixture.namespace, &route.to_string()).await
 }

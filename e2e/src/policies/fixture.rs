@@ -16,6 +16,8 @@ use crate::request::{Response, get};
 pub const GATEWAY_API: &str = "gateway.networking.k8s.io";
 /// The host of the route `app`.
 pub const HOST: &str = "policies.test";
+/// The Deployment of the Gateway.
+pub const WORKLOAD: &str = "web-postern";
 /// The response header that [`marking`] sets.
 pub const MARK: &str = "X-Policy";
 /// The conditions of a policy that is in effect.
@@ -67,6 +69,17 @@ impl<'a> Fixture<'a> {
         self.cluster.apply(self.namespace, &object(self.namespace, kind, name, spec).to_string()).await
     }
 
+    /// Creates or replaces a route for the host `NAME.test`, with one named rule that may require an AccessPolicy.
+    pub async fn write_route(&self, name: &str, section: &str, required: Option<&str>) -> Result<(), Error> {
+        let mut rule = json!({ "name": section, "backendRefs": [{ "name": "echo", "port": 80 }] });
+        if let Some(policy) = required {
+            let reference = json!({ "group": "postern.dev", "kind": "AccessPolicy", "name": policy });
+            rule["filters"] = json!([{ "type": "ExtensionRef", "extensionRef": reference }]);
+        }
+        let route = route(self.namespace, name, &format!("{name}.test"), &rule);
+        self.cluster.apply(self.namespace, &route.to_string()).await
+    }
+
     /// Checks that the first entry in the status of an object comes to have these conditions. Each is `TYPE=STATUS/REASON`, and
     /// may be followed by `: ` and a part of the message.
     pub async fn expect(
@@ -106,6 +119,12 @@ pub fn api(cluster: &Cluster, namespace: &str, kind: &str) -> Api<DynamicObject>
 pub fn object(namespace: &str, kind: &str, name: &str, spec: &Value) -> Value {
     let metadata = json!({ "name": name, "namespace": namespace });
     json!({ "apiVersion": "postern.dev/v1alpha1", "kind": kind, "metadata": metadata, "spec": spec })
+}
+
+/// Returns a Secret with these entries.
+pub fn secret(namespace: &str, name: &str, entries: &Value) -> Value {
+    let metadata = json!({ "name": name, "namespace": namespace });
+    json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": entries })
 }
 
 /// Returns an HTTPRoute of the Gateway `web` with one rule.

@@ -6,10 +6,15 @@ mod fleet;
 mod idle;
 mod limits;
 mod older;
+mod provider;
 mod references;
+mod rollback;
+mod secrets;
 mod status;
+mod tokens;
 mod validation;
 
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
@@ -23,9 +28,12 @@ pub struct Options {
     /// The parts to run; all when none is named
     #[arg(value_enum)]
     parts: Vec<Part>,
-    /// An image with the data plane of a version without policies, for the parts `older` and `access`
+    /// An image of a version without policies, for the parts `older`, `access`, `tokens` and `rollback`
     #[arg(long, value_name = "NAME:TAG")]
     older: Option<String>,
+    /// The folder with the charts of that version, for the part `rollback`
+    #[arg(long, value_name = "FOLDER", requires = "older")]
+    older_charts: Option<PathBuf>,
 }
 
 /// One module each, in the order in which they run.
@@ -41,6 +49,12 @@ enum Part {
     Older,
     /// An AccessPolicy fails closed
     Access,
+    /// The methods `jwt` and `oidc` fail closed
+    Tokens,
+    /// Events, statuses and logs have no secrets
+    Secrets,
+    /// A rule that requires its policy stays closed in a version without policies
+    Rollback,
     /// Three replicas share a rate limit
     Limits,
     /// Nothing is written beside 1,000 policies
@@ -64,6 +78,12 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
                 Part::References => references::run(cluster, report, namespace).await,
                 Part::Older => older::run(cluster, report, namespace, options.older.as_deref()).await,
                 Part::Access => access::run(cluster, report, namespace, options.older.as_deref()).await,
+                Part::Tokens => tokens::run(cluster, report, namespace, options.older.as_deref()).await,
+                Part::Secrets => secrets::run(cluster, report, namespace).await,
+                Part::Rollback => {
+                    let older = options.older.as_deref().zip(options.older_charts.as_deref());
+                    rollback::run(cluster, report, namespace, older).await
+                }
                 Part::Limits => limits::run(cluster, report, namespace).await,
                 Part::Idle => idle::run(cluster, report, namespace).await,
                 Part::Fleet => fleet::run(cluster, report, namespace).await,

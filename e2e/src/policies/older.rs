@@ -7,7 +7,7 @@ use postern_config::wire::ClientState;
 use serde_json::json;
 
 use super::TIMEOUT;
-use super::fixture::{Fixture, HOST, IN_EFFECT, marked, marking, request, route, target};
+use super::fixture::{Fixture, HOST, IN_EFFECT, WORKLOAD, marked, marking, request, route, target};
 use crate::channel::{AUDIENCE, Channel, request_token};
 use crate::cluster::{Cluster, Error};
 use crate::report::{Report, print_line};
@@ -15,7 +15,6 @@ use crate::skew::data_plane;
 
 const POLICY: (&str, &str) = ("TrafficPolicy", "web");
 const WAITING: [&str; 2] = ["Accepted=True/Accepted", "Programmed=False/Reconciling"];
-const WORKLOAD: &str = "web-postern";
 
 /// Runs this part. `image` has a data plane of a version without policies.
 pub async fn run(

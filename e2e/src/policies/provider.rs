@@ -1,0 +1,171 @@
+//! An OpenID provider in this process, which can be made to fail. Every user is logged in at once.
+//!
+//! Each first segment of a path is an issuer of its own, so that a test can have one whose keys no data plane has fetched yet.
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+use std::time::SystemTime;
+
+use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine};
+use bytes::Bytes;
+use http::{Request, Response, header};
+use http_body_util::{BodyExt, Full};
+use hyper::body::Incoming;
+use hyper::service::service_fn;
+use hyper_util::rt::TokioIo;
+use rcgen::{KeyPair, SigningKey as _};
+use rustls::ServerConfig;
+use rustls::pki_types::PrivateKeyDer;
+use serde_json::{Value, json};
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio_rustls::TlsAcceptor;
+
+use crate::cluster::Error;
+
+/// The ID of the only client, which is also the audience of all tokens.
+pub const CLIENT: &str = "shop";
+pub const CLIENT_SECRET: &str = "MARKED-secret-of-the-client";
+/// The start of every code. The nonce of the login follows, so that the provider keeps no state.
+pub const CODE: &str = "MARKED-code-";
+
+/// How the provider treats requests.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Mode {
+    Healthy,
+    /// It closes each connection without a response.
+    Dead,
+    /// It never responds.
+    Slow,
+    /// It responds with 200 and something other than JSON.
+    Garbage,
+}
+
+/// The running provider, which stops when it is dropped.
+pub struct Provider {
+    pub cleartext: SocketAddr,
+    pub secure: SocketAddr,
+    /// The certificate of `secure`, in PEM.
+    pub ca: String,
+    pub signer: Arc<Signer>,
+    pub mode: watch::Sender<Mode>,
+    _tasks: JoinSet<()>,
+}
+
+/// A key that signs tokens. All have the same ID.
+pub struct Signer(KeyPair);
+
+/// Returns the URL of an issuer. No DNS server knows its host.
+pub fn issuer(name: &str) -> String {
+    format!("https://login.test/{name}")
+}
+
+/// Returns the value of a parameter in a query or a form, as it is written.
+pub fn parameter<'t>(text: &'t str, name: &str) -> Option<&'t str> {
+    text.split(['?', '&']).find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+}
+
+impl Signer {
+    pub fn generate() -> Result<Self, Error> {
+        Ok(Self(KeyPair::generate_for(&rcgen::PKCS_ED25519)?))
+    }
+
+    /// Returns the JSON Web Key Set with its public key.
+    pub fn key_set(&self) -> Value {
+        let key = BASE64_URL_SAFE_NO_PAD.encode(self.0.public_key_raw());
+        json!({ "keys": [{ "kty": "OKP", "crv": "Ed25519", "kid": "one", "x": key }] })
+    }
+
+    /// Returns a token of the issuer with this name, which is valid for an hour.
+    pub fn token(&self, name: &str, nonce: &str) -> Result<String, Error> {
+        let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?.as_secs();
+        let claims = json!({ "iss": issuer(name), "aud": CLIENT, "sub": "ada", "iat": now, "exp": now + 3600, "nonce": nonce });
+        let parts = [json!({ "alg": "EdDSA", "kid": "one" }), claims];
+        let signed = parts.map(|it| BASE64_URL_SAFE_NO_PAD.encode(it.to_string())).join(".");
+        Ok(format!("{signed}.{}", BASE64_URL_SAFE_NO_PAD.encode(self.0.sign(signed.as_bytes())?)))
+    }
+}
+
+impl Provider {
+    /// Listens at two free ports of this address.
+    pub async fn start(ip: IpAddr) -> Result<Self, Error> {
+        let certified = rcgen::generate_simple_self_signed([ip.to_string()])?;
+        let key = PrivateKeyDer::try_from(certified.signing_key.serialize_der())?;
+        let crypto = Arc::new(rustls::crypto::ring::default_provider());
+        let tls = ServerConfig::builder_with_provider(crypto).with_safe_default_protocol_versions()?;
+        let tls = tls.with_no_client_auth().with_single_cert(vec![certified.cert.der().clone()], key)?;
+        let (plain, encrypted) = (TcpListener::bind((ip, 0)).await?, TcpListener::bind((ip, 0)).await?);
+        let (cleartext, secure) = (plain.local_addr()?, encrypted.local_addr()?);
+        let (signer, mode) = (Arc::new(Signer::generate()?), watch::Sender::new(Mode::Healthy));
+        let service = Service { signer: Arc::clone(&signer), mode: mode.subscribe() };
+        let mut tasks = JoinSet::new();
+        tasks.spawn(service.clone().accept(plain, None));
+        tasks.spawn(service.accept(encrypted, Some(TlsAcceptor::from(Arc::new(tls)))));
+        Ok(Self { cleartext, secure, ca: certified.cert.pem(), signer, mode, _tasks: tasks })
+    }
+}
+
+#[derive(Clone)]
+struct Service {
+    signer: Arc<Signer>,
+    mode: watch::Receiver<Mode>,
+}
+
+impl Service {
+    async fn accept(self, listener: TcpListener, tls: Option<TlsAcceptor>) {
+        let mut connections = JoinSet::new();
+        while let Ok((stream, _)) = listener.accept().await {
+            let (service, tls) = (self.clone(), tls.clone());
+            connections.spawn(async move {
+                let Some(tls) = tls else { return service.serve(stream).await };
+                if let Ok(stream) = tls.accept(stream).await {
+                    service.serve(stream).await;
+                }
+            });
+        }
+    }
+
+    async fn serve(&self, stream: impl AsyncRead + AsyncWrite + Unpin) {
+        let service = service_fn(|request| self.respond(request));
+        // The data plane reports a connection that fails.
+        let _ =
+            hyper::server::conn::http1::Builder::new().serve_connection(TokioIo::new(stream), service).await;
+    }
+
+    async fn respond(&self, request: Request<Incoming>) -> Result<Response<Full<Bytes>>, Error> {
+        let mode = *self.mode.borrow();
+        let body = match mode {
+            Mode::Healthy => self.document(request).await?.to_string(),
+            Mode::Dead => return Err("the provider is dead".into()),
+            Mode::Slow => std::future::pending().await,
+            // Quotes the secret, as a careless error page could.
+            Mode::Garbage => format!("<html>{CLIENT_SECRET}"),
+        };
+        Ok(Response::new(Full::new(body.into())))
+    }
+
+    async fn document(&self, request: Request<Incoming>) -> Result<Value, Error> {
+        let (head, body) = request.into_parts();
+        let (name, path) = head.uri.path().trim_start_matches('/').split_once('/').unwrap_or_default();
+        let issuer = issuer(name);
+        let client = format!("Basic {}", BASE64_STANDARD.encode(format!("{CLIENT}:{CLIENT_SECRET}")));
+        Ok(match path {
+            ".well-known/openid-configuration" => json!({
+                "issuer": issuer, "jwks_uri": format!("{issuer}/keys"),
+                "authorization_endpoint": format!("{issuer}/authorize"), "token_endpoint": format!("{issuer}/token"),
+            }),
+            "keys" => self.signer.key_set(),
+            "token" if head.headers.get(header::AUTHORIZATION).is_some_and(|it| *it == client) => {
+                let form = String::from_utf8(body.collect().await?.to_bytes().to_vec())?;
+                let nonce = parameter(&form, "code").and_then(|it| it.strip_prefix(CODE)).ok_or("no code")?;
+                json!({
+                    "token_type": "Bearer", "expires_in": 3600, "id_token": self.signer.token(name, nonce)?,
+                    "access_token": "MARKED-access-token", "refresh_token": "MARKED-refresh-token",
+                })
+            }
+            _ => json!({ "error": "invalid_client" }),
+        })
+    }
+}
