@@ -93,7 +93,14 @@ impl Converted {
         let head = http::Request::builder().header(header::HOST, &request.host).body(());
         let (head, ()) = head.expect("a request").into_parts();
         let after_prefix = selected.candidate.after_prefix(&path).map(str::len);
-        let sent = PreviewRequest { head: &head, target: &target, scheme, port: scheme.port(), after_prefix };
+        let sent = PreviewRequest {
+            head: &head,
+            target: &target,
+            scheme,
+            port: scheme.port(),
+            after_prefix,
+            client: None,
+        };
         let preview = preview(filters, &sent).expect("the target is a path");
         let backend = backends.first().and_then(|backend| backend.target.backend());
         let answer = match (preview.response, backend) {
