@@ -23,9 +23,7 @@ pub fn adapt(command: Command) -> Command {
         if !can_read_a_cluster {
             return command;
         }
-        command
-            .mut_arg("filename", |filename| filename.required(false))
-            .mut_group("origin", |origin| origin.required(false))
+        command.mut_group("origin", |origin| origin.required(false))
     })
 }
 

@@ -9,7 +9,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use crate::{cmd, plugin, settings};
 
 const HELP: &str = "\
-Exit codes: 0 success, 1 problems found, 2 usage error, 3 unreadable input
+Exit codes: 0 success, 1 problems found, 2 usage error, 3 unreadable input or nothing to examine
 
 Examples:
   # Write an example to the current folder, and serve it on this machine

@@ -43,7 +43,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let mut loaded = manifest::load(&sources);
     loaded.ignored.retain(|ignored| ignored.kind != "Ingress");
     loaded.errors.extend(errors);
-    input::load_messages(&loaded).iter().for_each(|line| output::stderr(line));
+    input::load_messages(&loaded, args.origin.files().options.show_ignored)
+        .iter()
+        .for_each(|line| output::stderr(line));
     let Conversion { mut objects, mut findings } =
         ingress::convert(&ingresses, &args.class, &loaded.objects.services);
     objects.retain(|object| object["metadata"]["namespace"].as_str().is_some_and(|it| args.origin.shows(it)));

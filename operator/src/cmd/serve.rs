@@ -9,6 +9,7 @@ use tokio::runtime::Runtime;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::Mutex;
 
+use crate::input::repository::Purpose;
 use crate::input::source::Files;
 use crate::output;
 use crate::output::failure::{Failure, Message, Verdict};
@@ -32,6 +33,8 @@ Examples:
 /// Serve the Gateways in manifest files on this machine, and reload the files when they change
 #[derive(clap::Args)]
 #[command(after_help = HELP)]
+#[command(group(clap::ArgGroup::new("manifests").args(["filename", "kustomize"]).required(true).multiple(true)))]
+#[command(mut_arg("root", |it| it.hide(true)))]
 pub struct Args {
     #[command(flatten)]
     files: Files,
@@ -65,6 +68,11 @@ pub struct Args {
 
 /// Serves until SIGTERM or SIGINT.
 pub fn run(args: Args) -> Result<Verdict, Failure> {
+    // Reading a repository leaves out its patches, which may be what protects a route.
+    if !args.files.options.root.is_empty() {
+        let hint = "build the kustomization with -k DIR, which applies its patches, too";
+        return Err(Failure::Usage(Message::new("--root is for analysis, and cannot be served").hint(hint)));
+    }
     log();
     let runtime = Runtime::new().map_err(|error| failed("cannot start a runtime", error))?;
     let ended = runtime.block_on(serve(args));
@@ -77,7 +85,7 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
     // Names are resolved before signals are handled, so that a signal can end the wait for a DNS server.
     let endpoints = resolve(&args.backend)?;
     let mut stop = StopSignals::new().map_err(|error| failed("cannot handle signals", error))?;
-    let mut changes = sources::follow(args.files);
+    let mut changes = sources::follow(args.files, Purpose::Serving);
     let first = tokio::select! {
         first = changes.recv() => first.expect("the first load is always sent")?,
         () = stop.recv() => return Ok(Verdict::Success),

@@ -11,6 +11,7 @@ use crate::describe::access::Protection;
 use crate::describe::policy::access::Access;
 use crate::describe::policy::{Policies, Setting};
 use crate::describe::{self, Answer, Share};
+use crate::input::examined::Needs;
 use crate::input::name::GatewayName;
 use crate::input::origin::Origin;
 use crate::input::slices::ServiceKey;
@@ -49,7 +50,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         })
         .collect();
     output::print(args.output, || &tables, || text(&tables))?;
-    Ok(input.verdict(input.has_errors))
+    match input.unexamined_files(Needs::Gateways, args.origin.namespace()) {
+        Some(unexamined) => unexamined.outcome(&input),
+        None => Ok(input.verdict(input.has_errors)),
+    }
 }
 
 /// The routing table of one listener.

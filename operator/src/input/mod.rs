@@ -1,26 +1,36 @@
 //! Reads, loads and translates objects, which is how every read-only command starts.
 
 pub mod authority;
+pub mod examined;
 pub mod folder;
+mod kustomize;
 pub mod live;
+pub mod messages;
 pub mod name;
+pub mod options;
 pub mod origin;
+pub mod repository;
 mod revision;
 pub mod slices;
 pub mod source;
 pub mod test_files;
+mod text;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{Config, ObjectKey};
-use postern_translate::manifest::{self, Loaded, ManifestError, Origin, Source};
+use postern_translate::manifest::{self, Loaded, ManifestError, Origin, Placed, Skip, Source};
 use postern_translate::snapshot::{Claim, Observed, Settings, Snapshot};
-use postern_translate::{Note, Notes, Translation, workload};
+use postern_translate::{Translation, workload};
 
+pub use self::messages::{load_messages, note_messages};
+use self::options::Options;
+use self::repository::assumed::{self, Assumed};
+use self::repository::{Reading, Texts};
 use self::source::{Files, InputFile};
 use crate::output::failure::{Failure, Message, Verdict};
-use crate::output::{self, TITLE, paint};
-use crate::status::conditions::Finding;
+use crate::output::{self, progress};
+use crate::status::conditions::{self, Finding};
 
 /// Objects and their translation.
 pub struct Input {
@@ -36,12 +46,16 @@ pub struct Input {
     pub has_errors: bool,
     /// Whether a file below a folder could not be read, or a kind of a cluster.
     pub is_incomplete: bool,
-    /// Whether the cluster may have objects that its user may not read.
+    /// Whether there may be more objects: those of a cluster that its user may not read, or routes that only Helm can render.
     pub is_partial: bool,
     /// Where the statuses in a cluster are not those that follow from its objects.
     pub differences: Vec<Finding>,
     /// The objects in files that may configure another implementation. Those of a cluster are read on demand.
     pub foreign: Vec<manifest::Foreign>,
+    /// What is wrong with the objects of files.
+    pub errors: Vec<ManifestError>,
+    /// The objects that are made up, because the files have them encrypted or leave them to Helm or a controller.
+    pub assumed: Assumed,
 }
 
 impl Input {
@@ -95,45 +109,91 @@ impl Input {
 /// Reads the texts of the files. The second result is whether a file below a folder could not be read, which is reported.
 ///
 /// Fails if a path of the command line cannot be read.
-pub fn sources(files: &Files) -> Result<(Vec<Source>, bool), Failure> {
-    let mut sources = Vec::new();
-    let mut is_incomplete = false;
-    for InputFile { path, text } in files.read()?.into_iter().flat_map(|argument| argument.files) {
+fn texts(files: &Files) -> Result<(Texts, bool), Failure> {
+    let (mut arguments, mut sources, mut is_incomplete) = (files.read()?, Vec::new(), false);
+    for InputFile { path, text } in arguments.iter_mut().flat_map(|argument| &mut argument.files) {
         let name = path.display().to_string();
         match text {
-            Ok(text) => sources.push(Source { name, text }),
+            Ok(text) => sources.push(Source { name, text: std::mem::take(text) }),
             Err(reason) => {
                 output::stderr(&output::as_error(format!("cannot read `{name}`: {reason}")));
                 is_incomplete = true;
             }
         }
     }
-    Ok((sources, is_incomplete))
+    Ok((Texts::new(&arguments, sources), is_incomplete))
+}
+
+/// Loads versions of manifests for analysis. See [`repository::analyze`].
+pub fn analyze(versions: &[Texts], options: &Options, namespace: &str) -> Result<Vec<Reading>, Failure> {
+    repository::analyze(versions, options, namespace, |loaded| {
+        let mut loaded = loaded.clone();
+        assumed::add(&mut loaded.objects, &loaded.generated);
+        let Translation { notes, statuses, .. } =
+            postern_translate::translate(&snapshot(loaded, Observed::Assumed));
+        notes.iter().count() + conditions::findings(&statuses).len()
+    })
+}
+
+/// Reads versions of manifests that have the same options, each with whether it is incomplete.
+fn read_versions(versions: &[&Files], namespace: &str) -> Result<Vec<(Reading, bool)>, Failure> {
+    let (texts, incomplete): (Vec<_>, Vec<_>) =
+        versions.iter().map(|files| texts(files)).collect::<Result<_, _>>()?;
+    let mut readings = analyze(&texts, &versions[0].options, namespace)?;
+    if let Some(reading) = readings.iter_mut().find(|it| it.loaded.is_too_large) {
+        return Err(Failure::Unreadable(Message::new(reading.loaded.errors.remove(0))));
+    }
+    Ok(readings.into_iter().zip(incomplete).collect())
+}
+
+/// Reads the texts of the files, with the namespaces and variables that they get. See [`texts`].
+pub fn sources(files: &Files) -> Result<(Vec<Placed>, bool), Failure> {
+    let (reading, is_incomplete) = read_versions(&[files], manifest::DEFAULT_NAMESPACE)?.remove(0);
+    reading.warnings.iter().for_each(|it| output::stderr(&output::as_warning(it)));
+    Ok((reading.placed, is_incomplete))
 }
 
 /// Reads the objects of the files, and reports problems with them on standard error. Those that name no namespace are of
-/// `namespace`. See [`sources`].
+/// `namespace`. See [`texts`].
 pub fn read(files: &Files, namespace: &str) -> Result<(Loaded, bool), Failure> {
-    let (sources, is_incomplete) = sources(files)?;
-    let loaded = manifest::load_into(&sources, namespace);
-    load_messages(&loaded).iter().for_each(|line| output::stderr(line));
-    Ok((loaded, is_incomplete))
+    let (reading, is_incomplete) = read_versions(&[files], namespace)?.remove(0);
+    Ok((report(reading, &files.options), is_incomplete))
+}
+
+fn report(Reading { loaded, warnings, .. }: Reading, options: &Options) -> Loaded {
+    let lines = load_messages(&loaded, options.show_ignored).into_iter();
+    lines.chain(warnings.iter().map(output::as_warning)).for_each(|line| output::stderr(&line));
+    loaded
 }
 
 /// Reads, loads and translates the files, and reports problems with them on standard error.
 ///
 /// Fails if a path of the command line cannot be read. Files below a folder that cannot be read are reported and left out.
 pub fn load(files: &Files) -> Result<Input, Failure> {
-    let (loaded, is_incomplete) = read(files, manifest::DEFAULT_NAMESPACE)?;
-    Ok(Input { is_incomplete, ..translate(loaded) })
+    load_versions([files]).map(|[input]| input)
 }
 
-/// Translates the objects of files, and reports the notes on standard error.
-pub fn translate(mut loaded: Loaded) -> Input {
-    let (has_errors, origins) = (!loaded.errors.is_empty(), std::mem::take(&mut loaded.origins));
+/// Does the same with versions of manifests that have the same options, and reads all of them in the same way.
+pub fn load_versions<const N: usize>(versions: [&Files; N]) -> Result<[Input; N], Failure> {
+    let mut readings = read_versions(&versions, manifest::DEFAULT_NAMESPACE)?.into_iter();
+    Ok(versions.map(|Files { options, .. }| {
+        let (reading, is_incomplete) = readings.next().expect("each version is read");
+        Input { is_incomplete, ..translate(report(reading, options), options) }
+    }))
+}
+
+/// Translates the objects of files for analysis, and reports the notes on standard error.
+pub fn translate(mut loaded: Loaded, options: &Options) -> Input {
+    let (errors, origins) = (std::mem::take(&mut loaded.errors), std::mem::take(&mut loaded.origins));
+    let assumed = assumed::add(&mut loaded.objects, &loaded.generated);
+    let warnings = assumed::warnings(&assumed, options.show_ignored);
+    warnings.iter().for_each(|it| output::stderr(&output::as_warning(it)));
+    let is_unrendered = |reason| [Skip::Values, Skip::Template, Skip::Patch].contains(&reason);
+    let is_partial = loaded.skipped.iter().any(|it| it.has_routing && is_unrendered(it.reason));
     let foreign = std::mem::take(&mut loaded.foreign);
     let snapshot = snapshot(loaded, Observed::Assumed);
-    let translation = postern_translate::translate(&snapshot);
+    let step = format!("translating {} objects", origins.len());
+    let translation = progress::during(&step, || postern_translate::translate(&snapshot));
     note_messages(&translation.notes).for_each(|line| output::stderr(&line));
     let unknown_endpoints = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
     Input {
@@ -141,11 +201,13 @@ pub fn translate(mut loaded: Loaded) -> Input {
         origins,
         translation,
         unknown_endpoints,
-        has_errors,
+        has_errors: !errors.is_empty(),
         is_incomplete: false,
-        is_partial: false,
+        is_partial,
         differences: Vec::new(),
         foreign,
+        errors,
+        assumed,
     }
 }
 
@@ -155,29 +217,4 @@ pub fn snapshot(loaded: Loaded, observed: Observed) -> Snapshot {
     let mut objects = loaded.objects;
     workload::add_pod_selectors(&settings, &mut objects);
     Snapshot { objects, settings, observed, ..Snapshot::default() }
-}
-
-/// Formats load errors, duplicates and ignored kinds as lines for standard error.
-pub fn load_messages(loaded: &Loaded) -> Vec<String> {
-    let errors = loaded.errors.iter().map(error_message);
-    let duplicates = loaded.duplicates.iter().map(output::as_warning);
-    let ignored = loaded.ignored.iter().map(output::as_warning);
-    errors.chain(duplicates).chain(ignored).collect()
-}
-
-/// Formats the notes of a translation as lines for standard error.
-pub fn note_messages(notes: &Notes) -> impl Iterator<Item = String> {
-    notes.iter().map(|Note { kind, object, message }| {
-        // Objects without a namespace have a name alone.
-        let object = object.to_string();
-        output::as_warning(format!("{kind} {}: {message}", object.trim_start_matches('/')))
-    })
-}
-
-fn error_message(error: &ManifestError) -> String {
-    let ManifestError { source, line, column, object, path, message, hint } = error;
-    let subject = [object.as_deref().unwrap_or_default(), path].into_iter().filter(|part| !part.is_empty());
-    let subject: String = subject.map(|part| format!("{part}: ")).collect();
-    let hint = hint.iter().map(|hint| format!("\n  {}: {hint}", paint(TITLE, "hint"))).collect::<String>();
-    output::as_error(format!("{source}:{line}:{column}: {subject}{message}")) + &hint
 }

@@ -2,7 +2,7 @@
 
 use clap::ArgGroup;
 use kube::core::discovery::ApiResource;
-use postern_translate::manifest::Source;
+use postern_translate::manifest::{Placed, Placement};
 
 use super::live::access::{Access, Connection, KUBECONFIG_HINT, READ_TIMEOUT};
 use super::source::Files;
@@ -11,15 +11,15 @@ use crate::output::failure::Failure;
 
 /// The options that say what to explain.
 #[derive(clap::Args)]
-#[command(group(ArgGroup::new("origin").args(["filename", "cluster"]).required(true)))]
-#[command(mut_arg("kubeconfig", |it| it.conflicts_with("filename")))]
-#[command(mut_arg("context", |it| it.conflicts_with("filename")))]
-#[command(mut_arg("controller_name", |it| it.conflicts_with("filename")))]
+#[command(group(ArgGroup::new("origin").args(["filename", "kustomize", "cluster"]).required(true).multiple(true)))]
+#[command(mut_arg("kubeconfig", |it| it.conflicts_with_all(["filename", "kustomize"])))]
+#[command(mut_arg("context", |it| it.conflicts_with_all(["filename", "kustomize"])))]
+#[command(mut_arg("controller_name", |it| it.conflicts_with_all(["filename", "kustomize"])))]
 pub struct Origin {
     #[command(flatten)]
     files: Files,
     /// Read the objects from the cluster of your kubeconfig, with your RBAC permissions
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["filename", "kustomize"])]
     cluster: bool,
     #[command(flatten)]
     access: Access,
@@ -48,9 +48,16 @@ impl Origin {
     }
 
     /// Reads manifests, or the objects of these kinds from a cluster. See [`super::sources`] and [`live::manifests::read`].
-    pub fn sources(&self, kinds: &[(ApiResource, &str)]) -> Result<(Vec<Source>, bool), Failure> {
+    pub fn sources(&self, kinds: &[(ApiResource, &str)]) -> Result<(Vec<Placed>, bool), Failure> {
         match self.connect()? {
-            Some(connection) => live::manifests::read(&connection, self.namespace.as_deref(), kinds),
+            Some(connection) => {
+                let (sources, is_incomplete) =
+                    live::manifests::read(&connection, self.namespace.as_deref(), kinds)?;
+                let placed = sources
+                    .into_iter()
+                    .map(|it| Placed { source: it.into(), placement: Placement::default() });
+                Ok((placed.collect(), is_incomplete))
+            }
             None => super::sources(&self.files),
         }
     }
@@ -58,7 +65,10 @@ impl Origin {
     /// Connects to the cluster, unless the objects are in files.
     pub fn connect(&self) -> Result<Option<Connection>, Failure> {
         // The plugin of kubectl needs no option to read a cluster.
-        let is_live = self.cluster || self.files.filename.is_empty();
+        let is_live = self.cluster || self.files.is_empty();
+        if is_live {
+            self.files.options.refuse_for_cluster(false)?;
+        }
         is_live.then(|| self.access.connect(Some(READ_TIMEOUT))).transpose().map_err(
             |failure| match failure {
                 Failure::Unreadable(message) if !self.cluster => Failure::Unreadable(

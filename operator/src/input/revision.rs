@@ -4,7 +4,8 @@ use std::path::{Component, Path};
 use std::process::Command;
 
 use super::folder::{is_hidden, is_manifest};
-use super::source::{InputFile, MAX_BYTES, too_large};
+use super::source::{InputFile, MAX_BYTES, Total, too_large};
+use super::text;
 
 /// Returns the revision and the path of `REVISION:PATH`, unless a file has this name.
 pub fn split(argument: &Path) -> Option<(&str, &str)> {
@@ -18,7 +19,8 @@ pub fn split(argument: &Path) -> Option<(&str, &str)> {
 pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
     let cannot = |why: String| format!("cannot read `{revision}:{path}`: {why}");
     let listed = git(&["ls-tree", "-r", "-l", "-z", revision, "--", &format!("./{path}")]).map_err(cannot)?;
-    let mut files = Vec::new();
+    let (mut files, mut total) = (Vec::new(), Total::default());
+    let listed = String::from_utf8_lossy(&listed);
     for (about, name) in listed.split('\0').filter_map(|entry| entry.split_once('\t')) {
         let [mode, _, object, size] = Vec::from_iter(about.split_whitespace())[..] else { continue };
         let whole = Path::new(".").join(name);
@@ -34,9 +36,15 @@ pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
         }
         if below.as_os_str().is_empty() || is_manifest(below) {
             let is_too_large = size.parse().is_ok_and(|bytes: u64| bytes > MAX_BYTES);
-            let text =
-                if is_too_large { Err(too_large().to_string()) } else { git(&["cat-file", "blob", object]) };
-            files.push(InputFile { path: format!("{revision}:{name}").into(), text });
+            let text = if is_too_large {
+                Err(too_large(MAX_BYTES).to_string())
+            } else {
+                git(&["cat-file", "blob", object])
+            };
+            let text = text.and_then(|bytes| text::decode(bytes).map_err(|error| error.to_string()));
+            let file = InputFile { path: format!("{revision}:{name}").into(), text };
+            total.add(&file)?;
+            files.push(file);
         }
     }
     if files.is_empty() {
@@ -46,7 +54,7 @@ pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
     }
 }
 
-fn git(arguments: &[&str]) -> Result<String, String> {
+fn git(arguments: &[&str]) -> Result<Vec<u8>, String> {
     let output =
         Command::new("git").args(arguments).output().map_err(|error| format!("cannot run git: {error}"))?;
     if !output.status.success() {
@@ -56,5 +64,5 @@ fn git(arguments: &[&str]) -> Result<String, String> {
             said.trim().trim_start_matches("fatal: ")
         ));
     }
-    String::from_utf8(output.stdout).map_err(|_| "it is not UTF-8".into())
+    Ok(output.stdout)
 }

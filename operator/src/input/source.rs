@@ -7,20 +7,38 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::folder::{Folder, parent};
-use super::{revision, test_files};
+use super::folder::{self, Folder, parent};
+use super::options::Options;
+use super::{kustomize, revision, test_files, text};
 use crate::output::failure::{Failure, Message};
 
-/// The largest text that is read, so that no file exhausts memory.
-pub(super) const MAX_BYTES: u64 = 256 << 20;
+/// The most text that is read, of one file and of all together, so that no input exhausts memory.
+pub(super) const MAX_BYTES: u64 = 128 << 20;
 
-/// The `-f` option that every command on files has.
+/// The options that every command on files has. The command says which of `-f` and `-k` it requires.
 #[derive(Args, Clone, Debug)]
 pub struct Files {
     /// Manifests to read: a file, a folder (searched recursively for .yaml, .yml and .json), REVISION:PATH in the current Git
     /// repository, or `-` for standard input. Repeat -f for more
-    #[arg(short = 'f', long = "filename", value_name = "FILE", required = true)]
+    #[arg(short = 'f', long = "filename", value_name = "FILE")]
     pub filename: Vec<PathBuf>,
+    /// Kustomization to read: a folder that `kustomize build` or `kubectl kustomize` is run on. Repeat -k for more
+    #[arg(short = 'k', long, value_name = "DIR")]
+    pub kustomize: Vec<PathBuf>,
+    /// How they are read.
+    #[command(flatten)]
+    pub options: Options,
+}
+
+/// What a path of the command line stands for.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Kind {
+    /// One file or stream.
+    File,
+    /// The files below a folder.
+    Folder,
+    /// The output of Kustomize.
+    Built,
 }
 
 /// A path of the command line, with the files that it stands for.
@@ -28,7 +46,9 @@ pub struct Files {
 pub struct Argument {
     /// The path.
     pub path: PathBuf,
-    /// Whether it is read only once: standard input, another stream, or a revision.
+    /// What it stands for.
+    pub kind: Kind,
+    /// Whether it is read only once: standard input, another stream, a revision, or the output of Kustomize.
     pub is_stream: bool,
     /// The file itself, or all manifests below a folder in the order of their names.
     pub files: Vec<InputFile>,
@@ -44,23 +64,48 @@ pub struct InputFile {
 }
 
 impl Files {
+    /// Returns whether no manifests are asked for.
+    pub fn is_empty(&self) -> bool {
+        self.filename.is_empty() && self.kustomize.is_empty()
+    }
+
     /// Reads all files except those of tests. Fails if a path of the command line cannot be read or has no manifests, and if
     /// standard input is given twice.
     pub fn read(&self) -> Result<Vec<Argument>, Failure> {
         if self.filename.iter().filter(|path| is_stdin(path)).count() > 1 {
             return Err(Failure::Usage(Message::new("`-f -` can be given only once")));
         }
-        let argument = |path: &PathBuf| {
+        let unreadable = |error| Failure::Unreadable(Message::new(error));
+        let of_path = |path: &PathBuf| {
             refuse_url(path)?;
             let (is_stream, files) = match revision::split(path) {
                 Some((revision, path)) => (true, revision::read(revision, path)),
                 None => (is_stream(path), read(path)),
             };
-            let files = files.and_then(|files| test_files::skip(path, files));
-            let files = files.map_err(|error| Failure::Unreadable(Message::new(error)))?;
-            Ok(Argument { path: path.clone(), is_stream, files })
+            let files = files.and_then(|files| test_files::skip(path, files)).map_err(unreadable)?;
+            let is_file = match revision::split(path) {
+                Some((_, inner)) => folder::is_manifest(Path::new(inner)) || files[0].path == *path,
+                None => !path.is_dir(),
+            };
+            Ok(Argument {
+                path: path.clone(),
+                kind: if is_file { Kind::File } else { Kind::Folder },
+                is_stream,
+                files,
+            })
         };
-        self.filename.iter().map(argument).collect()
+        let built = |path: &PathBuf| {
+            refuse_url(path)?;
+            let files = vec![kustomize::build(path).map_err(Failure::Unreadable)?];
+            Ok(Argument { path: path.clone(), kind: Kind::Built, is_stream: true, files })
+        };
+        let mut total = Total::default();
+        let counted = |argument: Result<Argument, Failure>| {
+            let argument = argument?;
+            argument.files.iter().try_for_each(|file| total.add(file)).map_err(unreadable)?;
+            Ok(argument)
+        };
+        self.kustomize.iter().map(built).chain(self.filename.iter().map(of_path)).map(counted).collect()
     }
 
     /// Returns the folders in which a change can matter.
@@ -81,6 +126,24 @@ impl Files {
             }
         }
         folders
+    }
+}
+
+/// The bytes of the files that have been read.
+#[derive(Default)]
+pub(super) struct Total(u64);
+
+impl Total {
+    /// Counts a file. Fails with a message if all of them exceed the limit.
+    pub(super) fn add(&mut self, file: &InputFile) -> Result<(), String> {
+        self.0 += file.text.as_ref().map_or(0, |text| text.len() as u64);
+        if self.0 <= MAX_BYTES {
+            return Ok(());
+        }
+        let (path, limit) = (file.path.display(), MAX_BYTES >> 20);
+        Err(format!(
+            "with `{path}`, the input is larger than {limit} MiB: pass only the folders that have manifests"
+        ))
     }
 }
 
@@ -112,10 +175,13 @@ pub fn read(path: &Path) -> Result<Vec<InputFile>, String> {
     if manifests.is_empty() && folders.is_empty() {
         return Err(format!("no .yaml, .yml or .json file in `{}`", path.display()));
     }
-    let file =
-        |path: PathBuf| InputFile { text: read_regular(&path).map_err(|error| io_message(&error)), path };
-    let folders = folders.into_iter().map(|(path, reason)| InputFile { path, text: Err(reason) });
-    Ok(manifests.into_iter().map(file).chain(folders).collect())
+    let mut total = Total::default();
+    let file = |path: PathBuf| {
+        let file = InputFile { text: read_regular(&path).map_err(|error| io_message(&error)), path };
+        total.add(&file).map(|()| file)
+    };
+    let folders = folders.into_iter().map(|(path, reason)| Ok(InputFile { path, text: Err(reason) }));
+    manifests.into_iter().map(file).chain(folders).collect()
 }
 
 /// Reads a file that nobody named: a pipe or device among manifests must not block.
@@ -125,21 +191,26 @@ fn read_regular(path: &Path) -> io::Result<String> {
         return Err(io::Error::other("not a regular file"));
     }
     if metadata.len() > MAX_BYTES {
-        return Err(too_large());
+        return Err(too_large(MAX_BYTES));
     }
     File::open(path).and_then(read_limited)
 }
 
-fn read_limited(from: impl Read) -> io::Result<String> {
-    let mut bytes = Vec::new();
-    if from.take(MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_BYTES {
-        return Err(too_large());
-    }
-    String::from_utf8(bytes).map_err(|_| io::Error::other("not UTF-8 text"))
+pub(super) fn read_limited(from: impl Read) -> io::Result<String> {
+    read_at_most(from, MAX_BYTES)
 }
 
-pub(super) fn too_large() -> io::Error {
-    io::Error::other(format!("larger than {} MiB", MAX_BYTES >> 20))
+/// Reads and decodes a text. Fails if it has more than `limit` bytes.
+pub(super) fn read_at_most(from: impl Read, limit: u64) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    if from.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
+        return Err(too_large(limit));
+    }
+    text::decode(bytes)
+}
+
+pub(super) fn too_large(limit: u64) -> io::Error {
+    io::Error::other(format!("larger than {} MiB", limit >> 20))
 }
 
 fn is_stdin(path: &Path) -> bool {

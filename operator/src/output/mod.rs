@@ -4,6 +4,7 @@
 pub mod columns;
 mod escape;
 pub mod failure;
+pub mod progress;
 
 use std::fmt::Display;
 use std::io::{self, Write};

@@ -98,9 +98,7 @@ impl Reloader {
     ///
     /// Fails if a thread cannot be started.
     pub async fn reload(&mut self, files: LoadedFiles) -> io::Result<PortCount> {
-        let LoadedFiles { loaded, warnings } = files;
-        let mut lines = Vec::from_iter(warnings.iter().map(output::as_warning));
-        lines.extend(input::load_messages(&loaded));
+        let LoadedFiles { loaded, mut lines } = files;
         let mut snapshot = input::snapshot(loaded, Observed::Assumed);
         snapshot.settings.all_parameters = self.all_parameters;
         snapshot.last_good = self.last_good.follow(&snapshot.objects);

@@ -7,28 +7,31 @@ use postern_translate::manifest::{self, Loaded, ManifestError, Source};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
 use super::watch::FileWatcher;
+use crate::input::options::Options;
+use crate::input::repository::{self, Purpose, Reading, Texts};
 use crate::input::source::{self, Argument, Files, InputFile};
-use crate::input::test_files;
+use crate::input::{self, test_files};
+use crate::output;
 use crate::output::failure::Failure;
 
 /// The objects of the input files.
 pub struct LoadedFiles {
     /// The objects. A broken file contributes those of its last good version.
     pub loaded: Loaded,
-    /// Messages about files that are not served as they are now.
-    pub warnings: Vec<String>,
+    /// The lines for standard error: about files that are not served as they are now, and about their objects.
+    pub lines: Vec<String>,
 }
 
 /// Loads the files, and loads them again whenever they change. Sends a failure and ends if the first read fails.
 ///
 /// This happens on a thread of its own, so that a stream or a slow file system cannot keep `serve` from stopping.
-pub fn follow(files: Files) -> Receiver<Result<LoadedFiles, Failure>> {
+pub fn follow(files: Files, purpose: Purpose) -> Receiver<Result<LoadedFiles, Failure>> {
     let (sender, receiver) = channel(1);
-    thread::spawn(move || run(&files, &sender));
+    thread::spawn(move || run(&files, purpose, &sender));
     receiver
 }
 
-fn run(files: &Files, sender: &Sender<Result<LoadedFiles, Failure>>) {
+fn run(files: &Files, purpose: Purpose, sender: &Sender<Result<LoadedFiles, Failure>>) {
     // Folders are watched before they are read, so that no change is missed.
     let mut watcher = FileWatcher::start();
     watcher.watch(&files.folders());
@@ -37,9 +40,11 @@ fn run(files: &Files, sender: &Sender<Result<LoadedFiles, Failure>>) {
         Err(failure) => return drop(sender.blocking_send(Err(failure))),
     };
     loop {
-        let mut loaded = sources.load();
-        loaded.warnings.extend(watcher.problem().cloned());
-        if sender.blocking_send(Ok(loaded)).is_err() {
+        let loaded = sources.load(purpose, &files.options).map(|mut loaded| {
+            loaded.lines.extend(watcher.problem().map(output::as_warning));
+            loaded
+        });
+        if sender.blocking_send(loaded).is_err() {
             return;
         }
         loop {
@@ -84,7 +89,7 @@ impl Sources {
     }
 
     /// Loads all files, falling back to the last good version of those that cannot be read or parsed.
-    fn load(&mut self) -> LoadedFiles {
+    fn load(&mut self, purpose: Purpose, options: &Options) -> Result<LoadedFiles, Failure> {
         let mut warnings = self.missing.clone();
         let mut sources = Vec::new();
         for InputFile { path, text } in self.arguments.iter().flat_map(|argument| &argument.files) {
@@ -97,17 +102,34 @@ impl Sources {
             let text = text.as_ref().ok().or(last_good);
             sources.extend(text.map(|text| Source { name, text: text.clone() }));
         }
-        let mut loaded = manifest::load(&sources);
-        let broken = self.restore_broken(&loaded, &mut sources);
+        let mut reading = self.interpret(sources.clone(), purpose, options)?;
+        let broken = self.restore_broken(&reading.loaded, &mut sources);
         if !broken.is_empty() {
             let message = |name| fallback_message(&format!("`{name}` is not valid YAML or JSON"), true);
             warnings.extend(broken.iter().map(message));
             let is_broken = |error: &ManifestError| is_syntax(error) && broken.contains(&error.source);
-            let errors = Vec::from_iter(loaded.errors.into_iter().filter(is_broken));
-            loaded = manifest::load(&sources);
-            loaded.errors.splice(0..0, errors);
+            let errors = Vec::from_iter(reading.loaded.errors.into_iter().filter(is_broken));
+            reading = self.interpret(sources, purpose, options)?;
+            reading.loaded.errors.splice(0..0, errors);
         }
-        LoadedFiles { loaded, warnings }
+        let mut lines = Vec::from_iter(warnings.iter().chain(&reading.warnings).map(output::as_warning));
+        lines.extend(input::load_messages(&reading.loaded, options.show_ignored));
+        Ok(LoadedFiles { loaded: reading.loaded, lines })
+    }
+
+    fn interpret(
+        &self,
+        sources: Vec<Source>,
+        purpose: Purpose,
+        options: &Options,
+    ) -> Result<Reading, Failure> {
+        let texts = Texts::new(&self.arguments, sources);
+        match purpose {
+            Purpose::Serving => Ok(repository::serve(&texts, options)),
+            Purpose::Analysis => {
+                Ok(input::analyze(&[texts], options, manifest::DEFAULT_NAMESPACE)?.remove(0))
+            }
+        }
     }
 
     /// Remembers well-formed texts, replaces broken ones with their last good version, and returns the names of the latter.

@@ -150,7 +150,7 @@ fn manifests_of_kinds_that_a_cluster_does_not_have_change_nothing() {
     let cluster = Cluster::start("live-kinds", "{}", EVERYTHING);
     let line = format!("diff --cluster - --kubeconfig {}", cluster.kubeconfig.display());
     let output = run(&line, &manifests());
-    assert_eq!(String::from_utf8_lossy(&output.stdout), "no request changes its answer\n", "{output:?}");
+    assert_eq!((output.status.code(), &output.stdout[..]), (Some(1), &b""[..]), "{output:?}");
     let refused = "error: GatewayClass postern: the cluster does not serve this kind";
     assert!(String::from_utf8_lossy(&output.stderr).contains(refused), "{output:?}");
 }

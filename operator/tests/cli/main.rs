@@ -16,6 +16,7 @@ mod parameters;
 mod platforms;
 mod policies;
 mod proxy;
+mod repositories;
 mod serve;
 #[cfg(target_os = "linux")]
 mod sockets;

@@ -25,7 +25,7 @@ mod tls;
 mod translation;
 mod translator;
 
-pub use postern_api::{kinds, manifest, types as api};
+pub use postern_api::{kinds, manifest, nearest, types as api};
 
 pub use crate::conditions::{ACCESS_AFFECTED, AFFECTED, CONDITION_TYPES, LIMITS_AFFECTED, warning_of};
 pub use crate::filters::own::credential;

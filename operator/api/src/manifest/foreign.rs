@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::object::label;
 use super::tree::{Content, Node, Position};
-use super::{DEFAULT_NAMESPACE, ManifestError, Origin, Source, list_items, yaml};
+use super::{DEFAULT_NAMESPACE, ManifestError, Origin, Text, ingress};
 use crate::kinds::{self, KINDS};
 
 /// The API group of Envoy Gateway.
@@ -57,16 +57,24 @@ pub(super) fn keep(node: &Node, origin: &Origin, namespace: &str) -> Option<Fore
 /// Returns the objects of a kind that [`super::load`] ignores, and an error for each that is not of the kind's shape. Texts that are
 /// no YAML are left out, since `load` reports them.
 pub fn read_kind<T: DeserializeOwned>(
-    sources: &[Source],
+    sources: &[impl Text],
     api_version: &str,
     kind: &str,
 ) -> (Vec<T>, Vec<ManifestError>) {
     let (mut objects, mut errors) = (Vec::new(), Vec::new());
-    for source in sources {
-        let mut nodes = Vec::new();
-        yaml::documents(&source.text).flatten().for_each(|document| collect(document, &mut nodes));
-        nodes.retain(|node| (node.text("apiVersion"), node.text("kind")) == (Some(api_version), Some(kind)));
-        for node in nodes {
+    for text in sources.iter().filter(|text| text.placement().treatment.is_loaded()) {
+        let source = text.source();
+        for mut node in super::objects(source, text.placement()).flatten() {
+            let is_ingress = kind == "Ingress" && ingress::is_ingress(&node);
+            if !is_ingress && (node.text("apiVersion"), node.text("kind")) != (Some(api_version), Some(kind))
+            {
+                continue;
+            }
+            if let Some(metadata) = node.field_mut("metadata")
+                && !metadata.has("namespace")
+            {
+                metadata.set("namespace", Content::Text(DEFAULT_NAMESPACE.into()));
+            }
             let error = |at: Position, path: String, message: String| ManifestError {
                 source: source.name.clone(),
                 line: at.line,
@@ -80,6 +88,14 @@ pub fn read_kind<T: DeserializeOwned>(
                 errors.push(error(flaw.at, flaw.path, flaw.message));
                 continue;
             }
+            let findings = if is_ingress { ingress::check(&node) } else { Vec::new() };
+            if !findings.is_empty() {
+                let findings = findings.into_iter();
+                errors.extend(
+                    findings.map(|it| ManifestError { hint: it.hint, ..error(it.at, it.path, it.message) }),
+                );
+                continue;
+            }
             match kinds::parse(&node.to_value()) {
                 Ok(object) => objects.push(object),
                 Err(wrong) => errors.push(error(node.nearest(&wrong.path).at, wrong.path, wrong.message)),
@@ -87,22 +103,4 @@ pub fn read_kind<T: DeserializeOwned>(
         }
     }
     (objects, errors)
-}
-
-/// Collects the objects of a document, with the namespace that `kubectl apply` gives them.
-fn collect(document: Node, found: &mut Vec<Node>) {
-    let Node { at, content } = document;
-    if let Content::List(items) = content {
-        return items.into_iter().for_each(|item| collect(item, found));
-    }
-    let mut node = Node::new(at, content);
-    if let Some(items) = list_items(&mut node) {
-        return items.into_iter().for_each(|item| collect(item, found));
-    }
-    if let Some(metadata) = node.field_mut("metadata")
-        && !metadata.has("namespace")
-    {
-        metadata.set("namespace", Content::Text(DEFAULT_NAMESPACE.into()));
-    }
-    found.push(node);
 }

@@ -4,25 +4,35 @@
 //! invalid object is reported and left out; all others are loaded.
 
 mod base64;
+mod content;
 mod defaults;
 mod foreign;
+mod generated;
+mod ingress;
 mod object;
+mod placement;
 mod report;
 mod scalar;
 mod schema;
 mod template;
 mod tree;
+mod variables;
 mod yaml;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use foreign::{ENVOY_GATEWAY, Foreign, TARGET_FIELDS, read_kind};
+pub use generated::Generated;
 use object::Validated;
+pub use placement::{Placed, Placement, Source, Text, Treatment};
 use postern_config::ObjectKey;
-pub use report::{Duplicate, FieldError, Ignored, ManifestError, Origin};
+pub use report::{Duplicate, FieldError, Ignored, ManifestError, Origin, Skip, Skipped};
 use schema::Finding;
 pub use schema::{openapi, openapi_of_version};
 use tree::{Content, Node, Position};
+pub use variables::{Variables, is_variable_name};
+use yaml::SyntaxError;
 
 use crate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
 
@@ -33,14 +43,10 @@ const ACCESS_POLICY: &str = "AccessPolicy";
 /// The name of the stand-in for AccessPolicies whose own names are not known. No object can have it.
 const LOST_POLICY: &str = "(unreadable)";
 
-/// A text, for example the content of a file.
-#[derive(Clone, Debug, Default, Eq, PartialEq)]
-pub struct Source {
-    /// The name to show in errors: `routes.yaml`, or `-` for standard input.
-    pub name: String,
-    /// YAML or JSON with any number of objects.
-    pub text: String,
-}
+/// The most values that the objects of our kinds may have together, so that they and their translation fit into memory.
+const MAX_LOADED_VALUES: usize = 8_000_000;
+/// The number of values that take as much memory as an error.
+const ERROR_SIZE: usize = 16;
 
 /// The result of loading.
 #[derive(Clone, Debug, Default)]
@@ -58,44 +64,67 @@ pub struct Loaded {
     pub duplicates: Vec<Duplicate>,
     /// The ignored objects that may configure another implementation of the Gateway API.
     pub foreign: Vec<Foreign>,
+    /// What was not read because of its [`Treatment`], once for each text and reason.
+    pub skipped: Vec<Skipped>,
+    /// What the cluster has although the texts do not.
+    pub generated: Generated,
+    /// Whether the texts exceed the limit on all objects. No object is loaded then, because a part of them could lack a guard.
+    pub is_too_large: bool,
 }
 
 /// Loads manifests: YAML with any number of documents, JSON, `List`s and arrays, also as `kubectl get -o
 /// yaml` prints them.
 ///
 /// Never fails or panics: errors are in [`Loaded::errors`].
-pub fn load(sources: &[Source]) -> Loaded {
+pub fn load(sources: &[impl Text]) -> Loaded {
     load_into(sources, DEFAULT_NAMESPACE)
 }
 
 /// Does the same with objects that are of `namespace` where they name none, as `kubectl apply -n` puts them there.
-pub fn load_into(sources: &[Source], namespace: &str) -> Loaded {
+pub fn load_into(sources: &[impl Text], namespace: &str) -> Loaded {
     let mut loading = Loading { namespace, ..Loading::default() };
-    for source in sources {
-        let first_error = loading.loaded.errors.len();
-        for document in yaml::documents(&source.text) {
-            match document {
-                Ok(document) => loading.document(&source.name, document),
-                Err(error) => loading.loaded.errors.push(ManifestError {
-                    source: source.name.clone(),
-                    line: error.at.line,
-                    column: error.at.column,
-                    object: None,
-                    path: String::new(),
-                    message: error.message,
-                    hint: None,
-                }),
-            }
+    for text in sources {
+        if let Err(error) = loading.text(text.source(), text.placement()) {
+            return Loaded { errors: vec![*error], is_too_large: true, ..Loaded::default() };
         }
-        // A document with a syntax error has no kind, so every such error counts in a file that may have a policy.
-        let mut errors = loading.loaded.errors[first_error..].iter();
-        if let Some(error) = errors.find(|it| it.object.is_none()).filter(|_| names_policy(&source.text)) {
-            loading.lost_policy.get_or_insert(Origin { source: source.name.clone(), line: error.line });
-        }
-        template::explain(&source.text, &mut loading.loaded.errors[first_error..]);
     }
     loading.replace_lost_policy();
-    Loaded { ignored: loading.ignored.into_values().collect(), ..loading.loaded }
+    let skipped = loading.skipped.into_values().collect();
+    Loaded { ignored: loading.ignored.into_values().collect(), skipped, ..loading.loaded }
+}
+
+/// Returns the documents of a text as they are, whatever their kinds. Those that are not valid YAML are left out.
+pub fn documents(text: &impl Text) -> Vec<serde_json::Value> {
+    objects(text.source(), text.placement()).flatten().map(|node| node.to_value()).collect()
+}
+
+/// Returns the objects of a text, also those in lists, with their namespaces and variables.
+fn objects(source: &Source, placement: &Placement) -> impl Iterator<Item = Result<Node, SyntaxError>> {
+    let mut documents = yaml::documents(&source.text);
+    let mut lists: Vec<std::vec::IntoIter<Node>> = Vec::new();
+    std::iter::from_fn(move || {
+        loop {
+            let next = match lists.last_mut() {
+                Some(list) => list.next(),
+                None => match documents.next()? {
+                    Ok(document) => Some(document),
+                    Err(error) => return Some(Err(error)),
+                },
+            };
+            match next {
+                None => _ = lists.pop(),
+                Some(Node { content: Content::Null, .. }) => {}
+                Some(Node { content: Content::List(items), .. }) => lists.push(items.into_iter()),
+                Some(mut node) => match list_items(&mut node) {
+                    Some(items) => lists.push(items.into_iter()),
+                    None => {
+                        placement.apply(&mut node);
+                        return Some(Ok(node));
+                    }
+                },
+            }
+        }
+    })
 }
 
 /// Returns whether a line of a text, other than a comment, names the kind AccessPolicy.
@@ -124,28 +153,125 @@ struct Loading<'a> {
     ignored: BTreeMap<(String, String), Ignored>,
     /// The first error that may have cost an AccessPolicy whose name is not known.
     lost_policy: Option<Origin>,
+    skipped: BTreeMap<(Skip, String), Skipped>,
+    /// The values of the objects so far, and the equivalent of the errors.
+    size: usize,
 }
 
 impl Loading<'_> {
-    /// Loads an object, a list of objects, or nothing.
-    fn document(&mut self, source: &str, node: Node) {
-        let Node { at, content } = node;
-        match content {
-            Content::Null => {}
-            Content::List(items) => items.into_iter().for_each(|item| self.document(source, item)),
-            content => {
-                let mut node = Node::new(at, content);
-                match list_items(&mut node) {
-                    Some(items) => items.into_iter().for_each(|item| self.document(source, item)),
-                    None => self.object(source, node),
+    /// Loads a text. Fails if the objects so far exceed the limit.
+    fn text(&mut self, source: &Source, placement: &Placement) -> Result<(), Box<ManifestError>> {
+        let Source { name, text } = source;
+        let reason = match placement.treatment {
+            Treatment::Strict | Treatment::Found => return self.manifests(source, placement),
+            Treatment::Unlisted => {
+                let mut alone = Loading { namespace: self.namespace, size: self.size, ..Loading::default() };
+                alone.manifests(source, placement)?;
+                // Whatever would list the file would also provide its variables.
+                let errors = alone.loaded.errors.into_iter().filter(|error| error.variable().is_none());
+                self.loaded.errors.extend(errors);
+                self.size = alone.size;
+                // Helm values and the like are not listed as resources.
+                if alone.skipped.keys().any(|(reason, _)| *reason == Skip::NoManifest) {
+                    self.skipped.append(&mut alone.skipped);
+                    return Ok(());
                 }
+                Skip::Unlisted
+            }
+            Treatment::Template => {
+                let namespace = placement.namespace.as_ref().or(placement.default_namespace.as_ref());
+                self.loaded.generated.add_chart(namespace.map(String::as_str));
+                Skip::Template
+            }
+            Treatment::Patch => Skip::Patch,
+            Treatment::Elsewhere => Skip::Elsewhere,
+        };
+        let has_routing = content::declares_known_kind(text) && content::names_routing_kind(text);
+        self.skip(reason, name, 1, has_routing);
+        Ok(())
+    }
+
+    fn manifests(&mut self, source: &Source, placement: &Placement) -> Result<(), Box<ManifestError>> {
+        let Source { name, text } = source;
+        let first_error = self.loaded.errors.len();
+        let is_lenient = placement.treatment != Treatment::Strict && !content::declares_known_kind(text);
+        // The namespaces of other files depend on a kustomization.
+        let must_parse = LazyCell::new(|| {
+            !is_lenient || content::names_routing_kind(text) || name.contains("kustomization.")
+        });
+        for document in objects(source, placement) {
+            let (errors, line) = (self.loaded.errors.len(), document.as_ref().map_or(1, |node| node.at.line));
+            match document {
+                Ok(node) => self.document(name, node, placement, is_lenient),
+                Err(error) if *must_parse => {
+                    self.loaded.errors.push(text_error(name, error.at, error.message))
+                }
+                Err(error) => self.skip(Skip::NoManifest, name, error.at.line, false),
+            }
+            self.size += ERROR_SIZE * (self.loaded.errors.len() - errors);
+            if self.size > MAX_LOADED_VALUES {
+                let message = format!(
+                    "the objects up to here have more than {MAX_LOADED_VALUES} values, so none is loaded: pass fewer files"
+                );
+                return Err(Box::new(text_error(name, Position { line, column: 1 }, message)));
             }
         }
+        // A document with a syntax error has no kind, so every such error counts in a file that may have a policy.
+        let mut errors = self.loaded.errors[first_error..].iter();
+        if let Some(error) = errors.find(|it| it.object.is_none()).filter(|_| names_policy(text)) {
+            self.lost_policy.get_or_insert(Origin { source: name.clone(), line: error.line });
+        }
+        template::explain(text, &mut self.loaded.errors[first_error..]);
+        Ok(())
+    }
+
+    /// Loads a document, unless it is skipped or encrypted.
+    fn document(&mut self, source: &str, node: Node, placement: &Placement, is_lenient: bool) {
+        if placement.announces {
+            self.loaded.generated.observe(&node, placement, self.namespace);
+            if content::has_routes_in_values(&node) {
+                self.skip(Skip::Values, source, node.at.line, true);
+            }
+            if content::patches_routing_kind(&node) {
+                self.skip(Skip::Patch, source, node.at.line, true);
+            }
+        }
+        // SOPS can encrypt these fields, too.
+        let has_type =
+            ["apiVersion", "kind"].iter().all(|it| node.text(it).is_some_and(|it| !it.starts_with("ENC[")));
+        if is_lenient && !has_type && !content::resembles_known_kind(&node) {
+            return self.skip(Skip::NoManifest, source, node.at.line, false);
+        }
+        if placement.accepts_encrypted
+            && let Some((kind, key)) = object::encrypted(&node, self.namespace)
+        {
+            return self.loaded.generated.add(kind, key);
+        }
+        let (errors, line) = (self.loaded.errors.len(), node.at.line);
+        let is_core = node.text("apiVersion") == Some("v1");
+        self.object(source, node);
+        // Most Secrets and Services of a repository have nothing to do with a Gateway. What refers to this one says that it is invalid.
+        let errors_of_object = &self.loaded.errors[errors..];
+        let needs_variable =
+            !errors_of_object.is_empty() && errors_of_object.iter().all(|it| it.variable().is_some());
+        if placement.treatment != Treatment::Strict && is_core && needs_variable {
+            self.loaded.errors.truncate(errors);
+            self.skip(Skip::Variable, source, line, false);
+        }
+    }
+
+    fn skip(&mut self, reason: Skip, source: &str, line: usize, has_routing: bool) {
+        let origin = Origin { source: source.into(), line };
+        self.skipped.entry((reason, source.into())).or_insert(Skipped { reason, origin, has_routing });
     }
 
     fn object(&mut self, source: &str, node: Node) {
         let origin = Origin { source: source.into(), line: node.at.line };
-        self.loaded.foreign.extend(foreign::keep(&node, &origin, self.namespace));
+        let foreign = foreign::keep(&node, &origin, self.namespace);
+        if foreign.is_some() || node.text("kind").and_then(KindInfo::find).is_some() {
+            self.size += node.size();
+        }
+        self.loaded.foreign.extend(foreign);
         match object::read(node, self.namespace) {
             Validated::Valid(info, object) => self.insert(origin, info, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
@@ -161,6 +287,10 @@ impl Loading<'_> {
                     None => {}
                 }
                 self.loaded.objects.invalid.extend(name.map(|name| (name, why)));
+                let mut unset = BTreeMap::new();
+                variables::remaining(&node, &mut unset);
+                let variable =
+                    |at: Position| unset.get(&(at.line, at.column)).map(|it| report::variable_hint(it));
                 self.loaded.errors.extend(findings.into_iter().map(|finding| ManifestError {
                     source: source.into(),
                     line: finding.at.line,
@@ -168,7 +298,7 @@ impl Loading<'_> {
                     object: label.clone(),
                     path: finding.path,
                     message: finding.message,
-                    hint: finding.hint,
+                    hint: variable(finding.at).or(finding.hint),
                 }));
             }
         }
@@ -206,6 +336,19 @@ impl Loading<'_> {
         let name = (api_version.clone(), kind.clone());
         let ignored = self.ignored.entry(name).or_insert(Ignored { api_version, kind, count: 0, first });
         ignored.count += 1;
+    }
+}
+
+/// Returns an error that is about a text, and not about one of its objects.
+fn text_error(source: &str, Position { line, column }: Position, message: String) -> ManifestError {
+    ManifestError {
+        source: source.into(),
+        line,
+        column,
+        object: None,
+        path: String::new(),
+        message,
+        hint: None,
     }
 }
 

@@ -2,12 +2,14 @@
 
 use postern_config::ObjectKey;
 
+use super::content::API_GROUPS;
 use super::defaults::set_defaults;
 use super::schema::metadata::metadata_of;
 use super::schema::{Finding, check};
 use super::tree::{Content, Entry, Flaw, Node, push_key};
-use super::{base64, schema};
+use super::{base64, generated, ingress, schema};
 use crate::kinds::{AnyObject, KINDS, KindInfo, Scope};
+use crate::nearest::closest;
 use crate::types;
 
 /// The result of reading an object.
@@ -36,6 +38,11 @@ pub(super) fn read(mut node: Node, namespace: &str) -> Validated {
         Ok(Kind::Ignored { api_version, kind }) => return Validated::Ignored { api_version, kind },
         Err(finding) => return invalid(node, namespace, vec![finding]),
     };
+    if encrypted(&node, namespace).is_some() {
+        let hint = "decrypt it first, as in `-f <(sops decrypt FILE)`";
+        let finding = finding(&node, "", "is encrypted with SOPS, and cannot be served", hint);
+        return invalid(node, namespace, vec![finding]);
+    }
     let found = validate(&mut node, info, namespace);
     if !found.is_empty() {
         return invalid(node, namespace, found);
@@ -47,6 +54,13 @@ pub(super) fn read(mut node: Node, namespace: &str) -> Validated {
         }
         Err(finding) => invalid(node, namespace, vec![finding]),
     }
+}
+
+/// Returns the kind and the name of a Secret or ConfigMap that SOPS has encrypted. Its ciphertext is public, and must not become a key.
+pub(super) fn encrypted(node: &Node, namespace: &str) -> Option<(&'static str, ObjectKey)> {
+    let has_data =
+        node.text("apiVersion") == Some("v1") && matches!(node.text("kind"), Some("Secret" | "ConfigMap"));
+    (has_data && generated::is_encrypted(node)).then(|| name(node, namespace))?
 }
 
 fn invalid(node: Node, namespace: &str, findings: Vec<Finding>) -> Validated {
@@ -113,7 +127,7 @@ fn identify(node: &Node) -> Result<Kind, Finding> {
     let is_meant =
         |info: &KindInfo| info.group == group || group.is_empty() || is_near && info.kind == "AccessPolicy";
     let Some(info) = kinds.find(|info| known(info) && is_meant(info)) else {
-        return ignored();
+        return misspelled(node, group, kind).map_or_else(ignored, Err);
     };
     if info.group != group {
         let message = format!("no kind {kind} in {api_version}");
@@ -130,6 +144,24 @@ fn identify(node: &Node) -> Result<Kind, Finding> {
         return Err(finding(node, "apiVersion", message, &format!("use {supported}")));
     }
     Ok(Kind::Known(info))
+}
+
+/// Returns the error for an object of an unknown kind that is a typo away from one of the Gateway API or of our own.
+fn misspelled(node: &Node, group: &str, kind: &str) -> Option<Finding> {
+    // Real kinds of the Gateway API that are not read.
+    if ["BackendLBPolicy", "ReferencePolicy", "XListenerSet", "XMesh"].contains(&kind) {
+        return None;
+    }
+    let ours = || KINDS.iter().filter(|info| API_GROUPS.contains(&info.group));
+    let message = || format!("no kind {kind} in {}", node.text("apiVersion").unwrap_or_default());
+    if let Some(info) = ours().find(|info| info.kind == kind) {
+        let is_near = strsim::osa_distance(&group[..group.floor_char_boundary(64)], info.group) <= 2;
+        let hint = format!("use apiVersion: {}", newest(info));
+        return is_near.then(|| finding(node, "apiVersion", message(), &hint));
+    }
+    let meant = closest(kind, ours().filter(|info| info.group == group).map(|info| info.kind))?;
+    (strsim::osa_distance(kind, meant) <= 2)
+        .then(|| finding(node, "kind", message(), &format!("use kind: {meant}")))
 }
 
 fn newest(info: &KindInfo) -> String {
@@ -176,6 +208,12 @@ fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
 /// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every
 /// release of Kubernetes.
 fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
+    if ingress::is_ingress(node) {
+        let found = ingress::check(node);
+        if !found.is_empty() {
+            return found;
+        }
+    }
     let schema = metadata_of(info.kind);
     let Some(Node { content: Content::Map(entries), .. }) = node.field_mut("metadata") else {
         return vec![finding(node, "metadata", "is required", "give the object a name")];

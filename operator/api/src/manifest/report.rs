@@ -39,6 +39,23 @@ pub struct ManifestError {
     pub hint: Option<String>,
 }
 
+/// How the hint begins that names a variable.
+const VARIABLE_HINT: &str = "`${` is part of a template, and there is no value for `";
+
+/// Returns the hint for an error in a value that has a variable.
+pub(super) fn variable_hint(name: &str) -> String {
+    format!(
+        "{VARIABLE_HINT}{name}`: pass --var {name}=VALUE, or render templates first, for example with `envsubst`"
+    )
+}
+
+impl ManifestError {
+    /// Returns the variable without a value that has caused the error.
+    pub fn variable(&self) -> Option<&str> {
+        self.hint.as_ref()?.strip_prefix(VARIABLE_HINT)?.split('`').next()
+    }
+}
+
 impl fmt::Display for ManifestError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}: ", self.source, self.line)?;
@@ -86,6 +103,36 @@ impl fmt::Display for Ignored {
         let objects = if *count == 1 { "object" } else { "objects" };
         write!(f, "ignored {count} {objects} of kind {kind} ({api_version}), first at {first}")
     }
+}
+
+/// A text, or a part of one, that was not read.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Skipped {
+    /// Why it was not read.
+    pub reason: Skip,
+    /// Where it begins.
+    pub origin: Origin,
+    /// Whether it has Gateways, routes, policies or Ingresses.
+    pub has_routing: bool,
+}
+
+/// Why something was not read.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub enum Skip {
+    /// It is no Kubernetes object.
+    NoManifest,
+    /// Helm values from which a chart makes routes.
+    Values,
+    /// A template of a Helm chart.
+    Template,
+    /// A patch of a kustomization.
+    Patch,
+    /// A Service, Secret or other core object with a variable that has no value.
+    Variable,
+    /// No kustomization lists the file.
+    Unlisted,
+    /// The file is not part of the cluster that was asked for.
+    Elsewhere,
 }
 
 /// An object that is defined twice.

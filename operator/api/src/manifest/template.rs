@@ -29,7 +29,7 @@ pub(super) fn explain(text: &str, errors: &mut [ManifestError]) {
     }
     let lines: Vec<&str> = text.lines().map(|line| &line[..line.floor_char_boundary(MAX_SEARCHED)]).collect();
     let directives = directives(&lines);
-    for error in errors {
+    for error in errors.iter_mut().filter(|error| error.variable().is_none()) {
         let index = error.line.saturating_sub(1).min(lines.len().saturating_sub(1));
         let Some(line) = lines.get(index) else { return };
         let is_syntax = error.object.is_none()

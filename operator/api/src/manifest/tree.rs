@@ -93,6 +93,16 @@ impl Node {
         }
     }
 
+    /// Returns the number of its keys and values. A long text counts as several, by the memory that it takes.
+    pub(super) fn size(&self) -> usize {
+        1 + match &self.content {
+            Content::Text(text) => text.len() / size_of::<Entry>(),
+            Content::List(items) => items.iter().map(Self::size).sum(),
+            Content::Map(entries) => entries.iter().map(|entry| 1 + entry.value.size()).sum(),
+            _ => 0,
+        }
+    }
+
     pub(super) fn is_null(&self) -> bool {
         matches!(self.content, Content::Null)
     }

@@ -16,6 +16,12 @@ use super::tree::{Content, Entry, Node, Position};
 const MAX_DEPTH: usize = 128;
 /// What all aliases of one text may expand to, in bytes, besides eight times its length.
 const ALIAS_BUDGET: usize = 16 << 20;
+/// The most keys and values of one object. None that fits into the 1.5 MiB of etcd has as many.
+const MAX_OBJECT_VALUES: usize = 1_000_000;
+/// The most keys and values of a document that is a list of objects.
+const MAX_DOCUMENT_VALUES: usize = 8_000_000;
+/// The most that the length of a text adds to the budget of its aliases, in bytes.
+const MAX_ALIAS_BONUS: usize = 128 << 20;
 /// The cost of a node besides its text, in bytes.
 const NODE_COST: usize = 64;
 
@@ -77,7 +83,7 @@ impl<'a> Documents<'a> {
             block_nesting_limit: MAX_DEPTH,
         };
         let parser = Parser::new_from_str_with_options(text, options);
-        let budget = ALIAS_BUDGET + 8 * text.len();
+        let budget = ALIAS_BUDGET + (8 * text.len()).min(MAX_ALIAS_BONUS);
         Self { parser, before, builder: TreeBuilder::new(budget), ended: false }
     }
 
@@ -122,6 +128,10 @@ impl Iterator for Documents<'_> {
                         self.skip();
                         return Some(Err(SyntaxError { at, message: message.into() }));
                     }
+                    if let Some(message) = self.builder.excess() {
+                        self.skip();
+                        return Some(Err(SyntaxError { at, message }));
+                    }
                 }
             }
         }
@@ -136,6 +146,10 @@ struct TreeBuilder {
     anchors: BTreeMap<usize, Finished>,
     /// What aliases and anchors may still cost.
     budget: usize,
+    /// The keys and values so far.
+    values: usize,
+    /// How many of them belong to earlier objects of a list.
+    earlier_values: usize,
 }
 
 /// A list or mapping that is not finished.
@@ -176,7 +190,31 @@ pub(super) const NO_KEY: &str = "a mapping key must be a string";
 
 impl TreeBuilder {
     fn new(budget: usize) -> Self {
-        Self { open: Vec::new(), root: None, anchors: BTreeMap::new(), budget }
+        Self { open: Vec::new(), root: None, anchors: BTreeMap::new(), budget, values: 0, earlier_values: 0 }
+    }
+
+    /// Returns which limit the document exceeds.
+    fn excess(&self) -> Option<String> {
+        if self.values - self.earlier_values > MAX_OBJECT_VALUES {
+            return Some(format!(
+                "the object has more than {MAX_OBJECT_VALUES} values, which no cluster can store"
+            ));
+        }
+        (self.values > MAX_DOCUMENT_VALUES).then(|| {
+            format!("the list has more than {MAX_DOCUMENT_VALUES} values: split it, or separate its objects with `---`")
+        })
+    }
+
+    /// Returns whether the innermost open node is the list of objects that the document is, or has in `items`.
+    fn is_in_list_of_objects(&self) -> bool {
+        match &self.open[..] {
+            [Open { kind: OpenKind::List(_), .. }] => true,
+            [
+                Open { kind: OpenKind::Map { key: Some(Key::Name(key, _)), .. }, .. },
+                Open { kind: OpenKind::List(_), .. },
+            ] => key == "items",
+            _ => false,
+        }
     }
 
     fn spend(&mut self, cost: usize) -> Result<(), &'static str> {
@@ -229,6 +267,7 @@ impl TreeBuilder {
             return Err("aliases are nested too deep");
         }
         self.spend(cost)?;
+        self.values += cost / NODE_COST;
         let mut copy = self.anchors.get(&anchor).ok_or(unfinished)?.clone();
         if self.expects_key() {
             copy.node.at = at;
@@ -255,11 +294,15 @@ impl TreeBuilder {
         let Open { at, anchor, cost, height, kind } =
             self.open.pop().expect("the parser balances start and end events");
         let content = match kind {
-            OpenKind::List(items) => Content::List(items),
+            OpenKind::List(mut items) => {
+                items.shrink_to_fit();
+                Content::List(items)
+            }
             OpenKind::Map { mut entries, merged, .. } => {
                 if !merged.is_empty() {
                     merge(&mut entries, merged)?;
                 }
+                entries.shrink_to_fit();
                 Content::Map(entries)
             }
         };
@@ -268,6 +311,10 @@ impl TreeBuilder {
 
     /// Adds a finished node to the innermost open one.
     fn finished(&mut self, mut it: Finished, anchor: usize) -> Result<(), &'static str> {
+        self.values += 1;
+        if self.is_in_list_of_objects() {
+            self.earlier_values = self.values;
+        }
         if anchor != 0 {
             self.spend(it.cost)?;
             self.anchors.insert(anchor, it.clone());

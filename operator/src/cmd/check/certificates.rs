@@ -46,7 +46,12 @@ impl Certificates {
     fn of(input: &Input) -> Self {
         let plans = input.translation.plans.values();
         let certificates = plans.flat_map(|plan| &plan.config.certificates);
-        Self(certificates.map(|(key, it)| (key.clone(), leaf(it.chain.as_bytes()))).collect())
+        let read = |key: &CertificateKey, chain: &[u8]| match input.assumed.contains(&("Secret", key.clone()))
+        {
+            true => Err(format!("Secret {key} is encrypted or generated")),
+            false => leaf(chain),
+        };
+        Self(certificates.map(|(key, it)| (key.clone(), read(key, it.chain.as_bytes()))).collect())
     }
 
     /// Gets the certificates of a cluster's Gateways. Everything else in their Secrets is dropped at once.

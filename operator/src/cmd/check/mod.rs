@@ -12,6 +12,7 @@ mod watches;
 
 use self::certificates::Certificates;
 use self::report::{Check, CheckResult};
+use crate::input::examined::Needs;
 use crate::input::live::access::Connection;
 use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Verdict};
@@ -60,5 +61,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     checks.push(certificates.check(&input, stamp::now()));
     output::print(args.output, || &checks, || report::text(&checks))?;
     let has_failed = |check: &Check| check.result == CheckResult::Failed;
-    Ok(input.verdict(input.has_errors || checks.iter().any(has_failed)))
+    let has_failed = checks.iter().any(has_failed);
+    match input.unexamined_files(Needs::Objects, args.origin.namespace()).filter(|_| !has_failed) {
+        Some(unexamined) => unexamined.outcome(&input),
+        None => Ok(input.verdict(input.has_errors || has_failed)),
+    }
 }

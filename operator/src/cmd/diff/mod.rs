@@ -14,17 +14,19 @@ use postern_config::{Config, ObjectKey};
 
 use self::view::GatewayView;
 use crate::describe::policy::Policies;
+use crate::input::examined::Needs;
 use crate::input::live::access::{Access, READ_TIMEOUT};
+use crate::input::options::Options;
 use crate::input::source::Files;
 use crate::input::{self, Input, live};
 use crate::output::failure::{Failure, Message, Verdict};
-use crate::output::{self, Format};
+use crate::output::{self, Format, progress};
 
 const HELP: &str = "\
 Each change is shown with an example request, and with the rule and backends before and after. A changed policy setting \
 is shown once, with the rules that it changes, and so is a change of protection by AccessPolicies, and a limit of a \
 RateLimitPolicy that is added, removed or changed. The users and keys in Secrets are not compared. As with diff(1), the \
-exit code is 1 if there are differences.
+exit code is 1 if there are differences. It is 3 if neither version has a Gateway of Postern.
 
 Examples:
   postern diff old.yaml new.yaml
@@ -42,14 +44,19 @@ Examples:
 pub struct Args {
     /// The manifests before the change: a file, a folder, REVISION:PATH in the current Git repository, or `-` for standard input.
     /// With --cluster, the manifests to apply
-    #[arg(required_unless_present = "filename")]
+    #[arg(required_unless_present_any = ["filename", "kustomize"])]
     old: Option<PathBuf>,
     /// The manifests after the change, in the same forms. Leave it out with --cluster
-    #[arg(required_unless_present_any = ["cluster", "filename"], conflicts_with = "cluster")]
+    #[arg(required_unless_present_any = ["cluster", "filename", "kustomize"], conflicts_with = "cluster")]
     new: Option<PathBuf>,
     /// Another way to give OLD and NEW: `-f OLD -f NEW`. With --cluster, the manifests to apply; repeat -f for more
     #[arg(short, long, value_name = "FILE", conflicts_with_all = ["old", "new"])]
     filename: Vec<PathBuf>,
+    /// Compare what Kustomize builds from two folders: `-k OLD -k NEW`. With --cluster, the kustomization to apply
+    #[arg(short, long, value_name = "DIR", conflicts_with_all = ["old", "new", "filename"])]
+    kustomize: Vec<PathBuf>,
+    #[command(flatten)]
+    options: Options,
     /// Show what `kubectl apply` of the manifests would change in the cluster of your kubeconfig. Nothing is applied
     #[arg(long)]
     cluster: bool,
@@ -83,7 +90,13 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
             Policies::new(&input.snapshot.objects, gateway, plan.map_or(&none, |plan| &*plan.config))
         }))
     };
-    let views: Vec<GatewayView> = gateways.into_iter().map(compare).filter(|view| !view.is_empty()).collect();
+    let views = gateways.into_iter().map(compare).filter(|view| !view.is_empty());
+    let views: Vec<GatewayView> = progress::during("comparing rules", || views.collect());
+    let unexamined = [&old, &new].map(|input| input.unexamined(Needs::Gateways, args.namespace.as_deref()));
+    if let ([Some(_), Some(unexamined)], []) = (unexamined, &views[..]) {
+        output::print(args.output, || &views, String::new)?;
+        return unexamined.outcome(&new);
+    }
     output::print(
         args.output,
         || &views,
@@ -95,12 +108,21 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 
 /// Loads the objects as they were and as they are now: two versions of manifests, or a cluster before and after it gets some.
 fn versions(args: &Args) -> Result<[Input; 2], Failure> {
-    let files = |path: &PathBuf| Files { filename: vec![path.clone()] };
-    let paths = Vec::from_iter(args.old.iter().chain(&args.new).chain(&args.filename).cloned());
+    let files = |paths: &[PathBuf]| {
+        let (given, options) = (paths.to_vec(), args.options.clone());
+        match args.kustomize.is_empty() {
+            true => Files { filename: given, kustomize: Vec::new(), options },
+            false => Files { filename: Vec::new(), kustomize: given, options },
+        }
+    };
+    let paths = Vec::from_iter(
+        args.old.iter().chain(&args.new).chain(&args.filename).chain(&args.kustomize).cloned(),
+    );
     if args.cluster {
+        args.options.refuse_for_cluster(true)?;
         let connection = args.access.connect(Some(READ_TIMEOUT))?;
         let namespace = args.namespace.as_ref().unwrap_or(&connection.namespace);
-        let (manifests, is_incomplete) = input::read(&Files { filename: paths }, namespace)?;
+        let (manifests, is_incomplete) = input::read(&files(&paths), namespace)?;
         let [old, mut new] = live::load_applied(&connection, namespace, &manifests.objects)?;
         new.has_errors |= !manifests.errors.is_empty();
         new.is_incomplete |= is_incomplete;
@@ -115,5 +137,5 @@ fn versions(args: &Args) -> Result<[Input; 2], Failure> {
     if old == new && new == Path::new("-") {
         return Err(Failure::Usage(Message::new("`-` can be given only once")));
     }
-    Ok([input::load(&files(old))?, input::load(&files(new))?])
+    input::load_versions([&files(&paths[..1]), &files(&paths[1..])])
 }

@@ -3,13 +3,17 @@
 use postern_config::ObjectKey;
 use postern_translate::Translator;
 use postern_translate::api::{GROUP, GatewaySpec, Kind, ReferenceGrant, ReferenceGrantSpec};
+use postern_translate::kinds::KindInfo;
+use postern_translate::manifest::DEFAULT_NAMESPACE;
 
 use super::{Finding, Linted};
 
 /// Translates without each grant in turn. Those that change nothing can be removed, all together.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
-    // What may not be read may need them.
-    if linted.input.is_partial {
+    // What may not be read, or is invalid, may need them.
+    let mut invalid =
+        linted.input.snapshot.objects.invalid.keys().filter_map(|(kind, _)| KindInfo::find(kind));
+    if linted.input.is_partial || invalid.any(|info| info.has_status()) {
         return Vec::new();
     }
     let mut snapshot = linted.input.snapshot.clone();
@@ -19,7 +23,8 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let grants = linted.input.snapshot.objects.reference_grants.iter();
     // Others are for objects that we do not read.
     let is_ours = |grant: &ReferenceGrant| {
-        grant.spec.from.iter().all(|from| from.group == GROUP && !has_others(linted, &from.namespace))
+        let is_unseen = |namespace: &str| has_others(linted, namespace) || may_get_objects(linted, namespace);
+        grant.spec.from.iter().all(|from| from.group == GROUP && !is_unseen(&from.namespace))
     };
     for (key, grant) in grants.filter(|(_, grant)| is_ours(grant)) {
         snapshot.objects.reference_grants.remove(key);
@@ -40,11 +45,23 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     findings
 }
 
-/// Returns whether another controller serves a Gateway of a namespace, or a route there, and may need its grants.
+/// Returns whether files have no Gateway or route in a namespace, but some that `kubectl apply -n` or Kustomize may put there.
+fn may_get_objects(linted: &Linted, namespace: &str) -> bool {
+    let objects = &linted.input.snapshot.objects;
+    let has_any = |namespace: &str| {
+        objects
+            .gateways
+            .keys()
+            .chain(objects.routes().map(|route| route.key))
+            .any(|key| key.namespace == namespace)
+    };
+    !linted.input.is_live() && !has_any(namespace) && has_any(DEFAULT_NAMESPACE)
+}
+
+/// Returns whether a Gateway of a namespace, or of a route there, is another controller's or outside the input, and may need its grants.
 fn has_others(linted: &Linted, namespace: &str) -> bool {
     let (objects, plans) = (&linted.input.snapshot.objects, &linted.input.translation.plans);
-    let is_anothers =
-        |gateway: &ObjectKey| objects.gateways.contains_key(gateway) && !plans.contains_key(gateway);
+    let is_anothers = |gateway: &ObjectKey| !plans.contains_key(gateway);
     let mut gateways = objects.gateways.keys().filter(|gateway| gateway.namespace == namespace);
     let mut routes = objects.routes().filter(|route| route.key.namespace == namespace);
     gateways.any(is_anothers)

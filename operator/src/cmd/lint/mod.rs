@@ -4,6 +4,7 @@ mod access;
 mod certificates;
 mod expressions;
 mod external_auth;
+mod github;
 mod grants;
 mod hostnames;
 mod limits;
@@ -23,16 +24,20 @@ use serde::Serialize;
 use crate::cmd::check::certificates::Certificates;
 use crate::foreign;
 use crate::input::Input;
+use crate::input::examined::Needs;
 use crate::input::origin::Origin;
-use crate::output::failure::{Failure, Verdict};
-use crate::output::{self, BAD, Format, TITLE, paint};
+use crate::output::failure::{Failure, Message, Verdict};
+use crate::output::{self, BAD, Format, TITLE, paint, progress};
 
 const HELP: &str = "\
-The exit code is 1 if there is a finding or an invalid object. Use `postern status` for problems that show in conditions.
+The exit code is 1 if there is a finding or an invalid object, and 3 if there is no Gateway of Postern to examine. Use \
+`postern status` for problems that show in conditions.
 
 Examples:
   postern lint -f quickstart.yaml
   postern lint --cluster -n cafe
+  # A repository that is written for another controller, in GitHub Actions
+  postern lint -f . --adopt-class envoy -o github
   # What clients can reach without credentials
   postern lint --cluster --open";
 
@@ -46,9 +51,29 @@ pub struct Args {
     /// exit code
     #[arg(long)]
     open: bool,
-    /// Output format. json and yaml print a list of findings
+    /// Output format. json and yaml print a list of findings, and github prints annotations for GitHub Actions
     #[arg(short, long, value_enum, default_value_t)]
-    output: Format,
+    output: Output,
+}
+
+/// The formats of all commands, and one more.
+#[derive(Clone, Copy, Default, Eq, PartialEq, clap::ValueEnum)]
+enum Output {
+    #[default]
+    Text,
+    Json,
+    Yaml,
+    Github,
+}
+
+impl Output {
+    fn format(self) -> Format {
+        match self {
+            Self::Text | Self::Github => Format::Text,
+            Self::Json => Format::Json,
+            Self::Yaml => Format::Yaml,
+        }
+    }
 }
 
 /// What the checks look at.
@@ -87,16 +112,19 @@ struct Finding {
 /// Prints the findings. The verdict is `Findings` if there are any, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if args.open {
+        if args.output == Output::Github {
+            let message = Message::new("--open lists no findings, so it has no annotations");
+            return Err(Failure::Usage(message.hint("use -o text, json or yaml")));
+        }
         let input = args.origin.load_all(args.origin.connect()?.as_ref())?;
         let openings = open::list(&input, |namespace| args.origin.shows(namespace));
-        output::print(args.output, || &openings, || open::text(&openings))?;
-        return Ok(input.verdict(input.has_errors));
+        return args.finish(&input, &openings, || open::text(&openings), false);
     }
     let linted = Linted::load(&args.origin)?;
     let configs = linted.input.translation.plans.values().map(|plan| &plan.config);
     let tables: Vec<_> = configs.map(|it| (it, RouteTable::build(it, |_, _, _| ()))).collect();
     let audited = tables.iter().map(|(config, table)| Audited { config, table, audit: audit(table) });
-    let audited: Vec<_> = audited.collect();
+    let audited: Vec<_> = progress::during("comparing rules", || audited.collect());
     for Undecided { port, hostname, obstacle } in audited.iter().flat_map(|it| &it.audit.undecided) {
         let message =
             format!("port {port}, host {hostname}: some matches were not checked, because {obstacle}");
@@ -122,8 +150,30 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     findings.extend(
         linted.foreign.iter().filter(|it| it.is_in(|name| args.origin.shows(name))).map(Finding::from),
     );
-    output::print(args.output, || &findings, || text(&findings))?;
-    Ok(linted.input.verdict(linted.input.has_errors || !findings.is_empty()))
+    let text = || match args.output {
+        Output::Github => github::annotations(&linted.input, &findings),
+        _ => text(&findings),
+    };
+    args.finish(&linted.input, &findings, text, !findings.is_empty())
+}
+
+impl Args {
+    /// Prints a list, and returns the verdict. An empty list says "nothing found" only if something was examined.
+    fn finish(
+        &self,
+        input: &Input,
+        list: &[impl Serialize],
+        text: impl FnOnce() -> String,
+        has_findings: bool,
+    ) -> Result<Verdict, Failure> {
+        let unexamined = input.unexamined(Needs::Attachments, self.origin.namespace());
+        let is_silent = unexamined.is_some() && list.is_empty() && self.output == Output::Text;
+        output::print(self.output.format(), || list, || if is_silent { String::new() } else { text() })?;
+        match unexamined.filter(|_| list.is_empty()) {
+            Some(unexamined) => unexamined.outcome(input),
+            None => Ok(input.verdict(input.has_errors || has_findings)),
+        }
+    }
 }
 
 impl From<&foreign::Finding> for Finding {

@@ -11,6 +11,7 @@ use postern_translate::kinds::KindInfo;
 use crate::describe::policy::Policies;
 use crate::describe::policy::entries::{Applied, Entry};
 use crate::input::Input;
+use crate::input::examined::Needs;
 use crate::input::name::{GatewayName, Selector};
 use crate::input::origin::Origin;
 use crate::output::failure::{Failure, Message, Verdict};
@@ -89,7 +90,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         entries = regrouped(entries);
     }
     output::print(args.output, || &entries, || view::text(&entries, asked.as_ref()))?;
-    Ok(input.verdict(input.has_errors))
+    match input.unexamined_files(Needs::Gateways, args.origin.namespace()) {
+        Some(unexamined) => unexamined.outcome(&input),
+        None => Ok(input.verdict(input.has_errors)),
+    }
 }
 
 /// Joins the entries of a rule whose listeners differed only in settings that are no longer shown.

@@ -7,6 +7,7 @@ use postern_translate::Statuses;
 use super::{Args, select};
 use crate::foreign;
 use crate::input::live::access::Connection;
+use crate::input::repository::Purpose;
 use crate::input::{self, Input, live};
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
@@ -23,12 +24,11 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if let Some(connection) = args.origin.connect()? {
         return follow_cluster(&connection, &mut printer);
     }
-    let mut changes = sources::follow(args.origin.files().clone());
+    let mut changes = sources::follow(args.origin.files().clone(), Purpose::Analysis);
     while let Some(files) = changes.blocking_recv() {
-        let LoadedFiles { loaded, warnings } = files?;
-        let lines = warnings.iter().map(output::as_warning).chain(input::load_messages(&loaded));
-        lines.for_each(|line| output::stderr(&line));
-        printer.show(input::translate(loaded), None)?;
+        let LoadedFiles { loaded, lines } = files?;
+        lines.iter().for_each(|line| output::stderr(line));
+        printer.show(input::translate(loaded, &args.origin.files().options), None)?;
     }
     Ok(Verdict::Success)
 }

@@ -102,6 +102,10 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
             cases.extend(parsed.into_iter().map(|case| (name.clone(), case)));
         }
     }
+    if cases.is_empty() {
+        let hint = format!("`{} test --help` shows the format of tests", plugin::program());
+        return Err(Failure::Unreadable(Message::new("nothing was examined: there is no test").hint(hint)));
+    }
     let input = args.origin.load()?;
     let mut tests = Vec::new();
     for (file, case) in cases {

@@ -98,6 +98,12 @@ impl Needed {
         needed
     }
 
+    /// Keeps only the Secrets for which `is_kept` holds, and returns their names.
+    pub fn retain_secrets(&mut self, is_kept: impl Fn(&ObjectKey) -> bool) -> Vec<ObjectKey> {
+        self.secrets.retain(|key, _| is_kept(key));
+        self.secrets.keys().cloned().collect()
+    }
+
     /// Adds the Secrets, or the entries to the objects that already stand in for a certificate, a CA or a Credential.
     pub fn add(self, objects: &mut ObjectSet) {
         for (key, entries) in self.secrets {

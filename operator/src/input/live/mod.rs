@@ -3,15 +3,15 @@
 
 pub mod access;
 mod apply;
-mod credentials;
+pub(super) mod credentials;
 pub mod foreign;
 mod kubeconfig;
 mod list;
 pub mod manifests;
 mod operators;
 mod proxy;
-mod references;
-mod stand_ins;
+pub(super) mod references;
+pub(super) mod stand_ins;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -335,6 +335,8 @@ impl Reading {
             is_partial: !self.limits.is_empty(),
             differences,
             foreign: Vec::new(),
+            errors: Vec::new(),
+            assumed: BTreeSet::new(),
         }
     }
 

@@ -175,7 +175,10 @@ fn man_pages_have_a_section_of_examples_and_name_the_program_in_their_footer() {
     says(&format!("man {}", folder.0.display()), 0, "");
     let page = std::fs::read_to_string(folder.0.join("postern-test.1")).expect("the page was written");
     let sections = Vec::from_iter(page.lines().filter_map(|line| line.strip_prefix(".SH ")));
-    assert_eq!(sections, ["NAME", "SYNOPSIS", "DESCRIPTION", "OPTIONS", "EXAMPLES"]);
+    assert_eq!(
+        sections,
+        ["NAME", "SYNOPSIS", "DESCRIPTION", "OPTIONS", "\"OPTIONS FOR REPOSITORIES\"", "EXAMPLES"]
+    );
     let title = page.lines().find(|line| line.starts_with(".TH ")).expect("the page has a title");
     assert!(title.contains(concat!("\"postern ", env!("CARGO_PKG_VERSION"), "\"")), "{title}");
     assert!(page.contains(".SH EXAMPLES\n.PP\n.nf\n  postern test "), "{page}");

@@ -20,7 +20,7 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("dataPlane.bufferedBodies.total", "budget/mod.rs DEFAULT_TOTAL bytes"),
     ("dataPlane.drainSeconds", "workload/rollout.rs DRAIN"),
     ("dataPlane.maxHeadBytes", "settings/mod.rs head_bytes"),
-    ("dataPlane.requestId.header", "variables.rs REQUEST_ID"),
+    ("dataPlane.requestId.header", "parameters/variables.rs REQUEST_ID"),
     ("dataPlane.shutdownDelaySeconds", "workload/rollout.rs BALANCED_DELAY"),
     ("dataPlane.shutdownDelaySeconds", "workload/rollout.rs DELAY"),
     ("dataPlane.streamsPerConnection", "settings/mod.rs streams"),

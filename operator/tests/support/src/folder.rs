@@ -21,6 +21,21 @@ impl Folder {
         folder
     }
 
+    /// Creates a folder with these files alone, each with its path and its text.
+    pub fn with(name: &str, files: &[(&str, &str)]) -> Self {
+        let folder = Self::with_shop(name);
+        fs::remove_file(folder.file()).expect("it was just copied");
+        files.iter().for_each(|(path, text)| folder.write(path, text));
+        folder
+    }
+
+    /// Writes a file, and creates its folders.
+    pub fn write(&self, path: &str, content: impl AsRef<[u8]>) {
+        let path = self.0.join(path);
+        fs::create_dir_all(path.parent().expect("it is in a folder")).expect("a folder can be made");
+        fs::write(path, content).expect("writable");
+    }
+
     /// Returns the path of `shop.yaml`.
     pub fn file(&self) -> PathBuf {
         self.0.join("shop.yaml")
@@ -35,7 +50,7 @@ impl Folder {
         File::create(path("huge.yaml"))
             .and_then(|file| file.set_len(1 << 40))
             .expect("a sparse file can be made");
-        fs::write(path("latin1.yaml"), b"# caf\xe9").expect("writable");
+        fs::write(path("binary.yaml"), b"k\0i\0n\0d\0").expect("writable");
         fs::create_dir(path("below")).expect("a folder can be made");
         for (target, link) in [
             ("/dev/zero", "device.yaml"),

@@ -127,9 +127,9 @@ pub(crate) fn resolve<'a>(inputs: &Inputs<'a>) -> Classes<'a> {
                 kind: GatewayClassSpec::KIND,
                 object: key.clone(),
                 message: format!(
-                    "it belongs to the controller `{}`, so Postern ignores its Gateways: to serve them, remove the \
-                     GatewayClass from the files",
-                    class.spec.controller_name
+                    "it belongs to the controller `{}`, so Postern ignores its Gateways: to treat them as its own, add \
+                     `--adopt-class {}`",
+                    class.spec.controller_name, key.name
                 ),
             });
         }

@@ -100,4 +100,4 @@ httpRoutes:
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     parent: Gateway infra/unknown
 notes:
-- "GatewayClass /eg: it belongs to the controller `gateway.envoyproxy.io/gatewayclass-controller`, so Postern ignores its Gateways: to serve them, remove the GatewayClass from the files"
+- "GatewayClass /eg: it belongs to the controller `gateway.envoyproxy.io/gatewayclass-controller`, so Postern ignores its Gateways: to treat them as its own, add `--adopt-class eg`"

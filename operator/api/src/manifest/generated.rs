@@ -1,0 +1,141 @@
+//! Objects that a repository does not contain in a readable form, although its cluster has them.
+
+use std::collections::BTreeSet;
+
+use postern_config::ObjectKey;
+
+use super::placement::Placement;
+use super::tree::Node;
+
+/// Stands for a namespace that the files do not tell.
+const ANY: &str = "";
+
+/// The groups of well-known custom resources for which no controller creates a Service.
+const WITHOUT_SERVICES: [&str; 6] =
+    ["cert-manager.io", "cilium.io", "external-secrets.io", "fluxcd.io", "k8s.io", "bitnami.com"];
+
+/// What is encrypted, or created by Helm or a controller. Analysis assumes that these objects exist, and nothing serves them.
+#[derive(Clone, Debug, Default)]
+pub struct Generated {
+    /// The Secrets and ConfigMaps whose names are known, by kind.
+    named: BTreeSet<(&'static str, ObjectKey)>,
+    /// The namespaces into which a chart or a remote manifest is installed.
+    charts: BTreeSet<String>,
+    /// Custom resources. Their operators name Services after them.
+    operated: BTreeSet<ObjectKey>,
+}
+
+impl Generated {
+    /// Returns whether nothing is generated.
+    pub fn is_empty(&self) -> bool {
+        self.named.is_empty() && self.charts.is_empty() && self.operated.is_empty()
+    }
+
+    /// Returns whether an object may be generated.
+    pub fn has(&self, kind: &'static str, key: &ObjectKey) -> bool {
+        let namespaces = [key.namespace.as_str(), ANY];
+        if kind != "Service" {
+            return namespaces.iter().any(|it| self.named.contains(&(kind, ObjectKey::new(*it, &*key.name))));
+        }
+        let neighbors = self.operated.range(ObjectKey::new(&*key.namespace, "")..);
+        let mut neighbors = neighbors.take_while(|it| it.namespace == key.namespace);
+        namespaces.iter().any(|it| self.charts.contains(*it))
+            || neighbors.any(|it| key.name.contains(&it.name))
+    }
+
+    pub(super) fn add(&mut self, kind: &'static str, key: ObjectKey) {
+        self.named.insert((kind, key));
+    }
+
+    /// Records a chart that is installed into a namespace, which may be unknown or a template.
+    pub(super) fn add_chart(&mut self, namespace: Option<&str>) {
+        self.charts.insert(namespace.filter(|it| !it.contains('{')).unwrap_or(ANY).into());
+    }
+
+    /// Records what a document announces. `default` is the namespace of objects that name none.
+    pub(super) fn observe(&mut self, node: &Node, placement: &Placement, default: &str) {
+        let group = node.text("apiVersion").and_then(|it| it.split_once('/')).map_or("", |(group, _)| group);
+        let kind = node.text("kind").unwrap_or_default();
+        if group == "kustomize.config.k8s.io" || !node.has("apiVersion") {
+            return self.kustomization(node, placement, default);
+        }
+        let Some(name) = text(node, "metadata.name") else { return };
+        let namespace = text(node, "metadata.namespace").unwrap_or(default);
+        let mut secret = |name: &str| self.add("Secret", ObjectKey::new(namespace, name));
+        match (group, kind) {
+            ("cert-manager.io", "Certificate") => text(node, "spec.secretName").into_iter().for_each(secret),
+            ("external-secrets.io", "ExternalSecret") => {
+                secret(text(node, "spec.target.name").unwrap_or(name))
+            }
+            (_, "SealedSecret" | "OnePasswordItem") => secret(name),
+            (_, "VaultStaticSecret") => text(node, "spec.destination.name").into_iter().for_each(secret),
+            (crate::types::GROUP, "Gateway" | "ListenerSet") => self.certificates(node, namespace),
+            ("trust.cert-manager.io", "Bundle") => self.add("ConfigMap", ObjectKey::new(ANY, name)),
+            (_, "HelmRelease" | "HelmChart") => {
+                self.add_chart(text(node, "spec.targetNamespace").or(Some(namespace)));
+            }
+            ("argoproj.io", "Application" | "ApplicationSet") => {
+                let Some(spec) = at(node, "spec.template.spec").or(node.field("spec")) else { return };
+                let mut sources = spec.field("source").into_iter().chain(spec.items("sources"));
+                if sources.any(|source| source.has("chart") || source.has("helm")) {
+                    self.add_chart(text(spec, "destination.namespace"));
+                }
+            }
+            _ if is_operated(group, kind) => _ = self.operated.insert(ObjectKey::new(namespace, name)),
+            _ => {}
+        }
+    }
+
+    fn kustomization(&mut self, node: &Node, placement: &Placement, default: &str) {
+        let namespace = placement.namespace.as_deref().or(node.text("namespace"));
+        let namespace = namespace.or(placement.default_namespace.as_deref());
+        for chart in node.items("helmCharts") {
+            self.add_chart(chart.text("namespace").or(namespace));
+        }
+        let is_remote = |it: &str| it.contains("://") || it.starts_with("github.com/");
+        if node.items("resources").iter().filter_map(Node::as_text).any(is_remote) {
+            self.add_chart(namespace);
+        }
+        for (kind, field) in [("Secret", "secretGenerator"), ("ConfigMap", "configMapGenerator")] {
+            for name in node.items(field).iter().filter_map(|it| it.text("name")) {
+                self.add(kind, ObjectKey::new(namespace.unwrap_or(default), name));
+            }
+        }
+    }
+
+    /// cert-manager creates the Secrets of the listeners of an object that names an issuer.
+    fn certificates(&mut self, node: &Node, namespace: &str) {
+        let issuers = ["cert-manager.io/issuer", "cert-manager.io/cluster-issuer"];
+        if !at(node, "metadata.annotations").is_some_and(|all| issuers.iter().any(|it| all.has(it))) {
+            return;
+        }
+        let listeners = at(node, "spec.listeners").map_or(&[][..], Node::as_items);
+        let references =
+            listeners.iter().filter_map(|it| at(it, "tls.certificateRefs")).flat_map(Node::as_items);
+        for name in references.filter_map(|it| it.text("name")) {
+            self.add("Secret", ObjectKey::new(namespace, name));
+        }
+    }
+}
+
+/// Returns whether a controller may create a Service for an object.
+fn is_operated(group: &str, kind: &str) -> bool {
+    let is_setting =
+        ["Filter", "Middleware", "Monitor", "Policy", "Route", "Rule"].iter().any(|it| kind.ends_with(it));
+    group.contains('.') && !is_setting && !WITHOUT_SERVICES.iter().any(|it| group.ends_with(it))
+}
+
+/// Returns whether SOPS has encrypted a document. Tools that merge manifests can drop the field `sops`.
+pub(super) fn is_encrypted(node: &Node) -> bool {
+    let entries = ["data", "stringData"].into_iter().filter_map(|it| node.field(it)).flat_map(Node::entries);
+    let mut values = entries.filter_map(|entry| entry.value.as_text());
+    at(node, "sops.mac").is_some() || values.any(|value| value.starts_with("ENC[AES256_GCM,"))
+}
+
+fn at<'a>(node: &'a Node, path: &str) -> Option<&'a Node> {
+    path.split('.').try_fold(node, Node::field)
+}
+
+fn text<'a>(node: &'a Node, path: &str) -> Option<&'a str> {
+    at(node, path)?.as_text()
+}

@@ -1,0 +1,94 @@
+//! Finds the mistakes in an Ingress that its type lets pass: an old version, and unknown fields.
+//!
+//! Unknown fields of other built-in kinds are dropped. In an Ingress, `annotation:` for `annotations:` would drop a login.
+
+use super::schema::Finding;
+use super::tree::{Node, push_index, push_key};
+use crate::nearest::closest;
+
+const VERSION: &str = "networking.k8s.io/v1";
+
+/// Returns the fields of the mapping in a field of this name, or `None` if its keys are not checked.
+fn fields(name: &str) -> Option<&'static [&'static str]> {
+    Some(match name {
+        "" => &["apiVersion", "kind", "metadata", "spec", "status"],
+        "metadata" => &[
+            "annotations",
+            "creationTimestamp",
+            "deletionGracePeriodSeconds",
+            "deletionTimestamp",
+            "finalizers",
+            "generateName",
+            "generation",
+            "labels",
+            "managedFields",
+            "name",
+            "namespace",
+            "ownerReferences",
+            "resourceVersion",
+            "selfLink",
+            "uid",
+        ],
+        "spec" => &["defaultBackend", "ingressClassName", "rules", "tls"],
+        "tls" => &["hosts", "secretName"],
+        "rules" => &["host", "http"],
+        "http" => &["paths"],
+        "paths" => &["backend", "path", "pathType"],
+        "backend" | "defaultBackend" => &["resource", "service"],
+        "resource" => &["apiGroup", "kind", "name"],
+        "service" => &["name", "port"],
+        "port" => &["name", "number"],
+        _ => return None,
+    })
+}
+
+/// Returns whether a document is an Ingress of Kubernetes, in any version.
+pub(super) fn is_ingress(node: &Node) -> bool {
+    let group = node.text("apiVersion").map(|it| it.split_once('/').map_or("", |(group, _)| group));
+    node.text("kind").is_some_and(|kind| kind.eq_ignore_ascii_case("Ingress"))
+        && matches!(group, Some("networking.k8s.io" | "extensions" | ""))
+}
+
+/// Returns the errors of an Ingress.
+pub(super) fn check(node: &Node) -> Vec<Finding> {
+    let wrong = |field: &str, message: String, hint: String| {
+        vec![Finding { at: node.nearest(field).at, path: field.into(), message, hint: Some(hint) }]
+    };
+    let (version, kind) =
+        (node.text("apiVersion").unwrap_or_default(), node.text("kind").unwrap_or_default());
+    if version != VERSION {
+        let hint = format!(
+            "use {VERSION}, which Kubernetes requires since 1.22; `kubectl convert` rewrites the fields"
+        );
+        return wrong("apiVersion", format!("version {version} of Ingress is not supported"), hint);
+    }
+    if kind != "Ingress" {
+        return wrong("kind", format!("no kind {kind} in {version}"), "use kind: Ingress".into());
+    }
+    let mut found = Vec::new();
+    unknown_fields(node, "", "", &mut found);
+    found
+}
+
+fn unknown_fields(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>) {
+    let Some(known) = fields(name) else { return };
+    for (index, item) in node.as_items().iter().enumerate() {
+        let mut path = path.to_owned();
+        push_index(&mut path, index);
+        unknown_fields(item, name, &path, found);
+    }
+    for entry in node.entries().iter().filter(|entry| !entry.value.is_null()) {
+        let mut path = path.to_owned();
+        push_key(&mut path, &entry.key);
+        if known.contains(&entry.key.as_str()) {
+            unknown_fields(&entry.value, &entry.key, &path, found);
+            continue;
+        }
+        let hint = match closest(&entry.key, known.iter().copied()) {
+            Some(meant) => format!("did you mean `{meant}`?"),
+            None => format!("the fields here are {}", known.join(", ")),
+        };
+        let message = format!("unknown field `{}`", entry.key);
+        found.push(Finding { at: entry.key_at, path, message, hint: Some(hint) });
+    }
+}

@@ -1,0 +1,196 @@
+//! Substitutes `${NAME}` as the `postBuild` of a Flux Kustomization does.
+//!
+//! Values are put into the tree and not into the text, so lines keep their numbers, and a value cannot add a field or an object.
+//! Unlike in Flux, a variable without a value or default stays as it is, so that the error about it can name it.
+
+use std::collections::BTreeMap;
+
+use super::tree::{Content, Node, Position};
+use super::yaml;
+
+/// The values of variables, by name.
+pub type Variables = BTreeMap<String, String>;
+
+/// The label or annotation with which an object opts out.
+const SWITCH: &str = "kustomize.toolkit.fluxcd.io/substitute";
+/// The most bytes that variables add to one object. Further variables stay as they are.
+const MAX_ADDED: usize = 1 << 20;
+/// The longest expression between `${` and `}`, which also bounds the nesting of defaults.
+const MAX_EXPRESSION: usize = 512;
+
+/// Returns whether a text can be the name of a variable.
+pub fn is_variable_name(text: &str) -> bool {
+    !text.is_empty() && name_at(text) == text
+}
+
+/// Returns the name that a text begins with, which is empty if there is none. `${1}` is a capture of a rewrite.
+fn name_at(text: &str) -> &str {
+    let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len());
+    if text.starts_with(|c: char| c.is_ascii_digit()) { "" } else { &text[..end] }
+}
+
+/// Substitutes the variables in all keys and values of an object.
+pub(super) fn substitute(object: &mut Node, values: &Variables) {
+    let switch = |field| object.field("metadata")?.field(field)?.text(SWITCH);
+    if ![switch("labels"), switch("annotations")].contains(&Some("disabled")) {
+        Expansion { values, room: MAX_ADDED }.node(object);
+    }
+}
+
+/// Returns the first variable of each value that has one, by the line and column of the value.
+pub(super) fn remaining(node: &Node, found: &mut BTreeMap<(usize, usize), String>) {
+    match &node.content {
+        Content::Text(text) => {
+            if let Some(name) = text.split("${").skip(1).map(name_at).find(|name| !name.is_empty()) {
+                found.insert((node.at.line, node.at.column), name.into());
+            }
+        }
+        Content::List(items) => items.iter().for_each(|item| remaining(item, found)),
+        Content::Map(entries) => entries.iter().for_each(|entry| remaining(&entry.value, found)),
+        _ => {}
+    }
+}
+
+struct Expansion<'a> {
+    values: &'a Variables,
+    /// The bytes that may still be added.
+    room: usize,
+}
+
+impl Expansion<'_> {
+    fn node(&mut self, node: &mut Node) {
+        match &mut node.content {
+            Content::Text(text) if text.contains("${") => {
+                let expanded = self.text(text);
+                let typed = if text.starts_with("${") { typed(&expanded, node.at) } else { None };
+                node.content = typed.unwrap_or(Content::Text(expanded));
+            }
+            Content::List(items) => items.iter_mut().for_each(|item| self.node(item)),
+            Content::Map(entries) => {
+                for entry in entries {
+                    if entry.key.contains("${") {
+                        entry.key = self.text(&entry.key);
+                    }
+                    self.node(&mut entry.value);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn text(&mut self, text: &str) -> String {
+        let (mut expanded, mut rest) = (String::new(), text);
+        while let Some((before, after)) = rest.split_once("${") {
+            expanded += before;
+            rest = after;
+            // `$${NAME}` is the text `${NAME}`.
+            if before.ends_with('$') {
+                expanded.push('{');
+                continue;
+            }
+            match closing(after).and_then(|end| Some((self.expression(&after[..end])?, end))) {
+                Some((value, end)) => {
+                    expanded += &value;
+                    rest = &after[end + 1..];
+                }
+                None => expanded += "${",
+            }
+        }
+        expanded + rest
+    }
+
+    /// Evaluates what stands between the braces. Returns `None` if the variable has no value, or the operation is not known.
+    fn expression(&mut self, expression: &str) -> Option<String> {
+        let name = name_at(expression);
+        let operation = expression.strip_prefix(name).filter(|_| !name.is_empty())?;
+        let default = [":=", ":-", "=", "-"].iter().find_map(|sign| operation.strip_prefix(sign));
+        let value = match (self.values.get(name), default) {
+            (Some(value), Some(_)) if !value.is_empty() => value.clone(),
+            (_, Some(default)) => self.text(default),
+            (value, None) => operate(value.filter(|it| it.len() <= self.room)?, operation)?,
+        };
+        self.room = self.room.checked_sub(value.len())?;
+        Some(value)
+    }
+}
+
+/// Returns where the brace is that closes an expression.
+fn closing(text: &str) -> Option<usize> {
+    let mut depth = 1;
+    text.bytes().take(MAX_EXPRESSION).position(|byte| {
+        depth += i32::from(byte == b'{') - i32::from(byte == b'}');
+        depth == 0
+    })
+}
+
+/// Applies one of the string operations of the shell. Patterns with wildcards are not supported.
+fn operate(value: &str, operation: &str) -> Option<String> {
+    if operation.contains(['*', '?', '[', '$']) {
+        return None;
+    }
+    let (sign, argument) = operation.split_at_checked(1).unwrap_or_default();
+    Some(match (sign, argument) {
+        _ if operation.is_empty() => value.into(),
+        ("^", "^") => value.to_uppercase(),
+        (",", ",") => value.to_lowercase(),
+        ("#", prefix) => value.strip_prefix(prefix.trim_start_matches('#')).unwrap_or(value).into(),
+        ("%", suffix) => value.strip_suffix(suffix.trim_start_matches('%')).unwrap_or(value).into(),
+        ("/", rest) if !rest.starts_with(['#', '%']) => {
+            let (rest, count) = rest.strip_prefix('/').map_or((rest, 1), |rest| (rest, usize::MAX));
+            let (old, new) = rest.split_once('/').unwrap_or((rest, ""));
+            value.replacen(Some(old).filter(|old| !old.is_empty())?, new, count)
+        }
+        (":", range) => {
+            let (start, length) = match range.split_once(':') {
+                Some((start, length)) => (start, length.parse().ok()?),
+                None => (range, usize::MAX),
+            };
+            value.chars().skip(start.parse().ok()?).take(length).collect()
+        }
+        _ => return None,
+    })
+}
+
+/// Reads the result as YAML, as Flux does: `port: ${PORT}` is a number, and `${HOSTS}` can be `[a, b]`.
+fn typed(text: &str, at: Position) -> Option<Content> {
+    // Aliases could multiply the value.
+    if text.contains(['\n', '&']) || text.starts_with(['-', '?']) && text.contains(' ') {
+        return None;
+    }
+    let node = yaml::documents(text).next()?.ok()?;
+    let is_block = matches!(node.content, Content::Map(_)) && !text.starts_with('{');
+    (!is_block).then(|| Node::from_value(node.to_value(), at).content)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn expand(text: &str) -> String {
+        let values = [("DOMAIN", "a.shop.test"), ("EMPTY", ""), ("LOOP", "${LOOP}")];
+        let values = Variables::from(values.map(|(name, value)| (name.into(), value.into())));
+        Expansion { values: &values, room: 100 }.text(text)
+    }
+
+    #[test]
+    fn expressions_have_the_values_that_the_shell_gives_them() {
+        for (text, expanded) in [
+            ("www.${DOMAIN}/${EMPTY}", "www.a.shop.test/"),
+            ("${DOMAIN:=b} ${EMPTY:-c} ${NONE=d} ${NONE:=${DOMAIN}}", "a.shop.test c d a.shop.test"),
+            ("${DOMAIN/./-} ${DOMAIN//./-}", "a-shop.test a-shop-test"),
+            ("${DOMAIN#a.} ${DOMAIN%.test} ${DOMAIN:2:4} ${DOMAIN^^}", "shop.test a.shop shop A.SHOP.TEST"),
+            ("$${DOMAIN} $DOMAIN ${LOOP}", "${DOMAIN} $DOMAIN ${LOOP}"),
+        ] {
+            assert_eq!(expand(text), expanded);
+        }
+    }
+
+    #[test]
+    fn what_cannot_be_evaluated_stays() {
+        for text in ["${NONE}", "/${1}", "${DOMAIN", "${}", "${DOMAIN%.*}", "${DOMAIN\u{e9}}", "${DOMAIN//}"]
+        {
+            assert_eq!(expand(text), text);
+        }
+        assert!(expand(&"${DOMAIN}".repeat(10)).ends_with("test${DOMAIN}"));
+    }
+}

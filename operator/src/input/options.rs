@@ -1,0 +1,77 @@
+//! The options that say how manifests are read.
+
+use std::fs::File;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use postern_translate::manifest::{Variables, is_variable_name};
+
+use super::source::{io_message, read_at_most};
+use crate::output::failure::{Failure, Message};
+
+const HEADING: &str = "Options for repositories";
+/// The largest file of variables. They come from ConfigMaps and Secrets, which are no larger.
+const MAX_VARIABLES_BYTES: u64 = 1 << 20;
+
+/// How manifests are read.
+#[derive(clap::Args, Clone, Debug, Default)]
+pub struct Options {
+    /// Treat the Gateways of this GatewayClass as Postern's, although it names another controller. Can be repeated
+    #[arg(long, value_name = "CLASS", help_heading = HEADING)]
+    pub adopt_class: Vec<String>,
+    /// Replace `${NAME}` in the manifests, as Flux does. Can be repeated
+    #[arg(long, value_name = "NAME=VALUE", value_parser = assignment, help_heading = HEADING)]
+    var: Vec<(String, String)>,
+    /// Read variables from a file with one NAME=VALUE on each line. --var takes precedence. Can be repeated
+    #[arg(long, value_name = "FILE", value_parser = variables_file, help_heading = HEADING)]
+    var_file: Vec<Variables>,
+    /// Read only the manifests that this folder deploys with Kustomize, Flux or Argo CD, for a repository with several clusters or
+    /// overlays. Can be repeated
+    #[arg(long, value_name = "DIR", help_heading = HEADING)]
+    pub root: Vec<PathBuf>,
+    /// List everything that was ignored, instead of summarizing it
+    #[arg(long, help_heading = HEADING)]
+    pub show_ignored: bool,
+}
+
+impl Options {
+    /// Returns the variables, if an option asks for substitution.
+    pub fn variables(&self) -> Option<Arc<Variables>> {
+        let values = self.var_file.iter().flat_map(Variables::clone).chain(self.var.iter().cloned());
+        (!self.var.is_empty() || !self.var_file.is_empty()).then(|| Arc::new(values.collect()))
+    }
+
+    /// Fails if an option is set that the objects of a cluster would ignore. `has_files` is whether manifests are read, too.
+    pub fn refuse_for_cluster(&self, has_files: bool) -> Result<(), Failure> {
+        let option = match () {
+            () if !self.adopt_class.is_empty() => "--adopt-class",
+            () if !has_files && !self.root.is_empty() => "--root",
+            () if !has_files && self.variables().is_some() => "--var",
+            () => return Ok(()),
+        };
+        let hint = "save the objects with `kubectl get -A -o yaml`, and read that file with -f";
+        Err(Failure::Usage(Message::new(format!("{option} applies to files, not to a cluster")).hint(hint)))
+    }
+}
+
+fn assignment(text: &str) -> Result<(String, String), &'static str> {
+    let (name, value) = text.split_once('=').ok_or("use NAME=VALUE")?;
+    if !is_variable_name(name) {
+        return Err("a name has only letters, digits and `_`, and does not begin with a digit");
+    }
+    Ok((name.into(), value.into()))
+}
+
+/// Reads a file in the form of `.env`. An error does not repeat its line, which may be a secret.
+fn variables_file(path: &str) -> Result<Variables, String> {
+    let text = File::open(path).and_then(|file| read_at_most(file, MAX_VARIABLES_BYTES));
+    let text = text.map_err(|error| io_message(&error))?;
+    let lines = text.lines().map(str::trim).enumerate();
+    let variable = |(index, line): (usize, &str)| {
+        let assigned = assignment(line.strip_prefix("export ").unwrap_or(line));
+        let (name, value) = assigned.map_err(|why| format!("line {}: {why}", index + 1))?;
+        let unquoted = ['"', '\''].iter().find_map(|quote| value.strip_prefix(*quote)?.strip_suffix(*quote));
+        Ok((name, unquoted.unwrap_or(&value).to_owned()))
+    };
+    lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#')).map(variable).collect()
+}

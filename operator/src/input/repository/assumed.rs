@@ -1,0 +1,51 @@
+//! Stands in for the Services, Secrets and ConfigMaps that a repository has encrypted, or leaves to Helm and to controllers.
+
+use std::collections::BTreeSet;
+
+use postern_config::ObjectKey;
+use postern_translate::kinds::{ObjectSet, Role};
+use postern_translate::manifest::Generated;
+use serde_json::json;
+
+use crate::input::live::{credentials, references, stand_ins};
+use crate::input::messages::count;
+
+/// Objects by kind and name.
+pub type Assumed = BTreeSet<(&'static str, ObjectKey)>;
+
+/// Adds an object for each reference to one that is generated, and returns their names. Their content is made up, so they must never
+/// be served.
+pub fn add(objects: &mut ObjectSet, generated: &Generated) -> Assumed {
+    if generated.is_empty() {
+        return Assumed::new();
+    }
+    let mut found = BTreeSet::new();
+    for (info, key) in objects.names().into_iter().filter(|(info, _)| info.role != Role::Support) {
+        references::find(&json!(objects.get(info.kind, &key))["spec"], &key.namespace, &mut found);
+    }
+    found.retain(|it| objects.get(it.kind, &it.key).is_none() && generated.has(it.kind, &it.key));
+    let mut credentials = credentials::Needed::find(objects);
+    let secrets = credentials.retain_secrets(|key| generated.has("Secret", key));
+    stand_ins::add(objects, found.iter());
+    credentials.add(objects);
+    found
+        .into_iter()
+        .map(|it| (it.kind, it.key))
+        .chain(secrets.into_iter().map(|key| ("Secret", key)))
+        .collect()
+}
+
+/// Returns warnings about the objects: one for all, or one for each.
+pub fn warnings(assumed: &Assumed, lists_all: bool) -> Vec<String> {
+    if lists_all {
+        return assumed.iter().map(|(kind, key)| format!("assumed that {kind} {key} exists")).collect();
+    }
+    let kinds = BTreeSet::from_iter(assumed.iter().map(|(kind, _)| *kind));
+    let number = |kind: &str| assumed.iter().filter(|(other, _)| *other == kind).count();
+    let counts = Vec::from_iter(kinds.iter().map(|kind| count(number(kind), kind, &format!("{kind}s"))));
+    let warning = format!(
+        "assumed that Helm, SOPS or a controller provides {}: --show-ignored lists them",
+        counts.join(" and ")
+    );
+    Vec::from_iter((!assumed.is_empty()).then_some(warning))
+}

@@ -1,0 +1,53 @@
+//! Treats the GatewayClasses of other controllers as ours, for users who try Postern before they switch.
+
+use std::sync::Arc;
+
+use postern_config::ObjectKey;
+use postern_translate::api::{OWN_GROUP, ParametersReference};
+use postern_translate::kinds::ObjectSet;
+use postern_translate::nearest::nearest;
+use postern_translate::snapshot::CONTROLLER_NAME;
+
+/// Makes the classes ours, and drops the references to the other controller's parameters, for which Postern would refuse their
+/// Gateways. Returns warnings.
+pub fn adopt(objects: &mut ObjectSet, classes: &[String]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for name in classes {
+        let mut dropped = Vec::new();
+        let mut drop_foreign = |reference: &mut Option<ParametersReference>| {
+            let foreign = reference.take_if(|it| it.group != OWN_GROUP);
+            dropped.extend(foreign.map(|it| format!("{} `{}`", it.kind, it.name)));
+        };
+        let key = ObjectKey::new("", name);
+        let class = objects.gateway_classes.get(&key).cloned();
+        let gateways = objects.gateways.iter().filter(|(_, it)| it.spec.gateway_class_name == *name);
+        let gateways = Vec::from_iter(gateways.map(|(key, it)| (key.clone(), it.clone())));
+        if class.is_none() && gateways.is_empty() {
+            let meant = nearest(name, objects.gateway_classes.keys().map(|key| key.name.as_str()));
+            warnings.push(format!(
+                "--adopt-class: no valid GatewayClass or Gateway has the class `{name}`{meant}"
+            ));
+        }
+        if let Some(mut class) = class {
+            let spec = &mut Arc::make_mut(&mut class).spec;
+            spec.controller_name = CONTROLLER_NAME.into();
+            drop_foreign(&mut spec.parameters_ref);
+            objects.gateway_classes.insert(key, class);
+        }
+        for (key, mut gateway) in gateways {
+            if let Some(infrastructure) = &mut Arc::make_mut(&mut gateway).spec.infrastructure {
+                drop_foreign(&mut infrastructure.parameters_ref);
+            }
+            objects.gateways.insert(key, gateway);
+        }
+        dropped.sort();
+        dropped.dedup();
+        if !dropped.is_empty() {
+            warnings.push(format!(
+                "GatewayClass {name} is adopted without the settings in {}",
+                dropped.join(", ")
+            ));
+        }
+    }
+    warnings
+}

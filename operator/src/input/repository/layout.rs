@@ -1,0 +1,295 @@
+//! Follows kustomizations, Flux Kustomizations and Argo CD Applications, to find the namespace and the variables of each file.
+//!
+//! Patches and other transformers are not applied: `-k` has Kustomize do that.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use postern_translate::manifest::{Placed, Placement, Treatment, Variables};
+use serde_json::Value;
+
+use super::argo;
+use super::flux::{self, ConfigMaps};
+use super::tree::{Tree, is_kustomization, items, join, location};
+use crate::output::failure::{Failure, Message};
+
+/// The most times that files are reached. Overlays of overlays can multiply them.
+const MAX_VISITS: usize = 200_000;
+/// The longest chain of files that deploy each other.
+const MAX_CHAIN: usize = 64;
+
+/// The fields of a kustomization that list manifests and other kustomizations.
+const RESOURCES: [&str; 3] = ["bases", "components", "resources"];
+/// Those that list files which are not deployed, by their paths or in the field `path`.
+const INPUTS: [&str; 7] = [
+    "configurations",
+    "generators",
+    "patches",
+    "patchesJson6902",
+    "patchesStrategicMerge",
+    "replacements",
+    "transformers",
+];
+
+/// How the files of a repository are deployed.
+pub struct Layout<'a> {
+    walk: Walk<'a>,
+    has_roots: bool,
+}
+
+/// What a file inherits from the files that deploy it.
+#[derive(Clone, Default, Eq, Ord, PartialEq, PartialOrd)]
+struct Context {
+    placement: Placement,
+    /// The variables that a patch gives to the Flux Kustomizations here.
+    for_children: Option<Arc<Variables>>,
+    /// Whether a replacement sets the `targetNamespace` of the Flux Kustomizations here to their own namespace.
+    targets_own_namespace: bool,
+    /// Whether Flux deploys it.
+    is_of_flux: bool,
+}
+
+struct Walk<'a> {
+    tree: &'a Tree,
+    config_maps: Arc<ConfigMaps>,
+    /// Those of the command line, which take precedence.
+    variables: Option<Arc<Variables>>,
+    /// The file or folder at which the walk has begun.
+    entry: PathBuf,
+    /// The files from there to the current one.
+    chain: Vec<PathBuf>,
+    visits: usize,
+    /// The contexts in which each file is deployed.
+    deployed: BTreeMap<PathBuf, BTreeSet<Context>>,
+    /// The files that another one deploys.
+    reached: BTreeSet<PathBuf>,
+    /// The files that kustomizations read without deploying them.
+    inputs: BTreeSet<PathBuf>,
+    /// The folders of the files that kustomizations list. The other files in them are not deployed.
+    listed_folders: BTreeSet<PathBuf>,
+    /// The kustomizations that Flux deploys. Nothing else below their folders is deployed.
+    flux_folders: BTreeSet<PathBuf>,
+}
+
+/// Follows everything that the `roots` deploy. Without any, it begins at each file that deploys others and is not deployed itself.
+///
+/// Fails if that is too much.
+pub fn find<'a>(
+    tree: &'a Tree,
+    roots: &[PathBuf],
+    variables: Option<Arc<Variables>>,
+) -> Result<Layout<'a>, Failure> {
+    let config_maps = Arc::new(ConfigMaps::find(tree));
+    let mut walk = Walk::new(tree, config_maps.clone(), variables.clone());
+    roots.iter().for_each(|root| walk.begin(root));
+    if roots.is_empty() {
+        let deploys = |(file, text): &(&Path, &str)| match is_kustomization(file) {
+            true => !text.lines().any(|line| line.trim_end() == "kind: Component"),
+            false => has_deployer(text),
+        };
+        let entries = Vec::from_iter(tree.files().filter(deploys).map(|(file, _)| file));
+        let mut trial = Walk::new(tree, config_maps, variables);
+        for entry in &entries {
+            if !trial.reached.contains(*entry) {
+                trial.begin(entry);
+            }
+        }
+        let is_root = |entry: &Path| !trial.reached.contains(entry) && !trial.is_disabled(entry);
+        entries.into_iter().filter(|entry| is_root(entry)).for_each(|entry| walk.begin(entry));
+        walk.visits = walk.visits.max(trial.visits);
+    }
+    if walk.visits > MAX_VISITS {
+        return Err(too_much());
+    }
+    Ok(Layout { walk, has_roots: !roots.is_empty() })
+}
+
+/// Returns the failure for kustomizations that deploy more than can be read.
+pub fn too_much() -> Failure {
+    let fact = "the kustomizations of the input deploy more manifests than can be read";
+    Failure::Unreadable(Message::new(fact).hint("select one cluster or overlay with --root"))
+}
+
+fn has_deployer(text: &str) -> bool {
+    text.contains(flux::GROUP) && text.contains("path")
+        || text.contains(argo::GROUP) && text.contains("destination")
+}
+
+impl Layout<'_> {
+    /// Returns a file once for each way in which it is deployed.
+    pub fn place(&self, Placed { source, placement: written }: Placed) -> Vec<Placed> {
+        let (walk, file) = (&self.walk, location(Path::new(&source.name)));
+        let contexts = walk.deployed.get(&file);
+        let is_listed_nowhere = || {
+            let folder = file.parent().unwrap_or(&file);
+            walk.listed_folders.contains(folder)
+                || walk.tree.kustomization(folder).is_some()
+                || walk.is_disabled(&file)
+        };
+        // Without the application that installs a chart, not even the namespace of its plain manifests is known.
+        let is_template =
+            walk.tree.chart_of(&file).is_some() && (contexts.is_none() || source.text.contains("{{"));
+        let treatment = match contexts {
+            None if walk.inputs.contains(&file) => Treatment::Patch,
+            None if self.has_roots => Treatment::Elsewhere,
+            _ if is_template => Treatment::Template,
+            None if is_listed_nowhere() => Treatment::Unlisted,
+            _ => Treatment::Found,
+        };
+        let placements = match contexts {
+            Some(contexts) => BTreeSet::from_iter(contexts.iter().map(|it| &it.placement)),
+            None => BTreeSet::from([&written]),
+        };
+        let place = |placement: &Placement| {
+            let placement =
+                Placement { treatment, accepts_encrypted: true, announces: true, ..placement.clone() };
+            Placed { source: source.clone(), placement }
+        };
+        placements.into_iter().map(place).collect()
+    }
+}
+
+impl<'a> Walk<'a> {
+    fn new(tree: &'a Tree, config_maps: Arc<ConfigMaps>, variables: Option<Arc<Variables>>) -> Self {
+        Self {
+            tree,
+            config_maps,
+            variables,
+            entry: PathBuf::new(),
+            chain: Vec::new(),
+            visits: 0,
+            deployed: BTreeMap::new(),
+            reached: BTreeSet::new(),
+            inputs: BTreeSet::new(),
+            listed_folders: BTreeSet::new(),
+            flux_folders: BTreeSet::new(),
+        }
+    }
+
+    /// Returns whether a file that nothing deploys lies where Flux would be the one to do so, as an application that is commented out.
+    fn is_disabled(&self, file: &Path) -> bool {
+        file.ancestors().any(|folder| self.flux_folders.contains(folder))
+    }
+
+    fn begin(&mut self, entry: &Path) {
+        self.entry = entry.to_owned();
+        self.path(entry, &self.fresh());
+    }
+
+    /// Returns the context of a file that inherits nothing.
+    fn fresh(&self) -> Context {
+        Context {
+            placement: Placement { variables: self.variables.clone(), ..Placement::default() },
+            ..Context::default()
+        }
+    }
+
+    /// Deploys a file or a folder. Of a folder without a kustomization, Flux deploys all files, and the kustomizations below it.
+    fn path(&mut self, path: &Path, context: &Context) {
+        let tree = self.tree;
+        if tree.text(path).is_some() {
+            return self.file(path, context);
+        }
+        if let Some(file) = tree.kustomization(path) {
+            return self.file(&file, context);
+        }
+        for file in tree.below(path) {
+            let folders = file.ancestors().skip(1).take_while(|folder| *folder != path);
+            let outermost = folders.filter_map(|folder| tree.kustomization(folder)).last();
+            if outermost.is_none_or(|it| it == file) {
+                self.file(file, context);
+            }
+            self.visits += 1;
+            if self.visits > MAX_VISITS {
+                return;
+            }
+        }
+    }
+
+    fn file(&mut self, file: &Path, context: &Context) {
+        self.visits += 1;
+        // Flux and Argo CD usually deploy the files that configure them.
+        if self.chain.iter().any(|it| it == file) || self.visits > MAX_VISITS {
+            return;
+        }
+        if self.chain.len() >= MAX_CHAIN {
+            self.visits = MAX_VISITS + 1;
+            return;
+        }
+        if !self.chain.is_empty() {
+            self.reached.insert(file.to_owned());
+        }
+        if !self.deployed.entry(file.to_owned()).or_default().insert(context.clone()) {
+            return;
+        }
+        let tree = self.tree;
+        self.chain.push(file.to_owned());
+        if is_kustomization(file) {
+            let documents = tree.documents(file, &Placement::default());
+            documents.iter().take(1).for_each(|it| self.kustomization(file, it, context));
+        } else if tree.text(file).is_some_and(has_deployer) {
+            for document in tree.documents(file, &context.placement) {
+                self.flux(file, &document, context);
+                for (folder, namespace) in argo::folders(tree, file, &document) {
+                    let mut context = self.fresh();
+                    context.placement.default_namespace = namespace;
+                    self.path(&folder, &context);
+                }
+            }
+        }
+        self.chain.pop();
+    }
+
+    fn kustomization(&mut self, file: &Path, settings: &Value, context: &Context) {
+        let folder = file.parent().unwrap_or(file);
+        let paths = |fields: &[&str]| {
+            let entries = fields.iter().flat_map(|field| items(&settings[*field]));
+            Vec::from_iter(
+                entries.filter_map(|it| it.as_str().or(it["path"].as_str())).map(|it| join(folder, it)),
+            )
+        };
+        let mut context = context.clone();
+        // The outermost kustomization has the last word.
+        if context.placement.namespace.is_none() {
+            context.placement.namespace =
+                settings["namespace"].as_str().filter(|it| !it.is_empty()).map(Into::into);
+        }
+        // A component transforms all resources of the kustomization that includes it.
+        let components = paths(&["components"]).into_iter().filter_map(|it| self.tree.kustomization(&it));
+        let mut replacements =
+            std::iter::once(file.to_owned()).chain(paths(&["replacements"])).chain(components);
+        context.targets_own_namespace |= replacements
+            .any(|it| self.tree.text(&it).is_some_and(|text| text.contains("spec.targetNamespace")));
+        if context.is_of_flux && !self.entry.starts_with(folder) {
+            self.flux_folders.insert(folder.to_owned());
+        }
+        self.inputs.extend(paths(&INPUTS));
+        for path in paths(&RESOURCES) {
+            if self.tree.text(&path).is_some() {
+                self.listed_folders.extend(path.parent().map(Path::to_owned));
+            }
+            self.path(&path, &context);
+        }
+    }
+
+    /// Follows a document if it is a Flux Kustomization, which inherits only what its parent patches into it.
+    fn flux(&mut self, file: &Path, document: &Value, parent: &Context) {
+        let spec = &document["spec"];
+        let path = spec["path"].as_str().filter(|_| flux::is_kustomization(document));
+        let Some(folder) = path.and_then(|path| self.tree.folder_from_top(file, path)) else { return };
+        let own_namespace = parent.placement.namespace.as_deref().filter(|_| parent.targets_own_namespace);
+        let namespace = own_namespace.or(spec["targetNamespace"].as_str()).map(String::from);
+        let own = self.config_maps.variables(&spec["postBuild"], &self.entry);
+        let layers = [own.as_ref(), parent.for_children.as_deref(), self.variables.as_deref()];
+        let merged = layers.iter().flatten().flat_map(|layer| Variables::clone(layer));
+        let variables = layers.iter().any(Option::is_some).then(|| Arc::new(merged.collect()));
+        let context = Context {
+            placement: Placement { namespace, variables, ..Placement::default() },
+            for_children: self.config_maps.for_children(spec, &self.entry).map(Arc::new),
+            targets_own_namespace: false,
+            is_of_flux: true,
+        };
+        self.path(&folder, &context);
+    }
+}

@@ -1,0 +1,165 @@
+//! Reads folders as the repositories that they are: with the namespaces and variables of the tools that deploy them.
+
+mod argo;
+pub mod assumed;
+mod classes;
+mod flux;
+mod layout;
+mod tree;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use postern_translate::manifest::{self, Loaded, Placed, Placement, Skip, Source, Treatment};
+
+use self::tree::{Tree, location};
+use super::options::Options;
+use super::source::{Argument, Kind, MAX_BYTES};
+use crate::output::failure::{Failure, Message};
+use crate::output::progress;
+
+/// What manifests are read for.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Purpose {
+    /// To explain or check them. Folders are read as repositories, and objects that the cluster would have are assumed.
+    Analysis,
+    /// To serve them. Every file counts as it is written, and nothing is assumed.
+    Serving,
+}
+
+/// The texts of a command line.
+pub struct Texts {
+    /// Each text with the kind of the argument that stands for it.
+    texts: Vec<(Arc<Source>, Kind)>,
+    /// The folders of the command line.
+    folders: Vec<PathBuf>,
+}
+
+/// Texts and their objects.
+pub struct Reading {
+    /// The texts.
+    pub placed: Vec<Placed>,
+    /// Their objects.
+    pub loaded: Loaded,
+    /// What else the user should know.
+    pub warnings: Vec<String>,
+}
+
+impl Texts {
+    /// Collects texts, which are named after the files of the arguments.
+    pub fn new(arguments: &[Argument], sources: Vec<Source>) -> Self {
+        let files =
+            arguments.iter().flat_map(|it| it.files.iter().map(|file| (file.path.as_path(), it.kind)));
+        let kinds = BTreeMap::from_iter(files);
+        let with_kind = |source: Source| {
+            let kind = kinds.get(Path::new(&source.name)).copied().unwrap_or(Kind::File);
+            (Arc::new(source), kind)
+        };
+        let folders = arguments.iter().filter(|it| it.kind == Kind::Folder).map(|it| location(&it.path));
+        Self { texts: sources.into_iter().map(with_kind).collect(), folders: folders.collect() }
+    }
+
+    fn as_written(&self, purpose: Purpose, options: &Options) -> Vec<Placed> {
+        let (accepts_encrypted, variables) = (purpose == Purpose::Analysis, options.variables());
+        let place = |(source, kind): &(Arc<Source>, Kind)| {
+            let (announces, variables) = (accepts_encrypted && *kind != Kind::File, variables.clone());
+            let placement = Placement { accepts_encrypted, announces, variables, ..Placement::default() };
+            Placed { source: source.clone(), placement }
+        };
+        self.texts.iter().map(place).collect()
+    }
+
+    /// Fails if a root is not among the folders, or if they deploy too much.
+    fn as_deployed(&self, options: &Options) -> Result<Vec<Placed>, Failure> {
+        let found = self.texts.iter().filter(|(_, kind)| *kind == Kind::Folder);
+        let tree = Tree::new(found.map(|(source, _)| source));
+        let roots =
+            options.root.iter().map(|root| self.find_root(&tree, root)).collect::<Result<Vec<_>, _>>()?;
+        let layout = layout::find(&tree, &roots, options.variables())?;
+        let mut placed = Vec::new();
+        for (written, (_, kind)) in self.as_written(Purpose::Analysis, options).into_iter().zip(&self.texts) {
+            match kind {
+                Kind::Folder => placed.extend(layout.place(written)),
+                Kind::File | Kind::Built => placed.push(written),
+            }
+        }
+        if placed.iter().map(|it| it.source.text.len() as u64).sum::<u64>() > MAX_BYTES {
+            return Err(layout::too_much());
+        }
+        Ok(placed)
+    }
+
+    /// Finds a root from the current folder, or else inside a folder of the command line, as `diff OLD NEW` needs it.
+    fn find_root(&self, tree: &Tree, root: &Path) -> Result<PathBuf, Failure> {
+        let inside = self.folders.iter().map(|folder| tree::join(folder, root));
+        std::iter::once(location(root)).chain(inside).find(|path| tree.has_folder(path)).ok_or_else(|| {
+            let fact = format!("--root `{}` is not a folder with manifests in the input", root.display());
+            let hint = "pass the whole repository with -f, and one of its folders with --root: `-f . --root clusters/prod`";
+            Failure::Usage(Message::new(fact).hint(hint))
+        })
+    }
+}
+
+impl Reading {
+    fn new(placed: Vec<Placed>, options: &Options, namespace: &str) -> Self {
+        let size = placed.iter().map(|it| it.source.text.len()).sum::<usize>().div_ceil(1 << 20);
+        let load = || manifest::load_into(&placed, namespace);
+        let mut loaded = progress::during(&format!("reading {size} MiB of manifests"), load);
+        let warnings = classes::adopt(&mut loaded.objects, &options.adopt_class);
+        Self { placed, loaded, warnings }
+    }
+
+    /// Returns whether the layout of the repository has changed how a manifest is read.
+    fn has_layout(&self, options: &Options) -> bool {
+        let variables = options.variables();
+        self.placed.iter().map(|it| &it.placement).any(|it| {
+            let has_namespace = it.namespace.is_some() || it.default_namespace.is_some();
+            has_namespace
+                || it.variables != variables
+                || !matches!(it.treatment, Treatment::Strict | Treatment::Found)
+        })
+    }
+}
+
+/// Loads texts for serving.
+pub fn serve(texts: &Texts, options: &Options) -> Reading {
+    Reading::new(texts.as_written(Purpose::Serving, options), options, manifest::DEFAULT_NAMESPACE)
+}
+
+/// Loads one or several versions of manifests for analysis, all in the same way. Objects that get no other namespace are of
+/// `namespace`. `problems` counts what is wrong with the objects.
+///
+/// Folders that work as they are written keep that reading, because `serve` and `kubectl apply -f` have it too, and tests may name
+/// its namespaces.
+pub fn analyze(
+    versions: &[Texts],
+    options: &Options,
+    namespace: &str,
+    problems: fn(&Loaded) -> usize,
+) -> Result<Vec<Reading>, Failure> {
+    let read = |texts: &Texts| Ok(Reading::new(texts.as_deployed(options)?, options, namespace));
+    let deployed = versions.iter().map(read).collect::<Result<Vec<_>, Failure>>()?;
+    let has_other_files = |it: &Reading| it.loaded.skipped.iter().any(|it| it.reason == Skip::NoManifest);
+    if !options.root.is_empty()
+        || deployed.iter().any(|it| has_other_files(it) || it.loaded.is_too_large)
+        || !deployed.iter().any(|it| it.has_layout(options))
+    {
+        return Ok(deployed);
+    }
+    let read = |texts: &Texts| Reading::new(texts.as_written(Purpose::Analysis, options), options, namespace);
+    let mut written = Vec::from_iter(versions.iter().map(read));
+    let is_worse = |(written, deployed): (&Reading, &Reading)| {
+        let Loaded { errors, duplicates, .. } = &written.loaded;
+        !errors.is_empty()
+            || duplicates.len() > deployed.loaded.duplicates.len()
+            || problems(&written.loaded) > problems(&deployed.loaded)
+    };
+    if written.iter().zip(&deployed).any(is_worse) {
+        return Ok(deployed);
+    }
+    let warning = "the manifests are read as they are written, because they need nothing from their kustomizations: \
+                   add --root DIR to apply those";
+    written.iter_mut().take(1).for_each(|it| it.warnings.push(warning.into()));
+    Ok(written)
+}

@@ -1,0 +1,130 @@
+//! The namespaces and variables of Kustomize, Flux and Argo CD.
+
+use postern_support::client::get;
+use postern_support::folder::Folder;
+use postern_support::server::Server;
+
+use super::{GATEWAY, ROUTE, SERVICE, app, expect};
+
+fn kustomization(settings: &str) -> String {
+    format!("apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n{settings}\n")
+}
+
+fn flux(name: &str, spec: &str) -> String {
+    format!(
+        "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: {name}}}\nspec:\n{spec}\n"
+    )
+}
+
+/// Returns a repository with a Gateway for the namespace `edge` in `apps/edge`, and a route to it in `apps/shop`.
+fn repository(name: &str) -> Folder {
+    let route = ROUTE.replace("{name: web}", "{name: web, namespace: edge}");
+    let files = [
+        ("apps/edge/gateway.yaml", GATEWAY),
+        ("apps/shop/route.yaml", &route),
+        ("apps/shop/service.yaml", SERVICE),
+    ];
+    Folder::with(&format!("repository-{name}"), &files)
+}
+
+#[test]
+fn the_outermost_kustomization_gives_the_namespace_and_patches_are_no_objects() {
+    let folder = repository("kustomize");
+    folder.write("apps/edge/kustomization.yaml", "namespace: edge\nresources: [gateway.yaml]\n");
+    folder.write(
+        "apps/shop/kustomization.yaml",
+        kustomization("namespace: base\nresources: [route.yaml, service.yaml]"),
+    );
+    folder.write("apps/shop/unlisted.yaml", ROUTE.replace("app", "unlisted"));
+    for overlay in ["dev", "prod"] {
+        let settings = format!(
+            "namespace: {overlay}\nresources: [../apps/shop, ../{overlay}]\npatches: [{{path: patch.yaml}}]"
+        );
+        folder.write(&format!("{overlay}/kustomization.yaml"), kustomization(&settings));
+        folder.write(&format!("{overlay}/patch.yaml"), GATEWAY.replace("  gatewayClassName: other\n", ""));
+    }
+    let parts = [
+        "dev/app:80",
+        "prod/app:80",
+        "2 Kustomize patches (2 with",
+        "1 file that no kustomization lists (1 with",
+    ];
+    let seen = expect(&folder, "table -f .", 0, &parts);
+    assert!(!seen.contains("base/") && !seen.contains("unlisted"), "{seen}");
+    assert!(
+        !expect(&folder, "table -f . --root prod --root apps/edge", 0, &["prod/app:80"]).contains("dev/")
+    );
+    expect(&folder, "table -f . --root staging", 2, &["--root `staging` is not a folder"]);
+    folder.write("apps/shop/unlisted.yaml", ROUTE.replace("app.test", "App"));
+    expect(&folder, "table -f .", 1, &["unlisted.yaml:7"]);
+    folder.write("apps/edge/kustomization.yaml", "namespace: [edge\n");
+    expect(&folder, "table -f .", 1, &["error: ./apps/edge/kustomization.yaml"]);
+}
+
+#[test]
+fn flux_gives_each_cluster_its_namespaces_and_variables() {
+    let folder = repository("flux");
+    let route =
+        ROUTE.replace("{name: web}", "{name: web, namespace: edge}").replace("app.test", "${APP}.${DOMAIN}");
+    folder.write("apps/shop/route.yaml", route);
+    folder.write("apps/kustomization.yaml", kustomization("resources: [edge.yaml, shop.yaml]"));
+    folder.write("apps/edge.yaml", flux("edge", "  path: ./apps/edge\n  targetNamespace: edge"));
+    folder.write(
+        "apps/shop.yaml",
+        flux("shop", "  path: apps/shop\n  targetNamespace: shop\n  postBuild: {substitute: {APP: www}}"),
+    );
+    folder.write("apps/disabled.yaml", flux("disabled", "  path: apps/shop\n  targetNamespace: disabled"));
+    let patch = "  path: ./apps\n  patches:\n  - target: {kind: Kustomization}\n    patch: |\n      kind: Kustomization\n      \
+                 spec: {postBuild: {substituteFrom: [{kind: ConfigMap, name: settings}]}}";
+    for cluster in ["dev", "prod"] {
+        let settings = format!(
+            "apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: settings}}\ndata: {{DOMAIN: {cluster}.test}}\n"
+        );
+        folder.write(&format!("clusters/{cluster}/settings.yaml"), settings);
+        folder.write(&format!("clusters/{cluster}/apps.yaml"), flux("apps", patch));
+    }
+    for cluster in ["dev", "prod"] {
+        let line = format!("table -f . --root clusters/{cluster}");
+        expect(&folder, &line, 0, &[&format!("www.{cluster}.test"), "shop/app:80"]);
+    }
+    expect(&folder, "table -f . --root clusters/dev --var APP=own", 0, &["own.dev.test"]);
+    assert!(!expect(&folder, "table -f .", 0, &["shop/app:80", "replaces the one"]).contains("disabled"));
+}
+
+#[test]
+fn argo_gives_the_namespace_of_objects_that_name_none() {
+    let folder = repository("argo");
+    let set = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: all}\nspec:\n  \
+               generators: [{git: {directories: [{path: apps/*}, {path: apps/edge, exclude: true}]}}]\n  template:\n    \
+               spec: {source: {path: '{{ .path.path }}'}, destination: {namespace: 'team-{{index .path.segments 1}}'}}\n";
+    let one = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: edge}\n\
+               spec: {source: {path: apps/edge}, destination: {namespace: edge}}\n";
+    folder.write("argo.yaml", format!("{set}---\n{one}"));
+    assert!(!expect(&folder, "status -f .", 0, &["team-shop/app  edge/web"]).contains("team-edge"));
+}
+
+#[test]
+fn a_folder_that_works_as_written_keeps_its_namespaces_and_serve_always_does() {
+    let tests = "- request: GET http://app.test/\n  expect: {route: default/app}\n";
+    let settings = kustomization("namespace: shop\nresources: [app.yaml]");
+    let folder = app("written", &[("kustomization.yaml", &settings), ("tests.yaml", tests)]);
+    expect(&folder, "test -f . tests.yaml", 0, &["read as they are written"]);
+    expect(&folder, "table -f . --root .", 0, &["shop/app:80"]);
+    folder.write("values.yaml", "replicas: 2\n");
+    expect(&folder, "table -f .", 0, &["shop/app:80"]);
+    // Both versions are read in the same way, although only one has the other file.
+    let before = app("written-before", &[("kustomization.yaml", &settings)]);
+    expect(&folder, &format!("diff {} .", before.0.display()), 0, &["no request changes"]);
+    let mut server = Server::start_in(&folder.0, ["-f", ".", "--dev", "--bind", "80=127.0.0.1:0"]);
+    assert_eq!(get(server.listener("default/web"), "app.test", "/", &[]).status, 200);
+    expect(&folder, "serve -f . --root .", 2, &["-k DIR"]);
+}
+
+#[test]
+fn kustomizations_that_nest_too_deep_are_refused() {
+    let folder = app("deep", &[]);
+    for level in 0..70 {
+        folder.write(&format!("{level}/kustomization.yaml"), format!("resources: [../{}]\n", level + 1));
+    }
+    expect(&folder, "table -f .", 3, &["more manifests than can be read"]);
+}
