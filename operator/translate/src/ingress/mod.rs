@@ -1,8 +1,10 @@
-//! Ingresses: `live` serves them as they are, and `convert` turns them into objects of the Gateway API for `postern from-ingress`.
+//! Ingresses: `convert` turns them into objects of the Gateway API and Postern's policies, and `live` serves them.
 //!
 //! Both read the fields of an Ingress through [`postern_api::ingress`].
 
 mod convert;
 pub(crate) mod live;
 
-pub use convert::{Conversion, Finding, Verdict, convert};
+pub use convert::{
+    Cluster, Conversion, Converted, Finding, Options, Target, Verdict, config_map_findings, convert,
+};

@@ -1,40 +1,73 @@
-//! What the annotations of Ingresses ask for that their fields do not say.
+//! What the annotations of an Ingress ask for, for installations that serve Ingresses without their annotations.
 
 use k8s_openapi::api::networking::v1::Ingress;
+use postern_config::Hostname;
 
+use super::annotations::{Annotations, PREFIX, admits_everybody, is_off};
+use super::behavior::{OWN_HOST, fixed_redirect, standard_redirect};
+use super::catalog::{self, Treatment};
+use super::others::{self, Place};
 use super::Verdict;
-use super::annotations::{Annotations, PREFIX};
-use super::settings::Settings;
 
-/// What the annotations of ingress-nginx ask for that the fields do not say.
+/// What to do about an annotation that can be converted.
+const TURN_ON: &str = "turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`";
+
+/// What the annotations of an Ingress ask for that its fields do not say.
 #[derive(Debug, Default)]
 pub(crate) struct Demands {
     /// Whether it is a canary, which gets some of the requests for other Ingresses.
     pub(crate) is_canary: bool,
-    /// The annotations that nobody should get past, each with what to do.
+    /// The annotations that no request should get past, each with what to do.
     pub(crate) protective: Vec<(String, String)>,
     /// Whether one of these is for all paths of its hosts, also those of other Ingresses.
     pub(crate) refuses_hosts: bool,
-    /// All others without which requests are answered otherwise.
+    /// All others without which requests are handled differently.
     pub(crate) others: Vec<String>,
+    /// The annotations with which other Ingress controllers keep clients out.
+    pub(crate) foreign_guards: Vec<String>,
 }
 
 impl Demands {
     /// Reads the annotations of an Ingress.
     pub(crate) fn new(ingress: &Ingress) -> Self {
-        let annotations = Annotations::new(ingress.metadata.annotations.as_ref());
-        let (settings, verdicts) = Settings::read(&annotations);
-        let (is_canary, refuses_hosts) = (settings.canary.is_some(), settings.refuses_hosts);
-        let mut demands = Self { is_canary, refuses_hosts, ..Self::default() };
-        for (name, verdict) in verdicts {
-            match verdict {
-                Verdict::Unsupported(fix) => demands.protective.push((format!("{PREFIX}{name}"), fix)),
-                Verdict::Kept | Verdict::Changed(_) if annotations.asks(name) => {
-                    demands.others.push(format!("{PREFIX}{name}"));
+        let all = ingress.metadata.annotations.as_ref();
+        let annotations = Annotations::new(all);
+        let mut demands = Self { is_canary: annotations.is_on("canary", false), ..Self::default() };
+        let foreign = all.into_iter().flatten();
+        let foreign = foreign.filter(|(name, value)| others::place(name, value) == Some(Place::OtherGuard));
+        demands.foreign_guards = foreign.map(|(name, _)| name.clone()).collect();
+        for (name, value) in annotations.iter().filter(|(_, value)| !is_off(value)) {
+            // Of a canary, ingress-nginx reads only the certificates that clients need.
+            if demands.is_canary && !name.starts_with("auth-tls-") {
+                continue;
+            }
+            let fix = match catalog::verdict(name, value) {
+                Some(Verdict::Unneeded(_)) => continue,
+                Some(Verdict::Unsupported(fix)) => Some(fix),
+                _ if matches!(name, "allowlist-source-range" | "whitelist-source-range") && admits_everybody(value) => {
+                    continue;
                 }
-                Verdict::Kept | Verdict::Changed(_) | Verdict::Unneeded(_) => {}
+                _ => is_protective(&annotations, name, value).then(|| TURN_ON.into()),
+            };
+            match fix {
+                Some(fix) => {
+                    demands.refuses_hosts |= name.starts_with("auth-tls-") || name == "server-snippet";
+                    demands.protective.push((format!("{PREFIX}{name}"), fix));
+                }
+                None => demands.others.push(format!("{PREFIX}{name}")),
             }
         }
         demands
+    }
+}
+
+/// Returns whether serving the fields of an Ingress without an annotation could expose its backend.
+fn is_protective(annotations: &Annotations<'_>, name: &str, value: &str) -> bool {
+    match name {
+        "backend-protocol" => !value.eq_ignore_ascii_case("HTTP"),
+        "upstream-vhost" => !OWN_HOST.contains(&value) && !matches!(value.parse(), Ok(Hostname::Exact(_))),
+        "permanent-redirect" | "temporal-redirect" => fixed_redirect(annotations)
+            .is_some_and(|redirect| redirect.name == name && standard_redirect(value, redirect.status).is_none()),
+        _ => catalog::treatment(name) == Some(Treatment::Guard),
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the match, and the change of the path, that do what a location of ingress-nginx does.
+//! Reads the paths that ingress-nginx treats as regular expressions.
 
 use postern_api::ingress::is_normal;
 use postern_config::routing::check_regex;
@@ -7,19 +7,45 @@ use postern_config::{PathMatch, PathModifier};
 /// How expressions end that take what is below a prefix, with the group that has it.
 const TAILS: [(&str, &str); 3] = [("(/|$)(.*)", "$2"), ("/?(.*)", "$1"), ("/(.*)", "$1")];
 
-/// Returns the match of a location whose path is an expression for ingress-nginx. Fails with what to do.
+/// Returns the simplest match that comes close to such a path, which is a prefix where possible. Fails with what to do.
 pub(super) fn matched(path: &str) -> Result<PathMatch, String> {
     prefix(path).map_or_else(|| expression(path), |(prefix, _)| Ok(PathMatch::PathPrefix(prefix.into())))
 }
 
 /// Returns an expression that takes what ingress-nginx does: in any case, and with any characters behind. Fails with what to do.
 pub(super) fn expression(path: &str) -> Result<PathMatch, String> {
-    if has_alternatives(path) {
-        return Err("split the alternatives (`|`) into separate paths".into());
-    }
-    let expression = format!("(?i){path}.*");
+    let start = if has_alternatives(path) { format!(".*(?:^{path})") } else { path.into() };
+    let expression = format!("(?i){start}{}", if start.ends_with("(.*)") { "" } else { ".*" });
     check_regex(&expression).map_err(|why| format!("change the regular expression: {why}"))?;
     Ok(PathMatch::RegularExpression(expression))
+}
+
+/// Returns the pattern that matches a request's path from its start to the end of what an expression takes, with the same groups.
+pub(super) fn anchored(path: &str) -> String {
+    if has_alternatives(path) { format!("^.*?(?:{path})") } else { format!("^{path}") }
+}
+
+/// Returns the number of groups that a pattern captures.
+pub(super) fn groups(pattern: &str) -> usize {
+    let captures = |index: usize| {
+        let rest = &pattern[index + 1..];
+        !rest.starts_with('?') || rest.starts_with("?P<") || rest.starts_with("?<")
+    };
+    operators(pattern).filter(|(index, char)| *char == '(' && captures(*index)).count()
+}
+
+/// Returns the text in lower case that all paths of an expression begin with.
+pub(super) fn start(path: &str) -> String {
+    let end = path.find(|char| char == '.' || !is_literal(char)).unwrap_or(path.len());
+    // A quantifier makes the character before it optional.
+    let end = if path[end..].starts_with(['?', '*', '{']) { end.saturating_sub(1) } else { end };
+    if has_alternatives(path) { String::new() } else { path[..end].to_ascii_lowercase() }
+}
+
+/// Returns the expression that matches just a text.
+pub(super) fn quoted(text: &str) -> String {
+    let quote = |char: char| if r"\.+*?()|[]{}^$".contains(char) { format!(r"\{char}") } else { char.into() };
+    text.chars().map(quote).collect()
 }
 
 /// Returns a prefix that has all paths of an expression, for one that cannot be carried over.
@@ -37,26 +63,19 @@ pub(super) fn around(path: &str) -> String {
     format!("/{}", whole.collect::<Vec<_>>().join("/"))
 }
 
-/// Returns the change of the path that a rewrite-target asks for. Fails with what to do.
-pub(super) fn rewritten(path: &str, target: &str) -> Result<Option<PathModifier>, String> {
+/// Returns the standard change of the path that a rewrite-target asks for, which may be none at all; `None` if there is no such change.
+pub(super) fn rewritten(path: &str, target: &str) -> Option<Option<PathModifier>> {
     if !target.starts_with('/') || target.contains('?') {
-        return Err("use a path without a host or a query string".into());
+        return None;
     }
     if !target.contains('$') {
         // The whole path is replaced, whatever follows the one that matched.
-        return Ok(Some(PathModifier::ReplaceFullPath(target.into())));
+        return Some(Some(PathModifier::ReplaceFullPath(target.into())));
     }
     let below = prefix(path).and_then(|(prefix, group)| Some((prefix, target.strip_suffix(group?)?)));
-    match below.filter(|(_, replaced)| replaced.ends_with('/') && !replaced.contains('$')) {
-        Some((prefix, replaced)) => {
-            // The slash at its end is there for the prefix itself, too.
-            Ok((replaced != prefix).then(|| PathModifier::ReplacePrefixMatch(replaced.into())))
-        }
-        None => Err(
-            "make the backend accept the original path, or write the path as `/PREFIX(/|$)(.*)` and the target as `/OTHER/$2`"
-                .into(),
-        ),
-    }
+    let (prefix, replaced) = below.filter(|(_, replaced)| replaced.ends_with('/') && !replaced.contains('$'))?;
+    // The slash at its end is there for the prefix itself, too.
+    Some((replaced != prefix).then(|| PathModifier::ReplacePrefixMatch(replaced.into())))
 }
 
 /// Returns the prefix that an expression stands for, and the group with what is below it.
@@ -85,18 +104,25 @@ fn is_literal(char: char) -> bool {
 
 /// Returns whether an expression has alternatives that are in no group.
 fn has_alternatives(path: &str) -> bool {
-    let (mut depth, mut is_escaped) = (0_usize, false);
-    for char in path.chars() {
+    let mut depth = 0_usize;
+    operators(path).any(|(_, char)| {
+        depth = if char == '(' { depth + 1 } else { depth.saturating_sub(usize::from(char == ')')) };
+        char == '|' && depth == 0
+    })
+}
+
+/// Returns the characters of an expression that are neither escaped nor in a class, with their positions.
+fn operators(pattern: &str) -> impl Iterator<Item = (usize, char)> + '_ {
+    let (mut is_escaped, mut is_in_class) = (false, false);
+    pattern.char_indices().filter(move |(_, char)| {
+        let is_plain = !std::mem::take(&mut is_escaped);
         match char {
-            _ if is_escaped => is_escaped = false,
-            '\\' => is_escaped = true,
-            '(' | '[' => depth += 1,
-            ')' | ']' => depth = depth.saturating_sub(1),
-            '|' if depth == 0 => return true,
-            _ => {}
+            '\\' if is_plain => is_escaped = true,
+            '[' | ']' if is_plain => is_in_class = *char == '[',
+            _ => return is_plain && !is_in_class,
         }
-    }
-    false
+        false
+    })
 }
 
 #[cfg(test)]
@@ -117,7 +143,7 @@ mod tests {
         assert_eq!(matched("/v[0-9]+/users"), expression("(?i)/v[0-9]+/users.*"));
         assert_eq!(matched("/a(b|c)$"), expression("(?i)/a(b|c)$.*"));
         assert_eq!(matched("/../shop"), expression("(?i)/../shop.*"));
-        assert!(matched("/a|/b").is_err());
+        assert_eq!(matched("/a|/b"), expression("(?i).*(?:^/a|/b).*"));
         assert!(matched("/(?!admin)").is_err());
         assert_eq!(around("/shop/(?!admin)"), "/shop");
         assert_eq!(around("/sh(?!admin)"), "/");
@@ -126,17 +152,23 @@ mod tests {
     }
 
     #[test]
+    fn groups_and_starts_skip_what_only_looks_like_them() {
+        assert_eq!([r"/a(/|$)(.*)", r"(?i)/\(a[(]\)(?:b)", "/(?P<a>b)"].map(groups), [2, 0, 1]);
+        assert_eq!(["/Api/(.*)", "/apis?", "/a.b", "/a|/b"].map(start), ["/api/", "/api", "/a", ""]);
+    }
+
+    #[test]
     fn targets_replace_the_prefix_or_the_whole_path() {
-        let prefix = |path: &str| Ok(Some(PathModifier::ReplacePrefixMatch(path.into())));
-        let whole = |path: &str| Ok(Some(PathModifier::ReplaceFullPath(path.into())));
+        let prefix = |path: &str| Some(Some(PathModifier::ReplacePrefixMatch(path.into())));
+        let whole = |path: &str| Some(Some(PathModifier::ReplaceFullPath(path.into())));
         assert_eq!(rewritten("/api(/|$)(.*)", "/$2"), prefix("/"));
         assert_eq!(rewritten("/api/(.*)", "/v2/$1"), prefix("/v2/"));
-        assert_eq!(rewritten("/(.*)", "/$1"), Ok(None));
+        assert_eq!(rewritten("/(.*)", "/$1"), Some(None));
         assert_eq!(rewritten("/api", "/"), whole("/"));
         for (path, target) in
             [("/api(/|$)(.*)", "/$1"), ("/(a|b)/(.*)", "/$2"), ("/api", "/$1"), ("/a", "https://b/")]
         {
-            assert!(rewritten(path, target).is_err(), "{path} {target}");
+            assert!(rewritten(path, target).is_none(), "{path} {target}");
         }
     }
 }

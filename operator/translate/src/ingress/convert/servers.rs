@@ -3,20 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressRule, IngressServiceBackend, IngressSpec};
+use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressServiceBackend};
 use postern_api::ingress as fields;
 use postern_api::ingress::host;
 use postern_config::ObjectKey;
 
-use super::settings::Settings;
-use super::{Finding, Verdict};
-
-/// An Ingress, with what its annotations ask for.
-pub(super) struct Source<'a> {
-    pub(super) key: ObjectKey,
-    pub(super) spec: &'a IngressSpec,
-    pub(super) settings: Settings,
-}
+use super::Options;
+use super::source::Source;
 
 /// A host with its paths.
 #[derive(Clone)]
@@ -28,14 +21,22 @@ pub(super) struct Server<'a> {
     /// Whether an Ingress asks for HTTPS, with a certificate or without.
     pub(super) has_tls: bool,
     /// The first Ingress that names it.
-    first: &'a Source<'a>,
+    pub(super) first: &'a Source<'a>,
     pub(super) locations: Vec<Location<'a>>,
     /// The location whose app-root requests for `/` are redirected to.
     pub(super) start: Option<Location<'a>>,
     /// Whether ingress-nginx takes all paths for regular expressions.
     pub(super) has_expressions: bool,
-    /// The Ingress that demands something of all its requests that cannot be carried over, so that all paths answer 500.
-    pub(super) refused_by: Option<&'a Source<'a>>,
+    /// The first Ingress with a `server-snippet`, or else the first one, which has that of the ConfigMap.
+    pub(super) snippet_of: &'a Source<'a>,
+    /// The first Ingress that asks its clients for certificates.
+    pub(super) clients_of: Option<&'a Source<'a>>,
+    /// The first Ingress that asks to pass its TLS connections through.
+    pub(super) passthrough_of: Option<&'a Source<'a>>,
+    /// The Ingress whose `server-alias` it is.
+    pub(super) alias_of: Option<&'a Source<'a>>,
+    /// The host that `from-to-www-redirect` sends all its requests to.
+    pub(super) redirects_to: Option<String>,
 }
 
 /// A path of a server.
@@ -44,12 +45,12 @@ pub(super) struct Location<'a> {
     pub(super) source: &'a Source<'a>,
     pub(super) path: String,
     pub(super) is_exact: bool,
-    /// Nothing for a redirect of all paths that no Ingress has.
+    /// Nothing for all paths that no Ingress has.
     pub(super) backend: Option<&'a IngressServiceBackend>,
     /// The canary that gets some of its requests.
     pub(super) canary: Option<Canary<'a>>,
     /// Whether it is there for want of another one for `/`.
-    is_default: bool,
+    pub(super) is_default: bool,
 }
 
 /// A Service with its port, and its namespace.
@@ -59,16 +60,16 @@ type Service<'a> = (&'a str, &'a IngressServiceBackend);
 type Canary<'a> = (&'a Source<'a>, &'a IngressServiceBackend);
 
 /// Returns the servers of Ingresses, which are given from the oldest on.
-pub(super) fn servers<'a>(all: &'a [Source<'a>]) -> Vec<Server<'a>> {
+pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Server<'a>> {
     let (canaries, sources): (Vec<_>, Vec<_>) =
-        all.iter().partition(|source| source.settings.canary.is_some());
+        all.iter().partition(|source| source.canary.is_some());
     let mut servers: BTreeMap<String, Server<'a>> = BTreeMap::new();
     for source in sources.iter().copied() {
         if source.rules().next().is_none() {
             let everywhere =
                 servers.entry(String::new()).or_insert_with(|| Server::new(String::new(), source));
             if everywhere.locations.is_empty() {
-                let default = Location { is_default: false, ..source.default_location() };
+                let default = Location { is_default: false, ..Location::for_all_others(source) };
                 everywhere.locations.extend(default.backend.is_some().then_some(default));
             }
             everywhere.add_certificate(source);
@@ -77,9 +78,10 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>]) -> Vec<Server<'a>> {
             let is_new = !servers.contains_key(&host);
             let server = servers.entry(host.clone()).or_insert_with(|| Server::new(host, source));
             if is_new && !server.host.is_empty() {
-                server.locations.push(source.default_location());
+                server.locations.push(Location::for_all_others(source));
             }
             server.add_certificate(source);
+            server.add_settings(source);
         }
     }
     for source in sources.iter().copied() {
@@ -90,24 +92,33 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>]) -> Vec<Server<'a>> {
         }
     }
     add_canaries(&mut servers, &canaries);
-    for source in all.iter().filter(|source| source.settings.refuses_hosts) {
+    for source in all.iter().filter(|source| source.annotations.get("auth-tls-secret").is_some()) {
         for host in source.rules().map(host) {
             if let Some(server) = servers.get_mut(&host) {
-                server.refused_by.get_or_insert(source);
+                server.clients_of.get_or_insert(source);
             }
         }
     }
+    // With a default backend, ingress-nginx also responds for the hosts that no Ingress names.
+    if let (Some(first), Some(_), false) = (sources.first().copied(), &options.default_backend, options.is_live()) {
+        let everywhere = servers.entry(String::new()).or_insert_with(|| Server::new(String::new(), first));
+        if !everywhere.locations.iter().any(|it| it.path == "/" && !it.is_exact) {
+            everywhere.locations.push(Location { backend: None, ..Location::for_all_others(first) });
+        }
+    }
     add_aliases(&mut servers, &sources);
+    add_redirects(&mut servers);
     share_wildcards(&mut servers);
     let mut servers: Vec<Server<'a>> = servers.into_values().collect();
     for server in &mut servers {
-        server.has_expressions =
-            server.locations.iter().any(|it| it.source.settings.use_regex || it.target().is_some());
-        let starts = server.locations.iter().filter(|it| it.source.settings.app_root.is_some());
+        server.has_expressions = server.locations.iter().any(|it| it.uses_regex() || it.target().is_some());
+        let starts = server.locations.iter().filter(|it| it.source.annotations.get("app-root").is_some());
         server.start = starts.min_by_key(|it| it.place()).cloned();
-        server.leave_out_what_gets_nothing();
+        // Each host has a location for all other paths. Among expressions, it precedes an exact one for `/`.
+        let has_expressions = server.has_expressions;
+        server.locations.retain(|it| !(has_expressions && it.is_exact && it.path == "/"));
     }
-    // A host without paths answers 404, and keeps its requests from those for all hosts.
+    // A host without paths responds with 404, and keeps its requests from the locations for all hosts.
     servers.retain(|server| !server.host.is_empty() || !server.locations.is_empty());
     servers
 }
@@ -122,7 +133,22 @@ impl<'a> Server<'a> {
             locations: Vec::new(),
             start: None,
             has_expressions: false,
-            refused_by: None,
+            snippet_of: first,
+            clients_of: None,
+            passthrough_of: None,
+            alias_of: None,
+            redirects_to: None,
+        }
+    }
+
+    /// Adds what an Ingress asks of the whole host, unless an older one has.
+    fn add_settings(&mut self, source: &'a Source<'a>) {
+        let has_snippet = |source: &Source<'_>| source.annotations.get("server-snippet").is_some();
+        if has_snippet(source) && !has_snippet(self.snippet_of) {
+            self.snippet_of = source;
+        }
+        if source.annotations.is_on("ssl-passthrough", false) {
+            self.passthrough_of.get_or_insert(source);
         }
     }
 
@@ -133,8 +159,8 @@ impl<'a> Server<'a> {
     }
 
     /// Returns the Ingress that has its first path.
-    fn source(&self) -> &'a Source<'a> {
-        self.locations.first().map_or(self.first, |location| location.source)
+    pub(super) fn source(&self) -> &'a Source<'a> {
+        self.locations.iter().find(|location| location.backend.is_some()).map_or(self.first, |location| location.source)
     }
 
     /// Returns the namespace whose Gateway serves it: that of its certificate, or else that of its first path.
@@ -160,20 +186,34 @@ impl<'a> Server<'a> {
         location.is_exact && same.any(Location::has_slash_added)
     }
 
-    /// Leaves out the locations that answer 404, or are never asked.
-    fn leave_out_what_gets_nothing(&mut self) {
-        let is_served = |location: &Location<'_>| {
-            // Each host has a location for all other paths. Among expressions, it precedes an exact one for `/`.
-            let is_hidden = self.has_expressions && location.is_exact && location.path == "/";
-            !is_hidden && (location.backend.is_some() || location.source.settings.is_redirect)
-        };
-        self.locations.retain(is_served);
+    /// Returns whether ingress-nginx has a certificate for the host, which makes it redirect to HTTPS. That can be its default one.
+    pub(super) fn is_secure(&self) -> bool {
+        !self.host.is_empty() && (self.has_tls || self.secret.is_some())
     }
 
-    /// Reports something about the host as a whole, at the Ingress that has its first path.
-    pub(super) fn finding(&self, verdict: Verdict) -> Finding {
-        let host = if self.host.is_empty() { "all other hosts" } else { self.host.as_str() };
-        Finding { ingress: self.source().key.clone(), subject: format!("host {host}"), verdict }
+    /// Returns the Secret that its HTTPS listener has.
+    pub(super) fn certificate(&self, options: &Options) -> Option<ObjectKey> {
+        let own = self.secret.map(|(source, name)| ObjectKey::new(source.key.namespace.as_str(), name));
+        own.or_else(|| options.default_certificate.clone())
+    }
+
+    /// Returns the Secret with the CAs of its clients, and whether a client needs a certificate. `None` also if the Secret is in
+    /// another namespace, and ingress-nginx would not read it.
+    pub(super) fn client_authorities(&self, options: &Options) -> Option<(ObjectKey, bool)> {
+        let source = self.clients_of?;
+        let mode = source.annotations.get("auth-tls-verify-client").unwrap_or("on");
+        let secret = source.reference(source.annotations.get("auth-tls-secret")?, options, options.is_live()).ok()?;
+        (mode != "off").then_some((secret, mode != "optional"))
+    }
+
+    /// Returns whether clients can reach it by HTTPS. A Gateway that serves Ingresses has a certificate of its own for all hosts.
+    pub(super) fn serves_https(&self, options: &Options) -> bool {
+        options.is_live() || self.passthrough_of.is_some() || self.certificate(options).is_some()
+    }
+
+    /// Returns how findings name the host.
+    pub(super) fn subject(&self) -> String {
+        format!("host {}", if self.host.is_empty() { "all other hosts" } else { self.host.as_str() })
     }
 }
 
@@ -181,6 +221,17 @@ impl<'a> Location<'a> {
     fn new(source: &'a Source<'a>, path: &HTTPIngressPath, backend: &'a IngressServiceBackend) -> Self {
         let (path, is_exact) = fields::path(path);
         Self { source, path: path.into(), is_exact, backend: Some(backend), canary: None, is_default: false }
+    }
+
+    /// Returns the location that a host has for all other paths, given the first Ingress that names the host. The annotations of that
+    /// Ingress hold there, too, with or without a default backend.
+    pub(super) fn for_all_others(source: &'a Source<'a>) -> Self {
+        let backend = source.spec.default_backend.as_ref().and_then(|backend| backend.service.as_ref());
+        Self { source, path: "/".into(), is_exact: false, backend, canary: None, is_default: true }
+    }
+
+    fn uses_regex(&self) -> bool {
+        self.source.annotations.is_on("use-regex", false)
     }
 
     /// Returns its place among the locations of a host: ingress-nginx begins with the longest path.
@@ -198,46 +249,21 @@ impl<'a> Location<'a> {
 
     /// Returns the rewrite-target if it changes anything. ingress-nginx compares it with the path that its location has.
     pub(super) fn target(&self) -> Option<&'a str> {
-        let target = self.source.settings.rewrite_target.as_deref();
+        let target = self.source.annotations.get("rewrite-target");
         target.filter(|target| *target != self.path || self.has_slash_added())
     }
 
     /// Returns whether ingress-nginx makes two locations of it: one for the path itself, and one with a slash at its end for all below.
-    fn has_slash_added(&self) -> bool {
-        let settings = &self.source.settings;
-        let is_rewritten = settings.rewrite_target.as_ref().is_some_and(|target| *target != self.path);
-        !self.is_exact && !settings.use_regex && !is_rewritten && !self.path.ends_with('/')
-    }
-}
-
-impl<'a> Source<'a> {
-    fn rules(&self) -> impl Iterator<Item = &'a IngressRule> + use<'a> {
-        self.spec.rules.iter().flatten()
-    }
-
-    /// Returns the paths that lead to a Service, each with its host. ingress-nginx leaves out all others.
-    fn paths(
-        &self,
-    ) -> impl Iterator<Item = (String, &'a HTTPIngressPath, &'a IngressServiceBackend)> + use<'a> {
-        let paths = self.rules().flat_map(|rule| {
-            let paths = rule.http.iter().flat_map(|http| &http.paths);
-            paths.map(move |path| (host(rule), path))
-        });
-        paths.filter_map(|(host, path)| Some((host, path, path.backend.service.as_ref()?)))
-    }
-
-    /// Returns the location that a host has for all other paths, if this is the first Ingress that names it. What the annotations ask
-    /// for holds there, too, with or without a default backend.
-    fn default_location(&'a self) -> Location<'a> {
-        let backend = self.spec.default_backend.as_ref().and_then(|backend| backend.service.as_ref());
-        Location { source: self, path: "/".into(), is_exact: false, backend, canary: None, is_default: true }
+    pub(super) fn has_slash_added(&self) -> bool {
+        let is_rewritten = self.source.annotations.get("rewrite-target").is_some_and(|target| target != self.path);
+        !self.is_exact && !self.uses_regex() && !is_rewritten && !self.path.ends_with('/')
     }
 }
 
 /// Adds the other names of hosts, unless Ingresses have paths for them. Only the first Ingress of a host can name some.
 fn add_aliases<'a>(servers: &mut BTreeMap<String, Server<'a>>, sources: &[&'a Source<'a>]) {
     let mut named: BTreeMap<String, &'a Source<'a>> = BTreeMap::new();
-    for source in sources.iter().copied().filter(|source| !source.settings.aliases.is_empty()) {
+    for source in sources.iter().copied().filter(|source| source.annotations.get("server-alias").is_some()) {
         for host in source.rules().map(host) {
             named.entry(host).or_insert(source);
         }
@@ -247,12 +273,27 @@ fn add_aliases<'a>(servers: &mut BTreeMap<String, Server<'a>>, sources: &[&'a So
     named.sort_by_key(|(host, _)| if host.is_empty() { "_".into() } else { host.clone() });
     for (host, source) in named {
         let Some(server) = servers.get(&host).cloned() else { continue };
-        for alias in &source.settings.aliases {
-            let mut other = Server { host: alias.clone(), secret: None, ..server.clone() };
+        for alias in &source.aliases().0 {
+            let mut other = Server { host: alias.clone(), secret: None, alias_of: Some(source), passthrough_of: None, ..server.clone() };
             other.add_certificate(source);
             servers.entry(alias.clone()).or_insert(other);
         }
     }
+}
+
+/// Adds the hosts that `from-to-www-redirect` redirects, unless Ingresses have paths for them.
+fn add_redirects(servers: &mut BTreeMap<String, Server<'_>>) {
+    let mut added = Vec::new();
+    for server in servers.values().filter(|it| it.alias_of.is_none() && !it.host.starts_with('*')) {
+        let mut sources = server.locations.iter().map(|location| location.source);
+        let Some(source) = sources.find(|it| it.annotations.is_on("from-to-www-redirect", false)) else { continue };
+        let from = server.host.strip_prefix("www.").map_or_else(|| format!("www.{}", server.host), String::from);
+        if !server.host.is_empty() && !servers.contains_key(&from) {
+            let secret = fields::secret(source.spec, &from).map(|name| (source, name));
+            added.push(Server { secret, redirects_to: Some(server.host.clone()), ..Server::new(from, source) });
+        }
+    }
+    servers.extend(added.into_iter().map(|server| (server.host.clone(), server)));
 }
 
 /// Gives hosts without a certificate that of the wildcard for them, as ingress-nginx does.

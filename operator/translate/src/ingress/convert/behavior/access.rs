@@ -1,0 +1,181 @@
+//! Converts the annotations that become AccessPolicies: address lists, Basic authentication and client certificates.
+
+use ipnet::IpNet;
+use serde_json::{Map, Value, json};
+
+use super::draft::Origin;
+use super::{Draft, external};
+use crate::ingress::convert::Verdict;
+use crate::ingress::convert::annotations::{everywhere, networks};
+use crate::ingress::convert::snippet::Snippet;
+
+/// The most `allow` and `deny` rules of a location. Each is compared with all earlier ones.
+const MAX_ADDRESS_RULES: usize = 4096;
+
+/// Networks in the order in which nginx asks them, each with whether it is allowed.
+type Rules = Vec<(IpNet, bool)>;
+
+/// Adds the checks of a location of an Ingress. The snippets are those of the location and of the server.
+pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&Snippet>; 2]) {
+    let mut rules = of_annotations(draft);
+    rules.extend(location.iter().flat_map(|snippet| &snippet.addresses));
+    let rules = inherited(draft, rules, &[*server]);
+    let mut policy = Map::new();
+    if !draft.options.exempts("no-auth-locations", &draft.location.path) {
+        policy.extend(basic(draft).map(|basic| ("authentication".into(), json!({ "anyOf": [{ "basic": basic }] }))));
+        policy.extend(external::settings(draft).map(|external| ("external".into(), external)));
+    }
+    if draft.get("satisfy") == Some("any") && !policy.is_empty() {
+        // A client that the list does not allow can still log in, so only the allowed networks matter.
+        let before_all = rules.iter().take_while(|(_, is_allowed)| *is_allowed).count();
+        if policy.len() > 1 || rules[before_all..].iter().any(|(_, is_allowed)| *is_allowed) {
+            draft.refuse("satisfy", "`any` is converted for one list of allowed networks and one way to log in: remove the rest");
+        }
+        if before_all > 0 {
+            policy.insert("trustedAddresses".into(), texts(&rules[..before_all], true).into());
+        }
+    } else {
+        policy.extend(addresses(draft, &rules).map(|addresses| ("addresses".into(), addresses)));
+    }
+    draft.policies.access.extend((!policy.is_empty()).then_some(policy.into()));
+}
+
+/// Adds the checks of a `location` in a snippet. The snippets are its own, that of the location around it, and the server's.
+pub(super) fn of_block(draft: &mut Draft<'_>, [own, nest, server]: &[Option<&Snippet>; 3], is_nested: bool) {
+    let mut rules: Rules = own.iter().flat_map(|snippet| &snippet.addresses).copied().collect();
+    if rules.is_empty() && is_nested {
+        rules = of_annotations(draft);
+        rules.extend(nest.iter().flat_map(|snippet| &snippet.addresses));
+    }
+    let rules = inherited(draft, rules, &[*server]);
+    let policy = addresses(draft, &rules).map(|addresses| json!({ "addresses": addresses }));
+    draft.policies.access.extend(policy);
+}
+
+fn of_annotations(draft: &mut Draft<'_>) -> Rules {
+    let has_new_name = draft.location.source.annotations.get("allowlist-source-range").is_some();
+    let allowing = if has_new_name { "allowlist-source-range" } else { "whitelist-source-range" };
+    let mut rules = Rules::new();
+    for (name, is_allowed) in [("denylist-source-range", false), (allowing, true)] {
+        let Some(list) = draft.get(name) else { continue };
+        let list = draft.or_refuse(draft.origin(name), networks(list)).unwrap_or_default();
+        rules.extend(list.into_iter().map(|network| (network, is_allowed)));
+        if is_allowed {
+            rules.extend(everywhere().map(|all| (all, false)));
+        }
+    }
+    rules
+}
+
+/// Returns the rules that apply: nginx uses those of an outer level only if there are no others.
+fn inherited(draft: &mut Draft<'_>, own: Rules, outer: &[Option<&Snippet>]) -> Rules {
+    let outer = outer.iter().flatten().map(|snippet| snippet.addresses.clone());
+    std::iter::once(own).chain(outer).find(|rules| !rules.is_empty()).unwrap_or_else(|| {
+        let blocked = networks(draft.options.setting("block-cidrs").unwrap_or_default());
+        let blocked = draft.or_refuse(draft.origin("block-cidrs"), blocked).unwrap_or_default();
+        blocked.into_iter().map(|network| (network, false)).collect()
+    })
+}
+
+/// Returns `addresses` of a policy; `None` if the rules admit everybody.
+///
+/// In nginx the first network with the address decides, and in a policy the longest. They agree once the networks that an earlier one
+/// covers are left out.
+fn addresses(draft: &mut Draft<'_>, rules: &[(IpNet, bool)]) -> Option<Value> {
+    if rules.len() > MAX_ADDRESS_RULES {
+        let fix = format!("it has more than {MAX_ADDRESS_RULES} networks: merge them, or write an AccessPolicy");
+        draft.judge_part("addresses", Verdict::Unsupported(fix));
+        return None;
+    }
+    let mut kept = Rules::new();
+    for (network, is_allowed) in rules.iter().copied().chain(everywhere().map(|all| (all, true))) {
+        if !kept.iter().any(|(earlier, _)| earlier.contains(&network)) {
+            kept.push((network, is_allowed));
+        }
+    }
+    if kept.iter().all(|(_, is_allowed)| *is_allowed) {
+        return None;
+    }
+    // With a list of allowed networks, all others are denied. Without one, they are allowed.
+    kept.retain(|(network, is_allowed)| *is_allowed || network.prefix_len() > 0);
+    let (allow, deny) = (texts(&kept, true), texts(&kept, false));
+    let mut addresses = Map::new();
+    if allow != everywhere().map(|all| all.to_string()) {
+        addresses.insert("allow".into(), allow.into());
+    }
+    addresses.extend((!deny.is_empty()).then(|| ("deny".into(), deny.into())));
+    Some(addresses.into())
+}
+
+fn texts(rules: &[(IpNet, bool)], wanted: bool) -> Vec<String> {
+    rules.iter().filter(|(_, is_allowed)| *is_allowed == wanted).map(|(network, _)| network.to_string()).collect()
+}
+
+fn basic(draft: &mut Draft<'_>) -> Option<Value> {
+    if draft.get("auth-type")? != "basic" {
+        draft.refuse("auth-type", "use `basic`, with a Secret that has an htpasswd file");
+        return None;
+    }
+    let Some(secret) = draft.get("auth-secret") else {
+        draft.refuse("auth-type", "add the annotation auth-secret");
+        return None;
+    };
+    let secret = draft.or_refuse(draft.origin("auth-secret"), draft.secret(draft.location.source, secret))?;
+    let mut reference = draft.refer("AccessPolicy", "Secret", &secret);
+    match draft.get("auth-secret-type").unwrap_or("auth-file") {
+        "auth-file" => reference["key"] = "auth".into(),
+        "auth-map" => reference["entryPerUser"] = true.into(),
+        _ => draft.refuse("auth-secret-type", "use `auth-file` or `auth-map`"),
+    }
+    let mut basic = json!({ "secretRef": reference });
+    if let Some(realm) = draft.get("auth-realm") {
+        basic["realm"] = realm.into();
+    }
+    Some(basic)
+}
+
+/// Adds the check for the certificates that an Ingress asks of all clients of the host. Its listener verifies them.
+pub(super) fn client_certificates(draft: &mut Draft<'_>) {
+    let Some(source) = draft.server.clients_of else { return };
+    let get = |name| source.annotations.get(name);
+    let judge = |draft: &mut Draft<'_>, name: &'static str, verdict: Verdict| {
+        if get(name).is_some() {
+            draft.judge_at(Origin { source, name }, verdict);
+        }
+    };
+    let mode = get("auth-tls-verify-client").unwrap_or("on");
+    if get("auth-tls-match-cn").is_some() {
+        let fix = "check the subject with `authorization` rules in an AccessPolicy";
+        judge(draft, "auth-tls-match-cn", Verdict::Unsupported(fix.into()));
+    }
+    let verdict = match mode {
+        "off" | "on" | "optional" => Verdict::Kept,
+        _ => Verdict::Unsupported("use `on`, `optional` or `off`: certificates are always verified".into()),
+    };
+    judge(draft, "auth-tls-verify-client", verdict);
+    if mode == "off" {
+        return;
+    }
+    let changes = [
+        (
+            "auth-tls-secret",
+            "an invalid certificate ends the handshake instead of getting 400, requests without TLS are not served, and \
+             backends do not get the `ssl-client-*` headers",
+        ),
+        ("auth-tls-error-page", "clients without a valid certificate are not redirected"),
+        ("auth-tls-verify-depth", "chains are not limited to this length"),
+    ];
+    for (name, what) in changes {
+        judge(draft, name, Verdict::Changed(what.into()));
+    }
+    if source.annotations.is_on("auth-tls-pass-certificate-to-upstream", false) {
+        let what = "backends get the certificate in `Client-Cert` once you turn that on in the PosternParameters";
+        judge(draft, "auth-tls-pass-certificate-to-upstream", Verdict::Changed(what.into()));
+    }
+    let secret = draft.secret(source, get("auth-tls-secret").unwrap_or_default());
+    let secret = draft.or_refuse(Origin { source, name: "auth-tls-secret" }, secret);
+    if let Some(secret) = secret.filter(|_| mode != "optional") {
+        let method = json!({ "secretRef": { "name": secret.name, "namespace": secret.namespace } });
+        draft.policies.access.push(json!({ "authentication": { "anyOf": [{ "clientCertificate": method }] } }));
+    }
+}

@@ -1,0 +1,231 @@
+//! The filters and settings of one location while they are collected, with the verdicts about the annotations that were read.
+
+use std::collections::BTreeMap;
+use std::str::FromStr;
+
+use postern_config::ObjectKey;
+use serde_json::{Map, Value};
+
+use crate::ingress::convert::annotations::{PREFIX, boolean};
+use crate::ingress::convert::report::Report;
+use crate::ingress::convert::servers::{Location, Server};
+use crate::ingress::convert::snippet::Snippet;
+use crate::ingress::convert::source::Source;
+use crate::ingress::convert::{Cluster, Options, Verdict, controller};
+
+/// A filter of a rule.
+#[derive(Clone, Debug, PartialEq)]
+pub(in crate::ingress::convert) enum Filter {
+    /// One of the Gateway API, as a rule has it.
+    Standard(Value),
+    /// The `spec` of an HTTPFilter, with the end of its name.
+    Own(&'static str, Value),
+}
+
+/// The `spec`s of the policies of a rule, without their targets.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(in crate::ingress::convert) struct Policies {
+    /// Of a TrafficPolicy; empty for none.
+    pub(in crate::ingress::convert) traffic: Map<String, Value>,
+    /// Of AccessPolicies, all of which have to admit a request.
+    pub(in crate::ingress::convert) access: Vec<Value>,
+    /// Of a RateLimitPolicy.
+    pub(in crate::ingress::convert) limits: Option<Value>,
+}
+
+/// An object that the rules of a location need, besides their filters and policies.
+#[derive(Clone, Debug, PartialEq)]
+pub(in crate::ingress::convert) enum Need {
+    /// An XBackend for a host outside the cluster.
+    External { name: String, host: String, port: u16 },
+    /// A ReferenceGrant from a kind in the Ingress's namespace to an object of another.
+    Grant { from: &'static str, kind: &'static str, to: ObjectKey },
+    /// Settings of a BackendPolicy, and the `validation` of a BackendTLSPolicy. Without a port, the target is an XBackend.
+    Backend { target: ObjectKey, port: Option<u16>, settings: Map<String, Value>, validation: Option<Value> },
+}
+
+/// The annotation that asks for something, or the key of the ConfigMap if the Ingress lacks that annotation.
+#[derive(Clone, Copy)]
+pub(super) struct Origin<'a> {
+    pub(super) source: &'a Source<'a>,
+    pub(super) name: &'static str,
+}
+
+/// What is known about a location so far.
+pub(in crate::ingress::convert) struct Draft<'a> {
+    pub(super) options: &'a Options,
+    pub(super) cluster: &'a dyn Cluster,
+    pub(super) server: &'a Server<'a>,
+    pub(super) location: &'a Location<'a>,
+    /// Whether the location's match is a prefix that stands for an expression, which a standard filter can replace.
+    pub(super) is_simplified: bool,
+    /// Filters that redirect some requests before anything else happens, also before the redirect to HTTPS.
+    pub(in crate::ingress::convert) redirects: Vec<Filter>,
+    /// The filter that responds to all other requests, so that no backend is asked.
+    pub(in crate::ingress::convert) response: Option<Filter>,
+    /// The filter that responds to the requests without TLS that would go to a backend.
+    pub(in crate::ingress::convert) to_https: Option<Filter>,
+    /// The header matches of OPTIONS requests that get 204 at once.
+    pub(in crate::ingress::convert) preflight: Option<Vec<Value>>,
+    /// The filters of requests that go to a backend.
+    pub(in crate::ingress::convert) filters: Vec<Filter>,
+    /// The backendRefs, each list with the header match that chooses it. The last one has none.
+    pub(in crate::ingress::convert) choices: Vec<(Option<Value>, Vec<Value>)>,
+    /// `sessionPersistence`
+    pub(in crate::ingress::convert) session: Option<Value>,
+    pub(in crate::ingress::convert) policies: Policies,
+    pub(in crate::ingress::convert) needs: Vec<Need>,
+    pub(in crate::ingress::convert) report: Report,
+}
+
+impl<'a> Draft<'a> {
+    pub(in crate::ingress::convert) fn new(
+        (options, cluster): (&'a Options, &'a dyn Cluster),
+        server: &'a Server<'a>,
+        location: &'a Location<'a>,
+        is_simplified: bool,
+    ) -> Self {
+        Self {
+            options,
+            cluster,
+            server,
+            location,
+            is_simplified,
+            redirects: Vec::new(),
+            response: None,
+            to_https: None,
+            preflight: None,
+            filters: Vec::new(),
+            choices: Vec::new(),
+            session: None,
+            policies: Policies::default(),
+            needs: Vec::new(),
+            report: Report::default(),
+        }
+    }
+
+    /// Returns the namespace of the location's Ingress.
+    pub(super) fn namespace(&self) -> &'a str {
+        &self.location.source.key.namespace
+    }
+
+    /// Returns the value of an annotation, or the ConfigMap's default for it, without a verdict.
+    pub(super) fn peek(&self, name: &str) -> Option<&'a str> {
+        let default = || self.options.setting(name).filter(|_| controller::DEFAULTS.contains(&name));
+        self.location.source.annotations.get(name).or_else(default)
+    }
+
+    /// Returns the same, and marks the annotation as kept.
+    pub(super) fn get(&mut self, name: &'static str) -> Option<&'a str> {
+        self.parsed(name, Some)
+    }
+
+    /// Does the same for a value of some form. ingress-nginx uses the default in place of any other value.
+    pub(super) fn parsed<T>(&mut self, name: &'static str, parse: impl Fn(&'a str) -> Option<T>) -> Option<T> {
+        let own = self.location.source.annotations.get(name).map(&parse);
+        match own {
+            Some(Some(_)) => self.judge(name, Verdict::Kept),
+            Some(None) => self.judge(name, Verdict::Unneeded("ingress-nginx ignores this value, which is not valid".into())),
+            None => {}
+        }
+        let default = || self.options.setting(name).filter(|_| controller::DEFAULTS.contains(&name));
+        own.flatten().or_else(|| default().and_then(&parse))
+    }
+
+    /// Does the same for a number.
+    pub(super) fn number<T: FromStr>(&mut self, name: &'static str) -> Option<T> {
+        self.parsed(name, |text| text.parse().ok())
+    }
+
+    /// Does the same for a boolean.
+    pub(super) fn is_on(&mut self, name: &'static str, default: bool) -> bool {
+        self.parsed(name, boolean).unwrap_or(default)
+    }
+
+    /// Returns an annotation of the location's Ingress.
+    pub(super) fn origin(&self, name: &'static str) -> Origin<'a> {
+        Origin { source: self.location.source, name }
+    }
+
+    /// Gives a verdict about an annotation of the location's Ingress.
+    pub(super) fn judge(&mut self, name: &'static str, verdict: Verdict) {
+        self.judge_at(self.origin(name), verdict);
+    }
+
+    /// Reports what an annotation does differently now.
+    pub(super) fn change(&mut self, name: &'static str, what: impl Into<String>) {
+        self.judge(name, Verdict::Changed(what.into()));
+    }
+
+    /// Makes the location respond with 500, and reports what to do about an annotation.
+    pub(super) fn refuse(&mut self, name: &'static str, fix: impl Into<String>) {
+        self.judge(name, Verdict::Unsupported(fix.into()));
+    }
+
+    /// Gives a verdict about an annotation, which may be that of another Ingress of the host.
+    pub(super) fn judge_at(&mut self, Origin { source, name }: Origin<'_>, verdict: Verdict) {
+        let own = &self.location.source.key;
+        if !source.annotations.has(name) {
+            if !verdict.is_same() {
+                self.report.add(own, &controller::subject(name), verdict);
+            }
+            return;
+        }
+        if source.key != *own && matches!(verdict, Verdict::Unsupported(_)) {
+            let why = format!("the unsupported annotation {name} of Ingress {} applies to the whole host", source.key);
+            self.report.add(own, &self.server.subject(), Verdict::Unsupported(why));
+        }
+        self.report.add(&source.key, &format!("{PREFIX}{name}"), verdict);
+    }
+
+    /// Returns the value of a result, or refuses the annotation with its error.
+    pub(super) fn or_refuse<T>(&mut self, origin: Origin<'_>, result: Result<T, String>) -> Option<T> {
+        result.map_err(|fix| self.judge_at(origin, Verdict::Unsupported(fix))).ok()
+    }
+
+    /// Gives a verdict about a part of the location, such as its backend.
+    pub(in crate::ingress::convert) fn judge_part(&mut self, part: &str, verdict: Verdict) {
+        let subject = format!("{part} of {}{}", self.server.host, self.location.path);
+        self.report.add(&self.location.source.key, &subject, verdict);
+    }
+
+    /// Returns the `server-snippet` or the `configuration-snippet` of an Ingress, or refuses it.
+    pub(super) fn snippet(&mut self, source: &'a Source<'a>, name: &'static str) -> Option<&'a Snippet> {
+        let snippet = if name == "server-snippet" { &source.server_snippet } else { &source.snippet };
+        self.judge_at(Origin { source, name }, Verdict::Kept);
+        self.or_refuse(Origin { source, name }, snippet.as_ref().map_err(String::clone))
+    }
+
+    /// Returns the Secret that `[NAMESPACE/]NAME` refers to. Fails with what to do. Where Ingresses are served as they are, a
+    /// ReferenceGrant decides about other namespaces.
+    pub(super) fn secret(&self, source: &Source<'_>, text: &str) -> Result<ObjectKey, String> {
+        source.reference(text, self.options, self.options.is_live())
+    }
+
+    /// Returns the data of the ConfigMap that an annotation refers to. Fails with what to do.
+    pub(super) fn config_map(&self, text: &str) -> Result<BTreeMap<String, String>, String> {
+        self.data(&self.location.source.reference(text, self.options, false)?)
+    }
+
+    /// Returns the data of the ConfigMap that a key of the controller's ConfigMap refers to, or refuses that key.
+    pub(super) fn global_config_map(&mut self, key: &'static str) -> BTreeMap<String, String> {
+        let Some(text) = self.options.setting(key) else { return BTreeMap::new() };
+        let data = self.location.source.reference(text, self.options, true).and_then(|key| self.data(&key));
+        self.or_refuse(self.origin(key), data).unwrap_or_default()
+    }
+
+    fn data(&self, key: &ObjectKey) -> Result<BTreeMap<String, String>, String> {
+        let fix = if self.options.is_live() { "create it" } else { "add it to the input" };
+        self.cluster.config_map(key).ok_or_else(|| format!("ConfigMap {key} was not found: {fix}"))
+    }
+
+    /// Returns a reference to a Service or a Secret, and asks for a ReferenceGrant if it is in another namespace.
+    pub(super) fn refer(&mut self, from: &'static str, kind: &'static str, to: &ObjectKey) -> Value {
+        let mut reference = serde_json::json!({ "name": to.name });
+        if to.namespace != self.namespace() {
+            reference["namespace"] = to.namespace.as_str().into();
+            self.needs.push(Need::Grant { from, kind, to: to.clone() });
+        }
+        reference
+    }
+}

@@ -1,0 +1,164 @@
+//! Converts `auth-url` and its family, and the ConfigMap's `global-auth-url`, into external authorization.
+
+use serde_json::{Value, json};
+
+use super::headers::{self, OWN_HOST, entry};
+use super::urls::{self, Url};
+use super::{Draft, Need, backends};
+use crate::ingress::convert::annotations::{boolean, items};
+use crate::ingress::convert::snippet::{self, Level, Snippet};
+use crate::ingress::convert::Verdict;
+
+/// A setting by its annotation and by its key in the ConfigMap.
+type Names = [&'static str; 2];
+
+const URL: Names = ["auth-url", "global-auth-url"];
+const METHOD: Names = ["auth-method", "global-auth-method"];
+const SIGN_IN: Names = ["auth-signin", "global-auth-signin"];
+const PARAMETER: Names = ["auth-signin-redirect-param", "global-auth-signin-redirect-param"];
+const RESPONSE_HEADERS: Names = ["auth-response-headers", "global-auth-response-headers"];
+const REQUEST_REDIRECT: Names = ["auth-request-redirect", "global-auth-request-redirect"];
+const SNIPPET: Names = ["auth-snippet", "global-auth-snippet"];
+const CACHE_KEY: Names = ["auth-cache-key", "global-auth-cache-key"];
+const ALWAYS_SET_COOKIE: Names = ["auth-always-set-cookie", "global-auth-always-set-cookie"];
+
+/// Reads the settings from the annotations, or all of them from the ConfigMap.
+#[derive(Clone, Copy)]
+struct Reader {
+    is_global: bool,
+}
+
+impl Reader {
+    /// Returns the name and the value of a setting.
+    fn get<'a>(self, draft: &mut Draft<'a>, [own, global]: Names) -> Option<(&'static str, &'a str)> {
+        if self.is_global { Some((global, draft.options.setting(global)?)) } else { Some((own, draft.get(own)?)) }
+    }
+}
+
+/// Returns `external` of an AccessPolicy.
+pub(super) fn settings(draft: &mut Draft<'_>) -> Option<Value> {
+    let reader = Reader { is_global: draft.peek("auth-url").is_none() };
+    let (name, text) = reader.get(draft, URL)?;
+    if reader.is_global && !draft.is_on("enable-global-auth", true) {
+        return None;
+    }
+    let origin = draft.origin(name);
+    let url = draft.or_refuse(origin, Url::parse(text))?;
+    let backend = backend(draft, &url);
+    let (backend, mut entries) = draft.or_refuse(origin, backend)?;
+    let path = draft.or_refuse(origin, draft.template(url.target))?;
+    let path = if path.starts_with('/') { path } else { format!("/{path}") };
+    let mut request = json!({ "host": draft.or_refuse(origin, draft.template(url.host))? });
+    if let Some((_, method)) = reader.get(draft, METHOD) {
+        request["method"] = method.into();
+    }
+    if reader.get(draft, ALWAYS_SET_COOKIE).is_some_and(|(_, value)| boolean(value) == Some(true)) {
+        request["alwaysSetCookie"] = true.into();
+    }
+    for header in request_headers(draft, reader) {
+        entries.retain(|other| !is_same_header(other, &header));
+        entries.push(header);
+    }
+    if !entries.is_empty() {
+        request["headers"] = entries.into();
+    }
+    let mut settings = json!({ "path": path, "authRequest": request });
+    if let Some((_, names)) = reader.get(draft, RESPONSE_HEADERS) {
+        let mut names: Vec<&str> = items(names).collect();
+        // A backend has no use for Set-Cookie, which reaches the client anyway.
+        names.retain(|name| !name.eq_ignore_ascii_case("set-cookie"));
+        names.sort_by_key(|name| name.to_ascii_lowercase());
+        names.dedup_by_key(|name| name.to_ascii_lowercase());
+        settings["allowedResponseHeaders"] = names.into();
+    }
+    if let Some(url) = sign_in(draft, reader) {
+        settings["signIn"] = json!({ "url": url });
+    }
+    if let Some((name, _)) = reader.get(draft, CACHE_KEY) {
+        draft.get("auth-cache-duration");
+        draft.change(name, "the service is asked about every request, because its responses are not cached");
+    }
+    Some(json!({ "backendRef": backend, "forwardAuth": settings }))
+}
+
+fn is_same_header(one: &Value, other: &Value) -> bool {
+    one["name"].as_str().zip(other["name"].as_str()).is_some_and(|(one, other)| one.eq_ignore_ascii_case(other))
+}
+
+/// Returns the service, with the headers that it gets besides the usual ones. Fails with what to do.
+fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), String> {
+    let server = draft.server;
+    if !OWN_HOST.contains(&url.host) {
+        return Ok((urls::backend(draft, "AccessPolicy", url)?, Vec::new()));
+    }
+    // nginx sends the request to itself. The Service that gets it from there is asked directly, if nothing happens on the way.
+    let path = url.target.split('?').next().unwrap_or_default();
+    let covering = server.locations.iter().filter(|it| {
+        let rest = path.strip_prefix(it.path.trim_end_matches('/'));
+        if it.is_exact { it.path == path } else { rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/')) }
+    });
+    let direct = covering.max_by_key(|it| it.path.len()).filter(|it| {
+        let changes = ["auth-url", "backend-protocol", "rewrite-target", "upstream-vhost"];
+        let is_plain = changes.iter().all(|name| it.source.annotations.get(name).is_none());
+        is_plain && it.path != draft.location.path && (!draft.options.is_live() || it.source.key.namespace == draft.namespace())
+    });
+    if let Some((location, backend)) = direct.and_then(|it| Some((it, it.backend?))) {
+        let known = draft.needs.len();
+        let reference = backends::destination(draft, location.source, backend)?.reference;
+        for need in &mut draft.needs[known..] {
+            if let Need::Grant { from, .. } = need {
+                *from = "AccessPolicy";
+            }
+        }
+        let scheme = if url.is_tls { "https" } else { "http" };
+        return Ok((reference, vec![entry("X-Forwarded-Host", "%{server.address}"), entry("X-Forwarded-Proto", scheme)]));
+    }
+    if server.host.is_empty() || server.host.starts_with('*') {
+        return Err("replace the variable in the URL with the name of the Service".into());
+    }
+    Ok((urls::backend(draft, "AccessPolicy", &Url { host: &server.host, ..*url })?, Vec::new()))
+}
+
+/// Returns the headers that the settings add to the requests for the service.
+fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
+    let mut wanted: Vec<(&'static str, String, String)> = Vec::new();
+    if let Some((name, value)) = reader.get(draft, REQUEST_REDIRECT) {
+        wanted.push((name, "X-Auth-Request-Redirect".into(), value.into()));
+    }
+    if !reader.is_global
+        && let Some(reference) = draft.get("auth-proxy-set-headers")
+    {
+        let data = draft.or_refuse(draft.origin("auth-proxy-set-headers"), draft.config_map(reference));
+        wanted.extend(data.into_iter().flatten().map(|(name, value)| ("auth-proxy-set-headers", name, value)));
+    }
+    if let Some((name, text)) = reader.get(draft, SNIPPET) {
+        let headers = snippet::read(text, Level::Location).and_then(|mut snippet| {
+            let headers = std::mem::take(&mut snippet.request_headers);
+            let fix = "only `proxy_set_header` is converted in this snippet: remove the other directives";
+            if snippet == Snippet::default() { Ok(headers) } else { Err(fix.into()) }
+        });
+        let headers = draft.or_refuse(draft.origin(name), headers).unwrap_or_default();
+        wanted.extend(headers.into_iter().map(|header| (name, header.name, header.value)));
+    }
+    let mut entries = Vec::new();
+    for (origin, name, text) in wanted.into_iter().filter(|(_, name, _)| !headers::is_of_connection(name)) {
+        if name.eq_ignore_ascii_case("host") {
+            draft.judge(origin, Verdict::Changed("the service gets only the Host of its URL, instead of two".into()));
+        } else if let Some(value) = headers::value(draft, draft.origin(origin), &text) {
+            entries.push(entry(&name, &value));
+        }
+    }
+    entries
+}
+
+/// Returns the template for the URL of the sign-in page, with the parameter that ingress-nginx adds unless the URL has it.
+fn sign_in(draft: &mut Draft<'_>, reader: Reader) -> Option<String> {
+    let (name, url) = reader.get(draft, SIGN_IN)?;
+    let parameter = reader.get(draft, PARAMETER).map_or("rd", |(_, parameter)| parameter);
+    let query = url.split_once('?').map_or("", |(_, query)| query);
+    let has_it = query.split('&').any(|pair| pair.split_once('=').is_some_and(|(it, value)| it == parameter && !value.is_empty()));
+    let separator = if query.is_empty() { '?' } else { '&' };
+    let url = if has_it { url.to_owned() } else { format!("{url}{separator}{parameter}=$scheme://$http_host$escaped_request_uri") };
+    let url = if url.starts_with('/') { format!("$scheme://$host{url}") } else { url };
+    draft.or_refuse(draft.origin(name), draft.template(&url))
+}

@@ -1,0 +1,215 @@
+//! Converts what nginx does to the headers of requests and responses.
+
+use postern_config::Hostname;
+use serde_json::{Map, Value, json};
+
+use super::draft::Origin;
+use super::variables::literal;
+use super::{Draft, Filter, cors};
+use crate::ingress::convert::Verdict;
+use crate::ingress::convert::annotations::items;
+use crate::ingress::convert::snippet::{Header, Snippet};
+
+/// The values of `upstream-vhost` that leave the host as it is.
+pub(in crate::ingress::convert) const OWN_HOST: [&str; 3] = ["$best_http_host", "$host", "$http_host"];
+
+/// The headers that ingress-nginx sends to backends and Postern does not, with their templates.
+const FORWARDED: [(&str, &str); 4] = [
+    ("X-Real-IP", "%{client.address}"),
+    ("X-Forwarded-Scheme", "%{url.scheme}"),
+    ("X-Scheme", "%{url.scheme}"),
+    ("Proxy", ""),
+];
+
+/// The other headers that ingress-nginx sends. A snippet that sets one of them adds a second line.
+const ALSO_FORWARDED: [&str; 4] = ["x-forwarded-for", "x-forwarded-host", "x-forwarded-port", "x-forwarded-proto"];
+
+/// The headers that belong to one connection. Postern sets them itself, also for WebSocket.
+const OF_CONNECTIONS: [&str; 5] = ["connection", "content-length", "keep-alive", "transfer-encoding", "upgrade"];
+
+/// Returns whether a header belongs to one connection.
+pub(super) fn is_of_connection(name: &str) -> bool {
+    OF_CONNECTIONS.iter().any(|known| known.eq_ignore_ascii_case(name))
+}
+
+/// Adds the changes of response headers, in the order of nginx's filters. The snippets are given from the outermost on.
+pub(super) fn of_responses(draft: &mut Draft<'_>, snippets: &[(Origin<'_>, Option<&Snippet>)], is_of_ingress: bool) {
+    let hidden = items(draft.options.setting("hide-headers").unwrap_or_default());
+    let mut entries: Vec<Value> = hidden.map(|name| entry(name, "")).collect();
+    entries.extend(hsts(draft).filter(|_| is_of_ingress));
+    for (name, value) in draft.global_config_map("add-headers") {
+        entries.extend(of_directive(draft, draft.origin("add-headers"), &Header { name, value, statuses: Vec::new() }));
+    }
+    for (origin, snippet) in snippets {
+        for header in snippet.iter().flat_map(|snippet| &snippet.set_headers) {
+            entries.extend(of_directive(draft, *origin, header));
+        }
+    }
+    if is_of_ingress {
+        entries.extend(custom_headers(draft));
+        entries.extend(cors::apply(draft));
+    }
+    // `add_header` is inherited only where there is none, and ingress-nginx writes one for the cookies of `auth-url`.
+    let skips_server = is_of_ingress && draft.peek("auth-url").is_some();
+    let adding = snippets.iter().skip(usize::from(skips_server)).rev();
+    let mut adding = adding.filter_map(|(origin, snippet)| Some((*origin, &(*snippet)?.added_headers)));
+    if let Some((origin, headers)) = adding.find(|(_, headers)| !headers.is_empty()) {
+        for mut entry in headers.iter().filter_map(|header| of_directive(draft, origin, header)) {
+            entry["append"] = true.into();
+            entries.push(entry);
+        }
+    }
+    if !entries.is_empty() {
+        draft.policies.traffic.insert("responseHeaders".into(), json!({ "computed": entries }));
+    }
+}
+
+/// Returns the entry that sets a header to a template.
+pub(super) fn entry(name: &str, value: &str) -> Value {
+    json!({ "name": name, "value": value })
+}
+
+/// Returns the entry for a directive that changes responses, unless the response gets that header in another way.
+fn of_directive(draft: &mut Draft<'_>, origin: Origin<'_>, header: &Header) -> Option<Value> {
+    let is_body_type = draft.response.is_some() && header.name.eq_ignore_ascii_case("content-type");
+    if is_body_type || is_of_connection(&header.name) {
+        return None;
+    }
+    let mut entry = entry(&header.name, &value(draft, origin, &header.value)?);
+    if !header.statuses.is_empty() {
+        entry["statuses"] = json!(header.statuses);
+    }
+    Some(entry)
+}
+
+/// Returns the template for the value of a header, or refuses its annotation.
+pub(super) fn value(draft: &mut Draft<'_>, origin: Origin<'_>, text: &str) -> Option<String> {
+    // Long policies are often written on several lines, which clients read as spaces.
+    let text = text.lines().map(str::trim).collect::<Vec<_>>().join(" ");
+    let with_id = text.replace("$req_id", "$http_x_request_id").replace("$request_id", "$http_x_request_id");
+    if with_id != text {
+        let what = "requests have an ID only if you set `dataPlane.requestId` of the PosternParameters";
+        draft.judge_at(origin, Verdict::Changed(what.into()));
+    }
+    draft.or_refuse(origin, draft.template(with_id.trim()))
+}
+
+fn hsts(draft: &Draft<'_>) -> Option<Value> {
+    let options = draft.options;
+    let is_asked = options.is_on("hsts", options.has_defaults);
+    if !is_asked || !draft.server.serves_https(options) {
+        return None;
+    }
+    let mut value = format!("max-age={}", literal(options.setting("hsts-max-age").unwrap_or("31536000")));
+    for (key, default, text) in [("hsts-include-subdomains", true, "; includeSubDomains"), ("hsts-preload", false, "; preload")] {
+        value += if options.is_on(key, default) { text } else { "" };
+    }
+    let mut entry = entry("Strict-Transport-Security", &value);
+    entry["when"] = json!({ "attribute": "url.scheme", "pattern": "https" });
+    Some(entry)
+}
+
+fn custom_headers(draft: &mut Draft<'_>) -> Vec<Value> {
+    let Some(reference) = draft.get("custom-headers") else { return Vec::new() };
+    let headers = draft.or_refuse(draft.origin("custom-headers"), draft.config_map(reference)).unwrap_or_default();
+    if let Some(allowed) = draft.options.setting("global-allowed-response-headers")
+        && let Some(name) = headers.keys().find(|name| !items(allowed).any(|it| it == name.as_str()))
+    {
+        draft.refuse("custom-headers", format!("add `{name}` to `global-allowed-response-headers` of the ConfigMap"));
+    }
+    headers.iter().map(|(name, value)| entry(name, &literal(value.trim()))).collect()
+}
+
+/// Adds the filters that change the headers of requests to the backend, and the URLs and cookies in its responses.
+pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
+    let defaults = FORWARDED.iter().filter(|_| draft.options.has_defaults);
+    let mut entries: Vec<Value> = defaults.map(|(name, value)| entry(name, value)).collect();
+    if draft.options.is_on("proxy-add-original-uri-header", false) {
+        entries.push(entry("X-Original-URI", "%{url.target}"));
+    }
+    let global = draft.global_config_map("proxy-set-headers").into_iter();
+    let mut wanted: Vec<_> = global.map(|(name, text)| (draft.origin("proxy-set-headers"), name, text)).collect();
+    let own = snippet.iter().flat_map(|snippet| &snippet.request_headers);
+    wanted.extend(own.map(|it| (draft.origin("configuration-snippet"), it.name.clone(), it.value.clone())));
+    // ingress-nginx sends the prefix only together with a rewrite.
+    if let Some(prefix) = draft.location.target().and_then(|_| draft.get("x-forwarded-prefix")) {
+        wanted.push((draft.origin("x-forwarded-prefix"), "X-Forwarded-Prefix".into(), prefix.into()));
+    }
+    for (origin, name, text) in wanted.into_iter().filter(|(_, name, _)| !is_of_connection(name)) {
+        if name.eq_ignore_ascii_case("host") {
+            let what = "backends get one Host header instead of two: to change it, use the annotation upstream-vhost";
+            draft.judge_at(origin, Verdict::Changed(what.into()));
+        } else if let Some(value) = value(draft, origin, &text) {
+            let is_same = |other: &Value| other["name"].as_str().is_some_and(|it| it.eq_ignore_ascii_case(&name));
+            let mut entry = entry(&name, &value);
+            if entries.iter().any(is_same) || ALSO_FORWARDED.contains(&name.to_ascii_lowercase().as_str()) {
+                entry["append"] = true.into();
+            }
+            entries.push(entry);
+        }
+    }
+    if !entries.is_empty() {
+        // It comes first, because it reads the host and the path that the client sent.
+        let spec = json!({ "type": "SetHeaders", "setHeaders": { "request": entries } });
+        draft.filters.insert(0, Filter::Own("headers", spec));
+    }
+    if draft.get("connection-proxy-header").is_some_and(|value| !value.eq_ignore_ascii_case("keep-alive")) {
+        draft.change("connection-proxy-header", "backends get a `Connection` header only with an upgrade");
+    }
+    host(draft);
+    response_rewrite(draft);
+}
+
+fn host(draft: &mut Draft<'_>) {
+    let Some(text) = draft.get("upstream-vhost") else { return };
+    if OWN_HOST.contains(&text) {
+        return draft.judge("upstream-vhost", Verdict::Unneeded("backends get the requested host anyway".into()));
+    }
+    let Some(text) = draft.or_refuse(draft.origin("upstream-vhost"), draft.constant(text)) else { return };
+    let (name, port) = text.split_once(':').map_or((text.as_str(), None), |(name, port)| (name, Some(port)));
+    let name = name.to_ascii_lowercase();
+    if !matches!(name.parse(), Ok(Hostname::Exact(_))) {
+        return draft.refuse("upstream-vhost", "use a hostname, not an address or a pattern");
+    }
+    if port.is_some() {
+        draft.change("upstream-vhost", "the Host header that backends get has no port");
+    }
+    // A rule can have only one URLRewrite.
+    let rewrite = draft.filters.iter_mut().find_map(|filter| match filter {
+        Filter::Standard(filter) => filter.get_mut("urlRewrite"),
+        Filter::Own(..) => None,
+    });
+    match rewrite {
+        Some(rewrite) => rewrite["hostname"] = name.into(),
+        None => draft.filters.push(Filter::Standard(json!({ "type": "URLRewrite", "urlRewrite": { "hostname": name } }))),
+    }
+}
+
+/// Adds `proxy_redirect`, `proxy_cookie_domain` and `proxy_cookie_path`.
+fn response_rewrite(draft: &mut Draft<'_>) {
+    let mut rewrite = Map::new();
+    let mut add = |draft: &mut Draft<'_>, name: &'static str, field: &str, from: &str, to: &str| {
+        match (draft.constant(from), draft.constant(to)) {
+            (Ok(from), Ok(to)) if !from.starts_with('~') => {
+                rewrite.insert(field.into(), json!([{ "from": from, "to": to }]));
+            }
+            _ => draft.change(name, "responses are not rewritten, because the value has an expression or a variable"),
+        }
+    };
+    // `default` replaces the name of ingress-nginx's upstream, which no backend sends.
+    if let Some(from) = draft.get("proxy-redirect-from").filter(|from| !["off", "default"].contains(from))
+        && let Some(to) = draft.get("proxy-redirect-to").filter(|to| *to != "off")
+    {
+        add(draft, "proxy-redirect-from", "location", from, to);
+    }
+    for (name, field) in [("proxy-cookie-domain", "cookieDomain"), ("proxy-cookie-path", "cookiePath")] {
+        let Some(text) = draft.get(name).filter(|text| *text != "off") else { continue };
+        match text.split_once(char::is_whitespace) {
+            Some((from, to)) => add(draft, name, field, from.trim_matches('"'), to.trim().trim_matches('"')),
+            None => draft.change(name, "cookies are not rewritten: write the old and the new value with a space between"),
+        }
+    }
+    if !rewrite.is_empty() {
+        draft.filters.push(Filter::Own("responses", json!({ "type": "ResponseRewrite", "responseRewrite": rewrite })));
+    }
+}

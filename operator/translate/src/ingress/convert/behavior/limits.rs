@@ -1,0 +1,43 @@
+//! Converts `limit-rps`, `limit-rpm` and `limit-connections` into a RateLimitPolicy.
+
+use serde_json::{Value, json};
+
+use super::Draft;
+use crate::ingress::convert::annotations::networks;
+
+/// Adds the limits. As in ingress-nginx, each replica counts by itself, and all hosts and paths of the Ingress count together.
+pub(super) fn apply(draft: &mut Draft<'_>) {
+    let mut limits: Vec<Value> = Vec::new();
+    for (name, per) in [("limit-connections", None), ("limit-rps", Some("1s")), ("limit-rpm", Some("1m"))] {
+        let Some(text) = draft.get(name) else { continue };
+        let Ok(count) = text.parse::<u32>() else { return draft.refuse(name, "use a whole number") };
+        let mut limit = match per {
+            _ if count == 0 => continue,
+            None => json!({ "concurrent": count }),
+            Some(per) => {
+                // nginx's burst is in addition to the one request that the rate allows.
+                let burst = count.saturating_mul(draft.number("limit-burst-multiplier").unwrap_or(5)).saturating_add(1);
+                json!({ "requests": count, "per": per, "burst": burst })
+            }
+        };
+        limit["name"] = name.trim_start_matches("limit-").into();
+        limit["key"] = json!(["client.address"]);
+        limit["addressPrefix"] = json!({ "ipv6": 128 });
+        limits.push(limit);
+    }
+    let Some(last) = limits.last() else { return };
+    let key = if last.get("per").is_some() { "limit-req-status-code" } else { "limit-conn-status-code" };
+    let status = |key| draft.options.setting(key).and_then(|code| code.parse::<u16>().ok()).unwrap_or(503);
+    let (status, of_connections) = (status(key), status("limit-conn-status-code"));
+    if status != of_connections && limits[0].get("concurrent").is_some() {
+        draft.change("limit-connections", format!("requests over this limit get {status} instead of {of_connections}"));
+    }
+    let name = if draft.peek("limit-allowlist").is_some() { "limit-allowlist" } else { "limit-whitelist" };
+    if let Some(exempt) = draft.get(name).and_then(|list| draft.or_refuse(draft.origin(name), networks(list))) {
+        let exempt: Vec<String> = exempt.iter().map(ToString::to_string).collect();
+        limits.iter_mut().for_each(|limit| limit["exemptAddresses"] = json!(exempt));
+    }
+    draft.policies.limits = Some(json!({
+        "limits": limits, "scope": "Replica", "sharedCounters": true, "statusCode": status, "headers": "None",
+    }));
+}

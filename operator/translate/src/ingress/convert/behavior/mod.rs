@@ -1,0 +1,80 @@
+//! Works out what nginx does with the requests of one location, as filters and settings of policies.
+//!
+//! Each module reads one family of annotations into a [`Draft`]. Reading an annotation marks it as kept, and the module replaces that
+//! verdict where the result differs.
+
+mod access;
+mod backends;
+mod cors;
+mod draft;
+mod external;
+mod headers;
+mod limits;
+mod redirects;
+mod steps;
+mod traffic;
+mod urls;
+mod variables;
+
+pub(super) use self::draft::{Draft, Filter, Need, Policies};
+pub(super) use self::headers::OWN_HOST;
+pub(super) use self::redirects::{app_root, fixed_redirect, redirect_to_path, standard_redirect, to_other_host};
+pub(super) use self::steps::not_found;
+use super::snippet::{Block, Snippet};
+use super::{Verdict, controller};
+
+/// Completes the draft of a location of an Ingress.
+pub(super) fn of_location(draft: &mut Draft<'_>) {
+    let (server, own) = common(draft);
+    let location = draft.snippet(draft.location.source, "configuration-snippet");
+    steps::of_location(draft, server, location);
+    redirects::to_https(draft);
+    headers::of_responses(draft, &[(own, server), (draft.origin("configuration-snippet"), location)], true);
+    traffic::apply(draft);
+    // nginx redirects and returns before it checks anything.
+    if draft.response.is_none() {
+        headers::of_requests(draft, location);
+        backends::apply(draft);
+        access::of_location(draft, &[location, server]);
+        limits::apply(draft);
+        steps::report_order(draft);
+    }
+    access::client_certificates(draft);
+}
+
+/// Completes the draft of the location that sends the requests for all other hosts to the controller's default backend.
+pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
+    backends::apply(draft);
+}
+
+/// Completes the draft of a `location` in a snippet. One in a `configuration-snippet` is nested in the draft's location.
+pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: bool) {
+    let (server, own) = common(draft);
+    let outer = draft.origin("configuration-snippet");
+    let (origin, nest) = match is_nested {
+        true => (outer, draft.snippet(draft.location.source, "configuration-snippet")),
+        false => (own, None),
+    };
+    let inner = Some(&block.snippet);
+    steps::of_block(draft, origin, block, server);
+    headers::of_responses(draft, &[(own, server), (outer, nest), (origin, inner)], is_nested);
+    if draft.response.is_none() {
+        // It has no backend, so nginx looks for a file, and finds none.
+        draft.response = Some(not_found());
+        access::of_block(draft, &[inner, nest, server], is_nested);
+    }
+    access::client_certificates(draft);
+}
+
+/// Adds what stands in the way of all locations of the draft's Ingress and host. Returns the host's snippet, with its origin.
+fn common<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>) {
+    let source = draft.location.source;
+    for (subject, verdict) in source.verdicts.iter().filter(|(_, it)| matches!(it, Verdict::Unsupported(_))) {
+        draft.report.add(&source.key, subject, verdict.clone());
+    }
+    for (key, fix) in controller::obstacles(&draft.options.config_map) {
+        draft.report.add(&source.key, &controller::subject(key), Verdict::Unsupported(fix));
+    }
+    let of = draft.server.snippet_of;
+    (draft.snippet(of, "server-snippet"), draft::Origin { source: of, name: "server-snippet" })
+}

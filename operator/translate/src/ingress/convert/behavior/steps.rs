@@ -1,0 +1,158 @@
+//! Converts what nginx's rewrite module does: `rewrite-target`, fixed redirects, and the `rewrite` and `return` of snippets.
+
+use postern_config::PathModifier;
+use postern_config::routing::check_regex;
+use serde_json::json;
+
+use super::draft::Origin;
+use super::{Draft, Filter, redirects};
+use crate::ingress::convert::snippet::{Block, Snippet, Step};
+use crate::ingress::convert::{Verdict, paths};
+
+/// Returns the filter that responds with 404.
+pub(in crate::ingress::convert) fn not_found() -> Filter {
+    Filter::Own("not-found", json!({ "type": "DirectResponse", "directResponse": { "statusCode": 404 } }))
+}
+
+/// Adds the steps of a location of an Ingress, in the order of nginx's configuration.
+pub(super) fn of_location<'a>(draft: &mut Draft<'a>, server: Option<&'a Snippet>, location: Option<&'a Snippet>) {
+    let own = draft.location;
+    let mut steps = of_server(draft, server);
+    steps.extend(of_snippet(draft.origin("configuration-snippet"), location));
+    if let Some(redirect) = redirects::fixed_redirect(&own.source.annotations) {
+        draft.get(redirect.code_name);
+        let step = Step::Return { status: redirect.status, text: redirect.url.into() };
+        steps.push((draft.origin(redirect.name), step));
+    }
+    draft.is_on("use-regex", false);
+    if let Some(target) = own.target() {
+        let step = Step::rewrite(&format!("(?i){}", paths::anchored(&own.path)), target, "break");
+        steps.extend(step.map(|step| (draft.origin("rewrite-target"), step)));
+    }
+    let pattern = draft.server.has_expressions.then(|| format!("(?i){}", paths::anchored(&own.path)));
+    let content_type = content_type(&[location, server]);
+    add(draft, &steps, pattern.as_deref(), content_type);
+}
+
+/// Adds the steps of a `location` in a snippet.
+pub(super) fn of_block<'a>(draft: &mut Draft<'a>, origin: Origin<'a>, block: &'a Block, server: Option<&'a Snippet>) {
+    let mut steps = of_server(draft, server);
+    steps.extend(of_snippet(origin, Some(&block.snippet)));
+    let pattern = match block.modifier.as_str() {
+        "~" => Some(block.path.clone()),
+        "~*" => Some(format!("(?i){}", block.path)),
+        _ => None,
+    };
+    add(draft, &steps, pattern.as_deref(), content_type(&[Some(&block.snippet), server]));
+}
+
+/// Reports that a redirect now comes after the checks of the location.
+pub(super) fn report_order(draft: &mut Draft<'_>) {
+    let is_guarded = !draft.policies.access.is_empty() || draft.policies.limits.is_some();
+    if is_guarded && !draft.redirects.is_empty() {
+        let what = "clients have to pass its access checks and limits before `rewrite` redirects them";
+        draft.judge_part("redirects", Verdict::Changed(what.into()));
+    }
+}
+
+fn of_server<'a>(draft: &Draft<'a>, server: Option<&Snippet>) -> Vec<(Origin<'a>, Step)> {
+    of_snippet(Origin { source: draft.server.snippet_of, name: "server-snippet" }, server)
+}
+
+fn of_snippet<'a>(origin: Origin<'a>, snippet: Option<&Snippet>) -> Vec<(Origin<'a>, Step)> {
+    snippet.iter().flat_map(|snippet| &snippet.steps).map(|step| (origin, step.clone())).collect()
+}
+
+/// Returns the type of the bodies of `return`. The innermost snippet comes first.
+fn content_type<'s>(snippets: &[Option<&'s Snippet>]) -> &'s str {
+    let of = |snippet: &'s Snippet| {
+        let mut headers = snippet.set_headers.iter().chain(&snippet.added_headers);
+        let header = headers.find(|header| header.name.eq_ignore_ascii_case("content-type"));
+        header.map(|header| header.value.as_str()).or(snippet.content_type.as_deref())
+    };
+    snippets.iter().copied().flatten().find_map(of).unwrap_or("text/html")
+}
+
+/// Adds steps. `pattern` is that of the location, whose captures `return` can use.
+fn add(draft: &mut Draft<'_>, steps: &[(Origin<'_>, Step)], pattern: Option<&str>, content_type: &str) {
+    for (index, (origin, step)) in steps.iter().enumerate() {
+        draft.judge_at(*origin, Verdict::Kept);
+        match step {
+            Step::Return { status, text } => {
+                let filter = match status {
+                    301 | 302 | 303 | 307 | 308 => redirects::fixed(draft, *origin, text, *status, pattern),
+                    _ => direct_response(draft, *origin, *status, text, content_type),
+                };
+                draft.response = draft.or_refuse(*origin, filter);
+                return;
+            }
+            Step::Redirect { pattern, target, status } => {
+                let filter = usable(pattern).and_then(|()| redirects::conditional(draft, pattern, target, *status));
+                let filter = draft.or_refuse(*origin, filter);
+                // The pattern of `rewrite-target` is that of the location, so it matches all of its requests.
+                if origin.name == "rewrite-target" {
+                    draft.response = filter;
+                } else {
+                    draft.redirects.extend(filter);
+                }
+            }
+            Step::Rewrite { .. } if index + 1 < steps.len() => {
+                let fix = "a `rewrite` with `break` is converted only if no other rewrite or redirect follows it: give each \
+                           rewrite a path of its own";
+                draft.judge_at(*origin, Verdict::Unsupported(fix.into()));
+            }
+            Step::Rewrite { pattern, target } => {
+                let filter = rewrite(draft, pattern, target, origin.name == "rewrite-target");
+                let filter = draft.or_refuse(*origin, filter);
+                draft.filters.extend(filter.flatten());
+            }
+        }
+    }
+}
+
+fn usable(pattern: &str) -> Result<(), String> {
+    check_regex(pattern).map_err(|why| format!("change the regular expression: {why}"))
+}
+
+fn direct_response(
+    draft: &mut Draft<'_>,
+    origin: Origin<'_>,
+    status: u16,
+    text: &str,
+    content_type: &str,
+) -> Result<Filter, String> {
+    let mut response = json!({ "statusCode": status });
+    if status == 444 {
+        draft.judge_at(origin, Verdict::Changed("clients get 403 instead of a closed connection".into()));
+        response["statusCode"] = 403.into();
+    } else if (300..400).contains(&status) {
+        return Err("use the status 301, 302, 303, 307 or 308 for a redirect".into());
+    } else if !text.is_empty() && status != 204 {
+        response["bodies"] = json!([{ "contentType": content_type, "text": draft.constant(text)? }]);
+    }
+    Ok(Filter::Own("response", json!({ "type": "DirectResponse", "directResponse": response })))
+}
+
+/// Returns the filter that changes the path; `None` if the path stays as it is. Fails with what to do.
+fn rewrite(draft: &Draft<'_>, pattern: &str, target: &str, matches_all: bool) -> Result<Option<Filter>, String> {
+    let is_standard = matches_all && (draft.is_simplified || !target.contains('$'));
+    if let Some(path) = paths::rewritten(&draft.location.path, target).filter(|_| is_standard) {
+        let path = path.map(|path| match path {
+            PathModifier::ReplaceFullPath(path) => json!({ "type": "ReplaceFullPath", "replaceFullPath": path }),
+            PathModifier::ReplacePrefixMatch(it) => json!({ "type": "ReplacePrefixMatch", "replacePrefixMatch": it }),
+        });
+        return Ok(path.map(|path| Filter::Standard(json!({ "type": "URLRewrite", "urlRewrite": { "path": path } }))));
+    }
+    usable(pattern)?;
+    let substitution = draft.template_with_captures(target, paths::groups(pattern))?;
+    if substitution.contains("%{") {
+        return Err("only captures such as `$1` are converted in the target of a rewrite: remove other variables".into());
+    }
+    if !target.starts_with(['/', '$']) {
+        return Err("use a target that begins with `/`".into());
+    }
+    // nginx replaces the whole path, whatever part of it the pattern matches.
+    let whole = if matches_all { format!("{pattern}.*") } else { format!("^.*?(?:{pattern}).*") };
+    let rewrite = json!({ "pattern": whole, "substitution": substitution });
+    Ok(Some(Filter::Own("rewrite", json!({ "type": "RegexRewrite", "regexRewrite": rewrite }))))
+}

@@ -1,0 +1,165 @@
+//! Converts the annotations that become settings of a TrafficPolicy: the body limit, timeouts, retries, compression and error pages.
+
+use postern_config::ObjectKey;
+use serde_json::{Value, json};
+
+use super::Draft;
+use super::headers::entry;
+use crate::ingress::convert::Verdict;
+use crate::ingress::convert::annotations::items;
+
+/// ingress-nginx's default for `proxy-read-timeout` and `proxy-send-timeout`, in seconds. It is Postern's, too.
+const DEFAULT_TIMEOUT: u32 = 60;
+
+/// The media types that ingress-nginx compresses by default.
+const COMPRESSED_TYPES: &str = "application/atom+xml application/javascript application/x-javascript application/json \
+    application/rss+xml application/vnd.ms-fontobject application/x-font-ttf application/x-web-app-manifest+json \
+    application/xhtml+xml application/xml font/opentype image/svg+xml image/x-icon text/css text/javascript text/plain \
+    text/x-component";
+
+/// Adds the settings.
+pub(super) fn apply(draft: &mut Draft<'_>) {
+    let default = draft.options.has_defaults.then(|| "1Mi".to_owned());
+    let body = draft.parsed("proxy-body-size", size).or(default).map(|max| json!({ "max": max }));
+    let settings = [
+        ("requestBody", body),
+        ("timeouts", timeouts(draft)),
+        ("retry", retry(draft)),
+        ("compression", compression(draft)),
+        ("errorResponses", error_responses(draft)),
+    ];
+    draft.policies.traffic.extend(settings.into_iter().filter_map(|(name, value)| Some((name.into(), value?))));
+}
+
+/// Returns a size of nginx as a quantity.
+fn size(text: &str) -> Option<String> {
+    let (number, unit) = text.split_at(text.find(|char: char| !char.is_ascii_digit()).unwrap_or(text.len()));
+    let unit = match unit {
+        "" => "",
+        "k" | "K" => "Ki",
+        "m" | "M" => "Mi",
+        "g" | "G" => "Gi",
+        _ => return None,
+    };
+    number.parse::<u64>().ok().map(|number| if number == 0 { "0".into() } else { format!("{number}{unit}") })
+}
+
+/// Returns seconds as a duration of the Gateway API, which has at most five digits for each unit.
+pub(super) fn duration(seconds: u32) -> String {
+    let parts = [((seconds / 3600).min(99_999), "h"), (seconds / 60 % 60, "m"), (seconds % 60, "s")];
+    let parts = parts.iter().filter(|(number, unit)| *number > 0 || (seconds == 0 && *unit == "s"));
+    parts.map(|(number, unit)| number.to_string() + unit).collect()
+}
+
+/// Postern has one limit for pauses in both directions, where nginx has two.
+fn timeouts(draft: &mut Draft<'_>) -> Option<Value> {
+    let (read, send) = (draft.number::<u32>("proxy-read-timeout"), draft.number::<u32>("proxy-send-timeout"));
+    let idle = read.unwrap_or(DEFAULT_TIMEOUT).max(send.unwrap_or(0));
+    let what = format!("one limit of {idle} s applies to pauses in both directions");
+    match (read, send) {
+        (None, None) => return None,
+        (Some(read), _) if read != idle => draft.change("proxy-read-timeout", what),
+        (_, Some(send)) if send != read.unwrap_or(DEFAULT_TIMEOUT) => draft.change("proxy-send-timeout", what),
+        _ => {}
+    }
+    Some(json!({ "idle": duration(idle) }))
+}
+
+fn retry(draft: &mut Draft<'_>) -> Option<Value> {
+    let conditions: Vec<&str> = draft.get("proxy-next-upstream").unwrap_or_default().split_whitespace().collect();
+    let tries = draft.number::<u32>("proxy-next-upstream-tries");
+    if conditions == ["off"] || tries == Some(1) {
+        return Some(json!({ "attempts": 0 }));
+    }
+    let what = "requests are retried only when that is safe: set `retry` in a TrafficPolicy, which can also repeat a POST";
+    if conditions.iter().any(|condition| !["error", "timeout"].contains(condition)) {
+        draft.change("proxy-next-upstream", what);
+    }
+    if tries.is_some_and(|tries| tries != 3) {
+        draft.change("proxy-next-upstream-tries", what);
+    }
+    None
+}
+
+fn compression(draft: &Draft<'_>) -> Option<Value> {
+    let options = draft.options;
+    let known = [("br", "enable-brotli", "brotli"), ("gzip", "use-gzip", "gzip")];
+    let used: Vec<_> = known.into_iter().filter(|(_, key, _)| options.is_on(key, false)).collect();
+    let (_, _, family) = used.last()?;
+    let types = options.setting(&format!("{family}-types")).unwrap_or(COMPRESSED_TYPES);
+    let mut types: Vec<&str> = types.split_whitespace().map(|it| if it == "*" { "*/*" } else { it }).collect();
+    if !types.contains(&"text/html") {
+        types.push("text/html");
+    }
+    let min_bytes = options.setting(&format!("{family}-min-length")).and_then(size).unwrap_or_else(|| "256".into());
+    let encodings: Vec<&str> = used.iter().map(|(encoding, _, _)| *encoding).collect();
+    Some(json!({ "encodings": encodings, "types": types, "minBytes": min_bytes }))
+}
+
+fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
+    let codes = draft.parsed("custom-http-errors", |list| items(list).map(|code| code.parse().ok()).collect());
+    let mut codes: Vec<u16> = codes.unwrap_or_default();
+    if codes.iter().any(|code| !(400..600).contains(code)) {
+        draft.change("custom-http-errors", "only statuses from 400 to 599 are replaced");
+        codes.retain(|code| (400..600).contains(code));
+    }
+    let own = draft.get("default-backend");
+    let service = match own {
+        Some(name) => own_service(draft, name)?,
+        None if codes.is_empty() => return None,
+        None => draft.options.default_backend.clone().or_else(|| {
+            let what = "error responses are not replaced, because the Service with the pages is not known: name it in the \
+                        annotation default-backend, or as the default backend of the controller";
+            draft.change("custom-http-errors", what);
+            None
+        })?,
+    };
+    let mut backend = draft.refer("TrafficPolicy", "Service", &service.0);
+    backend["port"] = service.1.into();
+    backend["useStatus"] = true.into();
+    let names = [
+        ("X-Namespace", "namespace"),
+        ("X-Ingress-Name", "ingress_name"),
+        ("X-Service-Name", "service_name"),
+        ("X-Service-Port", "service_port"),
+    ];
+    backend["headers"] = names.iter().filter_map(|(name, it)| Some(entry(name, &draft.value(it)?))).collect();
+    let mut rules = Vec::new();
+    if !codes.is_empty() {
+        let from = if draft.is_on("disable-proxy-intercept-errors", false) { "Gateway" } else { "Any" };
+        rules.extend(codes.chunks(32).map(|it| json!({ "statuses": it, "from": from, "backendRef": backend })));
+    }
+    if own.is_some() {
+        let what = "while the Service has no ready pod, the default backend gets a GET for `/` with `X-Code: 503` and \
+                    `X-Original-URI`, instead of the request itself";
+        draft.change("default-backend", what);
+        if !codes.contains(&503) {
+            rules.push(json!({ "statuses": [503], "from": "Gateway", "backendRef": backend }));
+        }
+    }
+    Some(rules.into())
+}
+
+/// Returns the Service of the annotation `default-backend`, with its first port.
+fn own_service(draft: &mut Draft<'_>, name: &str) -> Option<(ObjectKey, u16)> {
+    let key = ObjectKey::new(draft.namespace(), name);
+    let ports = draft.cluster.service(&key).and_then(|spec| spec.ports).unwrap_or_default();
+    let port = ports.first().and_then(|port| u16::try_from(port.port).ok());
+    if port.is_none() {
+        let what = format!("error responses are not replaced, because Service {key} was not found");
+        draft.judge("default-backend", Verdict::Changed(what));
+    }
+    Some((key, port?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sizes_and_seconds_get_the_units_of_kubernetes() {
+        assert_eq!(["0", "0m", "512", "8M", "1g"].map(|it| size(it).expect(it)), ["0", "0", "512", "8Mi", "1Gi"]);
+        assert_eq!(["", "m", "8MB", "1.5m", "-1"].map(size), [const { None }; 5]);
+        assert_eq!([0, 75, 3600, 604_800].map(duration), ["0s", "1m15s", "1h", "168h"]);
+    }
+}

@@ -1,0 +1,92 @@
+//! Finds the backend that a URL in an annotation names.
+
+use postern_api::types::X_GROUP;
+use postern_config::{Hostname, ObjectKey};
+use serde_json::{Map, Value, json};
+
+use super::{Draft, Need};
+use crate::ingress::convert::objects::own_name;
+
+/// A URL whose parts may have the variables of nginx.
+pub(super) struct Url<'t> {
+    pub(super) is_tls: bool,
+    pub(super) host: &'t str,
+    pub(super) port: Option<u16>,
+    /// The path with the query, which may be empty.
+    pub(super) target: &'t str,
+}
+
+impl<'t> Url<'t> {
+    /// Splits a URL. Fails with what to do.
+    pub(super) fn parse(text: &'t str) -> Result<Self, String> {
+        let fix = || "use a URL that begins with `http://` or `https://`, with a host and without a user".to_owned();
+        let (scheme, rest) = text.split_once("://").filter(|(it, _)| ["http", "https"].contains(it)).ok_or_else(fix)?;
+        // A variable can be the host, or else it begins the path.
+        let ends = |(index, char): &(usize, char)| "/?".contains(*char) || (*char == '$' && *index > 0);
+        let (authority, target) = rest.split_at(rest.char_indices().find(ends).map_or(rest.len(), |(index, _)| index));
+        let (host, port) = match authority.split_once(':') {
+            Some((host, port)) => (host, Some(port.parse().map_err(|_| fix())?)),
+            None => (authority, None),
+        };
+        Ok(Self { is_tls: scheme == "https", host, port, target })
+    }
+
+    /// Returns the port, which may be the scheme's.
+    pub(super) fn port(&self) -> u16 {
+        self.port.unwrap_or(if self.is_tls { 443 } else { 80 })
+    }
+}
+
+/// Where a name leads.
+pub(super) struct Destination {
+    /// The backendRef.
+    pub(super) reference: Value,
+    /// The Service or the XBackend.
+    pub(super) target: ObjectKey,
+    /// The port, if it is a Service.
+    pub(super) port: Option<u16>,
+}
+
+/// Returns the backend for a host: the Service that has this name in the cluster, or an XBackend. Fails with what to do.
+///
+/// `from` is the kind that refers to it.
+pub(super) fn destination(draft: &mut Draft<'_>, from: &'static str, host: &str, port: u16) -> Result<Destination, String> {
+    let host = host.trim_end_matches('.').to_ascii_lowercase();
+    if let [name, namespace, "svc", ..] = *host.split('.').collect::<Vec<_>>() {
+        return Ok(service(draft, from, ObjectKey::new(namespace, name), port));
+    }
+    let is_name = matches!(host.parse(), Ok(Hostname::Exact(_))) && host.parse::<std::net::IpAddr>().is_err();
+    if !is_name || !host.contains('.') || host.ends_with(".cluster.local") {
+        return Err(format!(
+            "`{host}` is neither a full DNS name nor the name of a Service: write `SERVICE.NAMESPACE.svc.cluster.local`"
+        ));
+    }
+    let name = own_name(draft.options, &draft.location.source.key, &format!("{host}-{port}"));
+    let reference = json!({ "group": X_GROUP, "kind": "XBackend", "name": name });
+    let target = ObjectKey::new(draft.namespace(), name.as_str());
+    draft.needs.push(Need::External { name, host, port });
+    Ok(Destination { reference, target, port: None })
+}
+
+/// Returns a port of a Service as a destination.
+pub(super) fn service(draft: &mut Draft<'_>, from: &'static str, key: ObjectKey, port: u16) -> Destination {
+    let mut reference = draft.refer(from, "Service", &key);
+    reference["port"] = port.into();
+    Destination { reference, target: key, port: Some(port) }
+}
+
+/// Returns the backendRef for a URL that nginx sends requests to. Like nginx, it does not verify a certificate. Fails with what to do.
+pub(super) fn backend(draft: &mut Draft<'_>, from: &'static str, url: &Url<'_>) -> Result<Value, String> {
+    let Destination { reference, target, port } = destination(draft, from, url.host, url.port())?;
+    if url.is_tls {
+        if draft.options.is_live() && target.namespace != draft.namespace() {
+            return Err(format!(
+                "an Ingress cannot turn on TLS for Service {target} of another namespace: use `http://`, and give that Service a \
+                 BackendTLSPolicy"
+            ));
+        }
+        let tls = json!({ "verify": "None", "hostname": url.host.trim_end_matches('.').to_ascii_lowercase() });
+        draft.needs.push(Need::Backend { target, port, settings: Map::from_iter([("tls".into(), tls)]), validation: None });
+    }
+    Ok(reference)
+}

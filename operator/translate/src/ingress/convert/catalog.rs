@@ -1,0 +1,267 @@
+//! The annotations that ingress-nginx knows, and the verdicts that do not depend on a location.
+
+use postern_api::nearest::closest;
+
+use super::Verdict;
+use super::annotations::is_off;
+
+/// What is done about an annotation.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Treatment {
+    /// It is converted. Its verdict comes from the result.
+    Converted,
+    /// The same, and its paths must never be served without it.
+    Guard,
+    /// It tunes nginx, and changes no response.
+    Tuning,
+    /// Its paths are served without it, and the text says what that changes.
+    Changed(&'static str),
+    /// Its paths respond with 500, and the text says what to do.
+    Unsupported(&'static str),
+}
+use Treatment::{Changed, Converted, Guard, Tuning, Unsupported};
+
+const BANDWIDTH: &str = "limit the bandwidth in front of the Gateway, or in the backend";
+const FASTCGI: &str = "put an HTTP server in front of the FastCGI backend";
+const FIREWALL: &str = "put a web application firewall in front of the Service";
+const SUBSET: &str = "requests are hashed to single endpoints, not to groups of them";
+
+/// An unknown name that has one of these words was probably meant to keep clients out.
+const GUARD_WORDS: [&str; 8] =
+    ["allowlist", "auth", "blacklist", "blocklist", "denylist", "modsecurity", "snippet", "whitelist"];
+
+/// The annotations of ingress-nginx 1.15, sorted by name.
+const ANNOTATIONS: &[(&str, Treatment)] = &[
+    ("affinity", Converted),
+    ("affinity-canary-behavior", Converted),
+    ("affinity-mode", Converted),
+    ("allowlist-source-range", Guard),
+    ("app-root", Converted),
+    ("auth-always-set-cookie", Guard),
+    ("auth-cache-duration", Guard),
+    ("auth-cache-key", Guard),
+    ("auth-keepalive", Tuning),
+    ("auth-keepalive-requests", Tuning),
+    ("auth-keepalive-share-vars", Tuning),
+    ("auth-keepalive-timeout", Tuning),
+    ("auth-method", Guard),
+    ("auth-proxy-set-headers", Guard),
+    ("auth-realm", Guard),
+    ("auth-request-redirect", Guard),
+    ("auth-response-headers", Guard),
+    ("auth-secret", Guard),
+    ("auth-secret-type", Guard),
+    ("auth-signin", Guard),
+    ("auth-signin-redirect-param", Guard),
+    ("auth-snippet", Guard),
+    ("auth-tls-error-page", Guard),
+    ("auth-tls-match-cn", Guard),
+    ("auth-tls-pass-certificate-to-upstream", Guard),
+    ("auth-tls-secret", Guard),
+    ("auth-tls-verify-client", Guard),
+    ("auth-tls-verify-depth", Guard),
+    ("auth-type", Guard),
+    ("auth-url", Guard),
+    ("backend-protocol", Converted),
+    ("canary", Converted),
+    ("canary-by-cookie", Converted),
+    ("canary-by-header", Converted),
+    ("canary-by-header-pattern", Converted),
+    ("canary-by-header-value", Converted),
+    ("canary-weight", Converted),
+    ("canary-weight-total", Converted),
+    ("client-body-buffer-size", Tuning),
+    ("configuration-snippet", Guard),
+    ("connection-proxy-header", Converted),
+    ("cors-allow-credentials", Converted),
+    ("cors-allow-headers", Converted),
+    ("cors-allow-methods", Converted),
+    ("cors-allow-origin", Converted),
+    ("cors-expose-headers", Converted),
+    ("cors-max-age", Converted),
+    ("custom-headers", Converted),
+    ("custom-http-errors", Converted),
+    ("default-backend", Converted),
+    ("denylist-source-range", Guard),
+    ("disable-proxy-intercept-errors", Converted),
+    ("enable-access-log", Tuning),
+    ("enable-cors", Converted),
+    ("enable-global-auth", Guard),
+    ("enable-modsecurity", Unsupported(FIREWALL)),
+    ("enable-opentelemetry", Tuning),
+    ("enable-owasp-core-rules", Unsupported(FIREWALL)),
+    ("enable-rewrite-log", Tuning),
+    ("fastcgi-index", Unsupported(FASTCGI)),
+    ("fastcgi-params-configmap", Unsupported(FASTCGI)),
+    ("force-ssl-redirect", Converted),
+    ("from-to-www-redirect", Converted),
+    ("http2-push-preload", Tuning),
+    ("limit-allowlist", Guard),
+    ("limit-burst-multiplier", Guard),
+    ("limit-connections", Guard),
+    ("limit-rate", Unsupported(BANDWIDTH)),
+    ("limit-rate-after", Unsupported(BANDWIDTH)),
+    ("limit-rpm", Guard),
+    ("limit-rps", Guard),
+    ("limit-whitelist", Guard),
+    ("load-balance", Tuning),
+    ("mirror-host", Converted),
+    ("mirror-request-body", Converted),
+    ("mirror-target", Converted),
+    ("modsecurity-snippet", Unsupported(FIREWALL)),
+    ("modsecurity-transaction-id", Unsupported(FIREWALL)),
+    ("opentelemetry-operation-name", Tuning),
+    ("opentelemetry-trust-incoming-span", Tuning),
+    ("permanent-redirect", Converted),
+    ("permanent-redirect-code", Converted),
+    ("preserve-trailing-slash", Converted),
+    ("proxy-body-size", Converted),
+    ("proxy-buffer-size", Tuning),
+    ("proxy-buffering", Tuning),
+    ("proxy-buffers-number", Tuning),
+    ("proxy-busy-buffers-size", Tuning),
+    ("proxy-connect-timeout", Converted),
+    ("proxy-cookie-domain", Converted),
+    ("proxy-cookie-path", Converted),
+    ("proxy-http-version", Tuning),
+    ("proxy-max-temp-file-size", Tuning),
+    ("proxy-next-upstream", Converted),
+    ("proxy-next-upstream-timeout", Changed("retries have no time limit of their own")),
+    ("proxy-next-upstream-tries", Converted),
+    ("proxy-read-timeout", Converted),
+    ("proxy-redirect-from", Converted),
+    ("proxy-redirect-to", Converted),
+    ("proxy-request-buffering", Tuning),
+    ("proxy-send-timeout", Converted),
+    ("proxy-ssl-ciphers", Guard),
+    ("proxy-ssl-name", Guard),
+    ("proxy-ssl-protocols", Guard),
+    ("proxy-ssl-secret", Guard),
+    ("proxy-ssl-server-name", Guard),
+    ("proxy-ssl-verify", Guard),
+    ("proxy-ssl-verify-depth", Guard),
+    ("relative-redirects", Converted),
+    ("rewrite-target", Converted),
+    ("satisfy", Guard),
+    ("server-alias", Converted),
+    ("server-snippet", Guard),
+    ("service-upstream", Tuning),
+    ("session-cookie-change-on-failure", Converted),
+    ("session-cookie-conditional-samesite-none", Converted),
+    ("session-cookie-domain", Changed("the session cookie has no Domain, so it is sent only to the host that set it")),
+    ("session-cookie-expires", Converted),
+    ("session-cookie-max-age", Converted),
+    ("session-cookie-name", Converted),
+    ("session-cookie-path", Converted),
+    ("session-cookie-samesite", Converted),
+    ("session-cookie-secure", Converted),
+    ("ssl-ciphers", Changed("connections use the ciphers of the Gateway")),
+    ("ssl-passthrough", Guard),
+    ("ssl-prefer-server-ciphers", Tuning),
+    ("ssl-redirect", Converted),
+    ("stream-snippet", Unsupported("replace it with a TCPRoute or a UDPRoute")),
+    ("temporal-redirect", Converted),
+    ("temporal-redirect-code", Converted),
+    ("upstream-hash-by", Converted),
+    ("upstream-hash-by-subset", Changed(SUBSET)),
+    ("upstream-hash-by-subset-size", Changed(SUBSET)),
+    ("upstream-vhost", Converted),
+    ("use-port-in-redirects", Changed("redirects do not name the port of the controller")),
+    ("use-regex", Converted),
+    ("whitelist-source-range", Guard),
+    ("x-forwarded-prefix", Converted),
+];
+
+/// Returns what is done about an annotation; `None` if ingress-nginx does not know it.
+pub(super) fn treatment(name: &str) -> Option<Treatment> {
+    let index = ANNOTATIONS.binary_search_by_key(&name, |(name, _)| *name).ok()?;
+    Some(ANNOTATIONS[index].1)
+}
+
+/// Returns the verdict about an annotation that is not converted; `None` for one whose verdict comes from the result.
+pub(super) fn verdict(name: &str, value: &str) -> Option<Verdict> {
+    Some(match treatment(name) {
+        Some(Converted | Guard) => return None,
+        Some(Tuning) => Verdict::Unneeded("it only tunes nginx and does not affect responses".into()),
+        _ if is_off(value) => Verdict::Unneeded("its value asks for nothing".into()),
+        Some(Changed(what)) => Verdict::Changed(what.into()),
+        Some(Unsupported(fix)) => Verdict::Unsupported(fix.into()),
+        None if looks_like_guard(name) => {
+            let guess = closest(name, guards()).map(|guard| format!(" (did you mean `{guard}`?)"));
+            Verdict::Unsupported(format!(
+                "ingress-nginx ignores this name, but it looks like a misspelled protection{}: correct or remove it",
+                guess.unwrap_or_default()
+            ))
+        }
+        None => Verdict::Unneeded("ingress-nginx does not know this name and ignores it".into()),
+    })
+}
+
+/// Returns whether a name is that of an annotation that keeps clients out, or close to one.
+pub(super) fn looks_like_guard(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    name.split(['-', '_', '.']).any(|word| GUARD_WORDS.contains(&word)) || closest(&name, guards()).is_some()
+}
+
+/// Returns the annotations that turn a protection on. Their companions, such as `auth-realm`, protect nothing by themselves.
+fn guards() -> impl Iterator<Item = &'static str> {
+    [
+        "allowlist-source-range",
+        "auth-secret",
+        "auth-tls-secret",
+        "auth-tls-verify-client",
+        "auth-type",
+        "auth-url",
+        "configuration-snippet",
+        "denylist-source-range",
+        "enable-modsecurity",
+        "limit-connections",
+        "limit-rpm",
+        "limit-rps",
+        "server-snippet",
+        "whitelist-source-range",
+    ]
+    .into_iter()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn annotations_are_sorted_and_documented() {
+        let page = include_str!("../../../../../docs/reference/ingress-nginx.md");
+        let part = |title: &str| {
+            let (_, part) = page.split_once(title).expect("the page has this part");
+            part.split("\n#").next().expect("it has text")
+        };
+        let is_documented = |(name, treatment): &&(&str, Treatment)| {
+            let (title, text) = match treatment {
+                Converted | Guard => ("\n### Converted\n", ""),
+                Changed(what) => ("\n### Changed\n", *what),
+                Unsupported(fix) => ("\n### Not supported\n", *fix),
+                Tuning => ("\n### Not needed\n", ""),
+            };
+            part(title).lines().any(|line| line.contains(&format!("`{name}`")) && line.contains(text))
+        };
+        assert!(ANNOTATIONS.is_sorted_by(|(a, _), (b, _)| a < b));
+        let missing = ANNOTATIONS.iter().filter(|annotation| !is_documented(annotation));
+        assert_eq!(missing.map(|(name, _)| *name).collect::<Vec<_>>(), [""; 0]);
+    }
+
+    #[test]
+    fn annotation_that_is_off_asks_for_nothing() {
+        assert!(matches!(verdict("enable-modsecurity", "false"), Some(Verdict::Unneeded(_))));
+        assert!(matches!(verdict("enable-modsecurity", "true"), Some(Verdict::Unsupported(_))));
+    }
+
+    #[test]
+    fn unknown_name_is_not_needed_unless_it_looks_like_a_guard() {
+        for name in ["hsts", "add-base-url", "session-cookie-hash", "ssl-protocols", "proxy-buffers", "set-real-ip-from"] {
+            assert!(matches!(verdict(name, "true"), Some(Verdict::Unneeded(_))), "{name}");
+        }
+        for name in ["auth-ulr", "atuh-url", "whitelist-source-ranges", "white-list-source-range", "Auth-Type", "limit-rsp"] {
+            assert!(matches!(verdict(name, "true"), Some(Verdict::Unsupported(_))), "{name}");
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! What becomes of the keys of ingress-nginx's ConfigMap.
+
+use std::collections::BTreeMap;
+
+use postern_config::ObjectKey;
+
+use super::annotations::is_off;
+use super::{Finding, Verdict};
+
+/// The keys that are defaults for the annotations of the same name.
+pub(super) const DEFAULTS: [&str; 18] = [
+    "custom-http-errors",
+    "denylist-source-range",
+    "disable-proxy-intercept-errors",
+    "force-ssl-redirect",
+    "preserve-trailing-slash",
+    "proxy-body-size",
+    "proxy-connect-timeout",
+    "proxy-cookie-domain",
+    "proxy-cookie-path",
+    "proxy-next-upstream",
+    "proxy-read-timeout",
+    "proxy-redirect-from",
+    "proxy-redirect-to",
+    "proxy-send-timeout",
+    "relative-redirects",
+    "ssl-redirect",
+    "upstream-hash-by",
+    "whitelist-source-range",
+];
+
+/// The other keys that are converted, besides those that begin with `global-auth-` or `hsts`.
+const CONVERTED: [&str; 21] = [
+    "add-headers",
+    "allow-cross-namespace-resources",
+    "allow-snippet-annotations",
+    "block-cidrs",
+    "brotli-min-length",
+    "brotli-types",
+    "enable-brotli",
+    "global-allowed-response-headers",
+    "gzip-min-length",
+    "gzip-types",
+    "hide-headers",
+    "http-redirect-code",
+    "limit-conn-status-code",
+    "limit-req-status-code",
+    "location-snippet",
+    "no-auth-locations",
+    "no-tls-redirect-locations",
+    "proxy-add-original-uri-header",
+    "proxy-set-headers",
+    "server-snippet",
+    "use-gzip",
+];
+
+/// The keys that can keep clients out and are not converted. With one of them, all paths respond with 500.
+const GUARDS: [&str; 10] = [
+    "block-referers",
+    "block-user-agents",
+    "enable-modsecurity",
+    "enable-owasp-core-rules",
+    "http-snippet",
+    "limit-rate",
+    "limit-rate-after",
+    "main-snippet",
+    "modsecurity-snippet",
+    "plugins",
+];
+
+/// The beginnings of keys whose counterparts are settings of a Gateway, each with what to do.
+const OF_GATEWAYS: [(&[&str], &str); 6] = [
+    (
+        &["use-forwarded-headers", "compute-full-forwarded-for", "enable-real-ip", "forwarded-", "proxy-real-ip-cidr"],
+        "forwarding headers are trusted only from `dataPlane.trustedProxies` of the PosternParameters: set that, and \
+         `dataPlane.clientAddress`, or address lists and limits see the address of your load balancer",
+    ),
+    (&["use-proxy-protocol"], "turn the PROXY protocol on in the PosternParameters of the Gateway"),
+    (&["ssl-ciphers", "ssl-protocols", "ssl-ecdh-curve", "ssl-reject-handshake"], "connections use the TLS settings of the Gateway"),
+    (
+        &["log-format", "access-log", "disable-access-log", "skip-access-log", "enable-syslog", "syslog-"],
+        "requests are logged in Postern's format: see `dataPlane.accessLog` of the PosternParameters",
+    ),
+    (&["enable-opentelemetry", "otel-", "otlp-"], "configure tracing in the PosternParameters of the Gateway"),
+    (&["generate-request-id"], "set `dataPlane.requestId` of the PosternParameters to give requests an ID"),
+];
+
+/// The beginnings of keys that tune nginx or the controller.
+const TUNING: [&str; 27] = [
+    "annotation-value-word-blocklist",
+    "annotations-risk-level",
+    "brotli-level",
+    "client-body-buffer-size",
+    "client-header-buffer-size",
+    "enable-multi-accept",
+    "enable-ocsp",
+    "error-log-",
+    "gzip-level",
+    "keep-alive",
+    "load-balance",
+    "lua-shared-dicts",
+    "map-hash-",
+    "max-worker-",
+    "proxy-buffer",
+    "proxy-busy-buffers-size",
+    "proxy-headers-hash-",
+    "proxy-max-temp-file-size",
+    "proxy-request-buffering",
+    "reuse-port",
+    "server-name-hash-",
+    "ssl-buffer-size",
+    "ssl-session-",
+    "strict-validate-path-type",
+    "upstream-keepalive-",
+    "variables-hash-",
+    "worker-",
+];
+
+/// Returns the keys that keep all paths from being served, each with what to do.
+pub(super) fn obstacles(data: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, String)> {
+    data.iter().filter_map(|(key, value)| match verdict(key, value) {
+        Verdict::Unsupported(fix) => Some((key.as_str(), fix)),
+        _ => None,
+    })
+}
+
+/// Returns what becomes of each key of the controller's ConfigMap. Values that cannot be converted are findings of the Ingresses
+/// that they apply to.
+pub fn config_map_findings(config_map: &ObjectKey, data: &BTreeMap<String, String>) -> Vec<Finding> {
+    let finding = |(key, value): (&String, &String)| Finding {
+        ingress: config_map.clone(),
+        subject: subject(key),
+        verdict: verdict(key, value),
+    };
+    data.iter().map(finding).collect()
+}
+
+/// Returns how findings name a key.
+pub(super) fn subject(key: &str) -> String {
+    format!("ConfigMap key {key}")
+}
+
+fn verdict(key: &str, value: &str) -> Verdict {
+    let starts = |starts: &[&str]| starts.iter().any(|start| key.starts_with(start));
+    let of_gateway = OF_GATEWAYS.iter().find(|(keys, _)| starts(keys));
+    if DEFAULTS.contains(&key) || CONVERTED.contains(&key) || starts(&["global-auth-", "hsts"]) {
+        Verdict::Kept
+    } else if starts(&TUNING) {
+        Verdict::Unneeded("it only tunes nginx and does not affect responses".into())
+    } else if is_off(value.trim()) && (GUARDS.contains(&key) || of_gateway.is_some()) {
+        Verdict::Unneeded("its value asks for nothing".into())
+    } else if GUARDS.contains(&key) {
+        Verdict::Unsupported("it can keep clients out and is not converted: replace it, and remove the key".into())
+    } else if let Some((_, what)) = of_gateway {
+        Verdict::Changed((*what).into())
+    } else {
+        Verdict::Changed("it is not converted, so Postern's default applies".into())
+    }
+}

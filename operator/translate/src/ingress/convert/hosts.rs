@@ -1,0 +1,236 @@
+//! Makes the rules of each host, and reports what differs from ingress-nginx whatever the annotations ask for.
+
+use postern_api::ingress as fields;
+use postern_config::{ObjectKey, PathMatch};
+
+use super::annotations::PREFIX;
+use super::behavior::{self, Draft, Filter};
+use super::matches::{self, Entry};
+use super::objects::{Objects, section};
+use super::proof::{Served, differences};
+use super::report::Report;
+use super::rules::{Action, Actions, Rule};
+use super::servers::{Location, Server};
+use super::{Cluster, Options, Target, Verdict, paths};
+
+/// What is needed to convert any host.
+struct Hosts<'a, 'o> {
+    options: &'a Options,
+    cluster: &'a dyn Cluster,
+    objects: &'o mut Objects<'a>,
+    report: &'o mut Report,
+}
+
+/// The rules of a host.
+#[derive(Default)]
+struct Rules<'a> {
+    /// Those that nginx asks before the locations, with and without TLS.
+    first: Vec<Rule<'a>>,
+    https: Vec<Rule<'a>>,
+    http: Vec<Rule<'a>>,
+}
+
+/// Adds the objects of all hosts, and the verdicts about their locations.
+pub(super) fn add_all<'a>(
+    servers: &[Server<'_>],
+    options: &'a Options,
+    cluster: &'a dyn Cluster,
+    objects: &mut Objects<'a>,
+    report: &mut Report,
+) {
+    let has_catch_all = servers.iter().any(|server| server.host.is_empty());
+    objects.add_listeners(servers, report);
+    let mut hosts = Hosts { options, cluster, objects, report };
+    for server in servers {
+        hosts.add(server);
+        report_differences(server, options, has_catch_all, hosts.report);
+    }
+}
+
+impl Hosts<'_, '_> {
+    fn add(&mut self, server: &Server<'_>) {
+        if let Some(host) = &server.redirects_to {
+            let action = Action::of(behavior::to_other_host(host, self.options));
+            let rules = [Rule { source: server.first, paths: Vec::new(), action }];
+            self.report.add(&server.first.key, &format!("{PREFIX}from-to-www-redirect"), Verdict::Kept);
+            return self.objects.add_routes(server, &rules, None);
+        }
+        let fallback = Location::for_all_others(server.snippet_of);
+        let simplifies = self.options.is_portable && server.has_expressions && self.is_unprotected(server);
+        let entries = matches::entries(server, &fallback, simplifies);
+        let mut rules = Rules::default();
+        if let Some(location) = &server.start {
+            let mut draft = Draft::new((self.options, self.cluster), server, location, false);
+            let rule = |filter| Rule { source: location.source, paths: vec![PathMatch::Exact("/".into())], action: Action::of(filter) };
+            rules.first.extend(behavior::app_root(&mut draft).map(rule));
+            self.report.merge(draft.report);
+        }
+        let mut compared = Vec::new();
+        for entry in &entries {
+            let is_simplified = simplifies && matches!(entry.matches[..], [PathMatch::PathPrefix(_)]);
+            let Some(actions) = self.actions(server, entry, is_simplified, &mut rules.first) else { continue };
+            compared.push((entry, actions.https.clone()));
+            // Of two equal matches, the second takes nothing.
+            let taken: Vec<&PathMatch> = rules.first.iter().chain(&rules.https).flat_map(|rule| &rule.paths).collect();
+            let paths: Vec<PathMatch> =
+                entry.matches.iter().filter(|it| !taken.iter().any(|other| paths::is_same(other, it))).cloned().collect();
+            if !paths.is_empty() {
+                let rule = |action| Rule { source: entry.location.source, paths: paths.clone(), action };
+                rules.https.extend(actions.https.into_iter().map(rule));
+                rules.http.extend(actions.http.into_iter().map(rule));
+            }
+        }
+        if simplifies {
+            report_simplification(server, &compared, self.report);
+        }
+        self.add_rules(server, rules);
+    }
+
+    /// Returns whether no location of a host keeps clients out. Simpler matches could give the requests for such a location to another.
+    fn is_unprotected(&self, server: &Server<'_>) -> bool {
+        let has_blocks = |location: &Location<'_>| location.source.snippet.iter().any(|it| !it.blocks.is_empty());
+        let is_open = |location: &Location<'_>| {
+            let mut draft = Draft::new((self.options, self.cluster), server, location, false);
+            behavior::of_location(&mut draft);
+            let refuses = matches!(draft.response, Some(Filter::Own("response", _)));
+            draft.policies.access.is_empty() && draft.policies.limits.is_none() && draft.report.obstacles().is_empty() && !refuses
+        };
+        server.snippet_of.server_snippet.iter().all(|it| it.blocks.is_empty())
+            && server.locations.iter().all(|location| !has_blocks(location) && is_open(location))
+    }
+
+    /// Returns the actions of a location; `None` if it needs no rule. Adds the redirect for a missing slash to `first`.
+    fn actions<'s>(
+        &mut self,
+        server: &'s Server<'s>,
+        entry: &Entry<'s>,
+        is_simplified: bool,
+        first: &mut Vec<Rule<'s>>,
+    ) -> Option<Actions> {
+        let (options, location) = (self.options, entry.location);
+        let mut draft = Draft::new((options, self.cluster), server, location, is_simplified);
+        match entry.block {
+            // The controller's own location has no Ingress whose annotations would apply.
+            None if server.host.is_empty() && location.is_default => behavior::of_default_backend(&mut draft),
+            Some((block, is_nested)) => behavior::of_block(&mut draft, block, is_nested),
+            None => behavior::of_location(&mut draft),
+        }
+        if let Some(fix) = &entry.obstacle {
+            draft.judge_part("path", Verdict::Unsupported(fix.clone()));
+        }
+        let trusts_proxies = options.is_on("use-forwarded-headers", false) || !server.serves_https(options);
+        let is_vacant = entry.block.is_none() && location.backend.is_none() && options.default_backend.is_none();
+        if is_vacant && draft.response.is_none() && draft.redirects.is_empty() {
+            // A request that no rule matches gets 404 as well.
+            let isolates = matches!(options.target, Target::Live { has_catch_all: true, .. });
+            let https: Vec<Action> = isolates.then(|| Action::of(behavior::not_found())).into_iter().collect();
+            let redirect = draft.to_https.filter(|_| !trusts_proxies).map(|filter| vec![Action::of(filter)]);
+            let http = redirect.unwrap_or_else(|| https.clone());
+            return (!http.is_empty()).then_some(Actions { https, http });
+        }
+        let mut actions = Actions::new(&draft, trusts_proxies);
+        if draft.report.obstacles().is_empty() {
+            let all = actions.https.iter().chain(&actions.http);
+            match self.objects.admit(location.source, &entry.matches, all, &draft.needs) {
+                Ok(changes) => changes.into_iter().for_each(|what| draft.judge_part("backend", Verdict::Changed(what))),
+                Err(fix) => {
+                    draft.judge_part("rule", Verdict::Unsupported(fix));
+                    actions = Actions::new(&draft, trusts_proxies);
+                }
+            }
+        }
+        if entry.block.is_none() {
+            first.extend(without_slash(server, location));
+            if location.path == "/" && server.passthrough_of.is_some() {
+                let backends = actions.https.last().map(|action| action.backends.as_slice()).unwrap_or_default();
+                self.objects.add_passthrough(server, location.source, backends, self.report);
+            }
+        }
+        self.report.merge(draft.report);
+        Some(actions)
+    }
+
+    /// Adds the routes of a host. Requests without TLS get routes of their own only if some are redirected.
+    fn add_rules(&mut self, server: &Server<'_>, Rules { first, https, mut http }: Rules<'_>) {
+        let is_same = |(one, other): (&Rule<'_>, &Rule<'_>)| (&one.paths, &one.action) == (&other.paths, &other.action);
+        if https.len() == http.len() && https.iter().zip(&http).all(is_same) {
+            return self.objects.add_routes(server, &[first, https].concat(), None);
+        }
+        // One rule is enough where all paths are redirected alike. A path that no Ingress has needs no policies.
+        let is_alike = |one: &Rule<'_>, other: &Rule<'_>| {
+            let is_vacant = other.action.policies.traffic.is_empty() && other.paths == [PathMatch::default()];
+            one.action == other.action || (is_vacant && one.action.filters == other.action.filters)
+        };
+        let takes_all = http.iter().any(|rule| rule.paths == [PathMatch::default()]);
+        if takes_all && http.iter().all(|rule| is_alike(&http[0], rule)) {
+            http.truncate(1);
+            http.iter_mut().for_each(|rule| rule.paths.clear());
+        }
+        self.objects.add_routes(server, &[first.clone(), https].concat(), Some(&[first, http].concat()));
+    }
+}
+
+/// Returns the rule with which nginx redirects requests that lack the slash at the end of a path, unless another location has that path.
+fn without_slash<'a>(server: &Server<'_>, location: &Location<'a>) -> Option<Rule<'a>> {
+    let path = location.path.strip_suffix('/').filter(|path| !path.is_empty() && !server.has_expressions)?;
+    let mut blocks = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks);
+    if server.locations.iter().any(|other| other.path == path) || blocks.any(|block| block.path == path) || !fields::is_normal(path) {
+        return None;
+    }
+    let action = Action::of(behavior::redirect_to_path(&fields::escaped(&location.path), 301));
+    Some(Rule { source: location.source, paths: vec![PathMatch::Exact(fields::escaped(path))], action })
+}
+
+fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: bool, report: &mut Report) {
+    if let Some(source) = server.alias_of {
+        report.add(&source.key, &format!("{PREFIX}server-alias"), Verdict::Kept);
+    }
+    for source in server.locations.iter().map(|location| location.source) {
+        let (_, patterns) = source.aliases();
+        if !patterns.is_empty() {
+            let what = format!("{} is not served: use plain hostnames, not regular expressions", patterns.join(", "));
+            report.add(&source.key, &format!("{PREFIX}server-alias"), Verdict::Changed(what));
+        }
+    }
+    let mut change = |what: &str| report.add(&server.source().key, &server.subject(), Verdict::Changed(what.into()));
+    if server.host.starts_with("*.") && server.alias_of.is_none() {
+        if options.is_portable {
+            change("the wildcard now also matches nested subdomains");
+        } else if has_catch_all && !options.is_live() {
+            change("nested subdomains get 404 instead of the paths for all other hosts");
+        }
+    }
+    if server.has_tls && !server.serves_https(options) {
+        change(
+            "it is no longer served over HTTPS, because it relied on the default certificate of ingress-nginx: pass that with \
+             --default-certificate, or add a secretName for the host in spec.tls",
+        );
+    }
+}
+
+/// Reports the requests that prefixes give to another location than ingress-nginx's expressions.
+fn report_simplification(server: &Server<'_>, entries: &[(&Entry<'_>, Vec<Action>)], report: &mut Report) {
+    let mut changes = Vec::new();
+    let is_narrower = |matched: &PathMatch| matches!(matched, PathMatch::PathPrefix(it) if it != "/");
+    if entries.iter().any(|(entry, _)| entry.matches.iter().any(is_narrower)) {
+        changes.push(
+            "ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole \
+             path segments"
+                .to_owned(),
+        );
+    }
+    // What is no expression here has been reported, and responds with 500.
+    let known = entries.iter().filter(|(entry, actions)| entry.obstacle.is_none() && !actions.is_empty());
+    let served = known.filter_map(|(entry, actions)| {
+        let key = &entry.location.source.key;
+        Some(Served {
+            path: &entry.location.path,
+            matched: entry.matches.first()?,
+            route: ObjectKey::new(&*key.namespace, section(&key.name, server)),
+            answer: entries.iter().position(|(_, other)| other == actions)?,
+        })
+    });
+    let host = if server.host.is_empty() { "other.example".into() } else { server.host.replace('*', "other") };
+    changes.extend(differences(&host, &served.collect::<Vec<_>>()));
+    changes.into_iter().for_each(|what| report.add(&server.source().key, &server.subject(), Verdict::Changed(what)));
+}

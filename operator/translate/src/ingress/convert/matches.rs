@@ -1,0 +1,186 @@
+//! Finds path matches with which Postern chooses the same location for each request as nginx.
+//!
+//! nginx asks exact locations, then expressions in the order of its configuration, and then takes the longest prefix. Postern asks
+//! exact matches, then prefixes, then expressions from the longest on, and the prefix `/` last. So wherever a host has an
+//! expression, its prefixes become expressions, too, and expressions are made longer until they are in nginx's order.
+
+use std::cmp::Reverse;
+
+use postern_api::ingress as fields;
+use postern_config::PathMatch;
+use postern_config::routing::check_regex;
+
+use super::paths;
+use super::servers::{Location, Server};
+use super::snippet::Block;
+
+/// Makes an expression longer without changing what it matches.
+const PADDING: &str = "(?:)";
+
+/// The most expressions of a host that are put in order. Each is compared with all later ones, and may be longer than all of them.
+const MAX_ORDERED: usize = 2048;
+
+/// A location of nginx's configuration, with the requests that it takes.
+pub(super) struct Entry<'a> {
+    /// The location of an Ingress. For a block, it is the one around it, or the host's location for all other paths.
+    pub(super) location: &'a Location<'a>,
+    /// The `location` of a snippet, with whether it is nested in that of an Ingress.
+    pub(super) block: Option<(&'a Block, bool)>,
+    /// Any of these takes a request.
+    pub(super) matches: Vec<PathMatch>,
+    /// What to do if the matches are not exact. They then take more requests, and those get 500.
+    pub(super) obstacle: Option<String>,
+    /// The text in lower case that all of its paths begin with.
+    start: String,
+}
+
+/// Returns the locations of a host in the order in which nginx asks them. With `simplifies`, expressions become prefixes where they can.
+pub(super) fn entries<'a>(server: &'a Server<'a>, fallback: &'a Location<'a>, simplifies: bool) -> Vec<Entry<'a>> {
+    let mut locations: Vec<&Location<'_>> = server.locations.iter().collect();
+    locations.sort_by_key(|it| (it.place(), Reverse(it.is_exact && (!server.has_expressions || server.is_whole(it)))));
+    let blocks: Vec<&Block> = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks).collect();
+    let nested = |location: &'a Location<'a>| location.source.snippet.iter().flat_map(|it| &it.blocks);
+    let is_ordered = blocks.iter().any(|it| it.modifier != "=") || locations.iter().any(|it| nested(it).next().is_some());
+    let (mut prefixes, mut entries) = (Vec::new(), Vec::new());
+    for block in blocks {
+        let entry = Entry::of_block(fallback, block, false);
+        match block.modifier.as_str() {
+            // The expression for `/` takes all requests before a prefix is considered.
+            "" if server.has_expressions => {}
+            "" => prefixes.push((block.path.len(), entry)),
+            "^~" => entries.insert(0, entry.unless_covering(server)),
+            _ => entries.push(entry),
+        }
+    }
+    for location in locations {
+        let length = location.path.len() + usize::from(location.has_slash_added());
+        let mut inner: Vec<Entry<'a>> = nested(location).map(|it| Entry::of_block(location, it, true)).collect();
+        inner.sort_by_key(Entry::nested_place);
+        let mut own = Entry::of_location(server, location, is_ordered, simplifies);
+        if !inner.is_empty() && (location.path != "/" || location.is_exact) {
+            own.obstacle = Some("a `location` in a configuration-snippet is converted only for the path `/`: move it to a \
+                                 server-snippet".into());
+            inner.clear();
+        }
+        prefixes.extend(inner.into_iter().chain([own]).map(|entry| (length, entry)));
+    }
+    if !server.has_expressions {
+        prefixes.sort_by_key(|(length, _)| Reverse(*length));
+    }
+    entries.extend(prefixes.into_iter().map(|(_, entry)| entry));
+    if !simplifies {
+        put_in_order(&mut entries);
+    }
+    entries
+}
+
+impl<'a> Entry<'a> {
+    fn of_location(server: &Server<'_>, location: &'a Location<'a>, is_ordered: bool, simplifies: bool) -> Self {
+        let (path, mut obstacle) = (location.path.as_str(), None);
+        let literal = fields::literal(path, location.is_exact);
+        let matches = if path == "/" && !location.is_exact {
+            vec![literal]
+        } else if server.has_expressions {
+            let is_split = |other: &Location<'_>| other.path == path && server.is_whole(other);
+            let matched = match simplifies {
+                true if server.is_whole(location) => Ok(literal),
+                true => paths::matched(path),
+                // The older prefix is asked first, but only for what is below the path.
+                false if server.is_whole(location) => paths::expression(&format!("{path}(?:[^/]|$)")),
+                false if !location.is_exact && server.locations.iter().any(is_split) => paths::expression(&format!("{path}/")),
+                false => paths::expression(path),
+            };
+            vec![matched.unwrap_or_else(|fix| {
+                let around = paths::around(path);
+                obstacle = Some(format!("{fix}: until then, all paths under `{around}` return 500"));
+                if simplifies { PathMatch::PathPrefix(around) } else { below("(?i)", &around) }
+            })]
+        } else if is_ordered && matches!(literal, PathMatch::PathPrefix(_)) {
+            let is_taken = server.locations.iter().any(|other| other.is_exact && other.path == path);
+            let exact = (!path.ends_with('/') && !is_taken).then(|| fields::literal(path, true));
+            exact.into_iter().chain([below("", &format!("{}/", path.trim_end_matches('/')))]).collect()
+        } else {
+            vec![literal]
+        };
+        let start = match &obstacle {
+            Some(_) => paths::around(path).to_ascii_lowercase(),
+            None => paths::start(path),
+        };
+        Self { location, block: None, matches, obstacle, start }
+    }
+
+    fn of_block(location: &'a Location<'a>, block: &'a Block, is_nested: bool) -> Self {
+        let (path, mut obstacle) = (block.path.as_str(), None);
+        let matched = match block.modifier.as_str() {
+            // An exact match would also take the requests that nginx gives to another location than the one around it.
+            "=" if is_nested => PathMatch::RegularExpression(paths::quoted(&fields::escaped(path))),
+            "=" => fields::literal(path, true),
+            "~" | "~*" => {
+                let expression = format!("{}.*(?:{path}).*", if block.modifier == "~*" { "(?i)" } else { "" });
+                obstacle = check_regex(&expression).err().map(|why| {
+                    format!("change the regular expression of `location {path}`: {why}: until then, the host returns 500")
+                });
+                PathMatch::RegularExpression(if obstacle.is_some() { "/.*".into() } else { expression })
+            }
+            _ => below("", path),
+        };
+        let start = match path.strip_prefix('^') {
+            _ if obstacle.is_some() => String::new(),
+            Some(path) => paths::start(path),
+            None if block.modifier.starts_with('~') => String::new(),
+            None => paths::start(path),
+        };
+        Self { location, block: Some((block, is_nested)), matches: vec![matched], obstacle, start }
+    }
+
+    /// A prefix with `^~` precedes all expressions, but only where no longer prefix matches.
+    fn unless_covering(mut self, server: &Server<'_>) -> Self {
+        let path = self.block.map_or("", |(block, _)| block.path.as_str());
+        let blocks = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks);
+        let blocks = blocks.filter(|it| ["", "^~"].contains(&it.modifier.as_str())).map(|it| &it.path);
+        let locations = server.locations.iter().filter(|it| !it.is_exact && !server.has_expressions).map(|it| &it.path);
+        if blocks.chain(locations).any(|other| other.len() > path.len() && other.starts_with(path)) {
+            self.obstacle = Some(format!("`location ^~ {path}` is not converted, because a longer prefix is below it: remove `^~`"));
+        }
+        self
+    }
+
+    /// Returns the place of a block among those in one location.
+    fn nested_place(&self) -> (usize, Reverse<usize>) {
+        let (modifier, path) = self.block.map_or(("", ""), |(block, _)| (block.modifier.as_str(), block.path.as_str()));
+        match modifier {
+            "=" => (0, Reverse(0)),
+            "^~" => (1, Reverse(path.len())),
+            "" => (3, Reverse(path.len())),
+            _ => (2, Reverse(0)),
+        }
+    }
+}
+
+/// Returns the match of all paths that begin with a text.
+fn below(flags: &str, text: &str) -> PathMatch {
+    PathMatch::RegularExpression(format!("{flags}{}.*", paths::quoted(&fields::escaped(text))))
+}
+
+/// Makes each expression longer than the later ones that could match the same path.
+fn put_in_order(entries: &mut [Entry<'_>]) {
+    let mut later: Vec<(String, usize)> = Vec::new();
+    for entry in entries.iter_mut().rev() {
+        for matched in &mut entry.matches {
+            let PathMatch::RegularExpression(expression) = matched else { continue };
+            if later.len() == MAX_ORDERED {
+                entry.obstacle = Some(format!("the host has more than {MAX_ORDERED} regular expressions: use fewer"));
+                continue;
+            }
+            let rivals = later.iter().filter(|(start, _)| start.starts_with(&entry.start) || entry.start.starts_with(start));
+            let wanted = rivals.map(|(_, length)| length + 1).max().unwrap_or_default();
+            // Spaces mean nothing in this mode, so they add exactly the missing length.
+            match wanted.saturating_sub(expression.chars().count()) {
+                0 => {}
+                missing if missing <= PADDING.len() => expression.push_str(PADDING),
+                missing => expression.push_str(&format!("(?x:{})", " ".repeat(missing - PADDING.len() - 1))),
+            }
+            later.push((entry.start.clone(), expression.chars().count()));
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! Makes the Gateways and ListenerSets. Each host has listeners of its own, which keep requests for paths that it lacks from the routes
+//! of all other hosts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::ObjectKey;
+use serde_json::{Value, json};
+
+use super::{Objects, annotate, section};
+use crate::ingress::convert::others::Place;
+use crate::ingress::convert::report::Report;
+use crate::ingress::convert::servers::Server;
+use crate::ingress::convert::{Target, Verdict};
+
+/// The most listeners of a Gateway, and of a ListenerSet.
+const MAX_LISTENERS: usize = 64;
+
+type Annotations = BTreeMap<String, String>;
+
+/// The objects that have listeners.
+#[derive(Default)]
+pub(super) struct Sets {
+    all: Vec<Set>,
+    /// The position in `all` of the listeners of each host.
+    of_hosts: BTreeMap<String, usize>,
+    /// The annotations that external-dns reads on each Gateway, with the Ingress that has them first.
+    of_gateways: BTreeMap<ObjectKey, (Annotations, ObjectKey)>,
+}
+
+/// A Gateway or a ListenerSet.
+struct Set {
+    kind: &'static str,
+    key: ObjectKey,
+    /// The Gateway, which may be the object itself.
+    gateway: ObjectKey,
+    /// Those of cert-manager, which applies them to all listeners of the object.
+    annotations: Annotations,
+    listeners: Vec<Value>,
+}
+
+impl Objects<'_> {
+    /// Adds the listeners of all hosts.
+    pub(in crate::ingress::convert) fn add_listeners(&mut self, servers: &[Server<'_>], report: &mut Report) {
+        if self.options.is_live() {
+            return;
+        }
+        let mut hosts: Vec<(Annotations, &Server<'_>)> = servers.iter().map(|it| (issuance(it), it)).collect();
+        // cert-manager applies the annotations of a Gateway to its ListenerSets, too, so the Gateway gets the hosts without any.
+        hosts.sort_by_key(|(annotations, _)| !annotations.is_empty());
+        for (annotations, server) in hosts {
+            let index = self.set_for(server.namespace(), annotations);
+            let listeners = self.listeners(server, self.sets.all[index].kind);
+            self.sets.all[index].listeners.extend(listeners);
+            self.sets.of_hosts.insert(server.host.clone(), index);
+            self.add_dns_target(server, index, report);
+        }
+    }
+
+    /// Adds one listener in a namespace, and returns what its routes refer to.
+    pub(super) fn add_listener(&mut self, namespace: &str, listener: Value) -> Value {
+        let index = self.set_for(namespace, Annotations::new());
+        let parent = self.sets.all[index].reference(listener["name"].as_str().unwrap_or_default(), namespace);
+        self.sets.all[index].listeners.push(listener);
+        parent
+    }
+
+    /// Returns what a route in a namespace refers to for the listener `http` or `https` of a host.
+    pub(super) fn parent(&self, server: &Server<'_>, listener: &str, namespace: &str) -> Value {
+        match (&self.options.target, self.sets.of_hosts.get(&server.host)) {
+            (Target::Live { gateway, .. }, _) => {
+                json!({ "name": gateway.name, "namespace": gateway.namespace, "port": if listener == "http" { 80 } else { 443 } })
+            }
+            (_, index) => index.map_or(Value::Null, |it| self.sets.all[*it].reference(&section(listener, server), namespace)),
+        }
+    }
+
+    /// Adds the Gateways and ListenerSets to the objects.
+    pub(super) fn add_sets(&mut self) {
+        let Sets { mut all, of_gateways, .. } = std::mem::take(&mut self.sets);
+        if let Target::Shared { gateway, is_created: true } = &self.options.target {
+            // A Gateway needs a listener. This one also serves the solvers of ACME challenges.
+            let mut listener = json!({ "name": "http", "port": 80, "protocol": "HTTP" });
+            if all.iter().flat_map(|set| &set.listeners).any(|it| it["name"] == "http") {
+                listener["hostname"] = "gateway.invalid".into();
+            }
+            let (key, annotations) = (gateway.clone(), Annotations::new());
+            all.push(Set { kind: "Gateway", gateway: key.clone(), key, annotations, listeners: vec![listener] });
+        }
+        all.sort_by_key(|set| set.key.namespace.clone());
+        for set in &all {
+            let mut spec = json!({ "listeners": set.listeners });
+            let children = all.iter().filter(|other| other.gateway == set.key && other.kind != "Gateway");
+            let namespaces: BTreeSet<&str> = children.map(|other| other.key.namespace.as_str()).collect();
+            if set.kind == "Gateway" {
+                spec["gatewayClassName"] = "postern".into();
+                if !namespaces.is_empty() {
+                    spec["allowedListeners"] = allowed(&namespaces, &set.key.namespace).unwrap_or(json!({ "namespaces": { "from": "Same" } }));
+                }
+            } else {
+                spec["parentRef"] = json!({ "name": set.gateway.name });
+                if set.gateway.namespace != set.key.namespace {
+                    spec["parentRef"]["namespace"] = set.gateway.namespace.as_str().into();
+                }
+            }
+            let index = self.push(None, set.kind, &set.key, spec);
+            let dns = of_gateways.get(&set.key).filter(|_| set.kind == "Gateway").map(|(annotations, _)| annotations);
+            let annotations = set.annotations.iter().chain(dns.into_iter().flatten());
+            annotate(&mut self.all[index].value, annotations.map(|(name, value)| (name.as_str(), value.as_str())));
+            if set.kind != "Gateway" && !set.annotations.is_empty() {
+                self.all[index].comments.push("cert-manager reads these annotations once its support for ListenerSets is on.".into());
+            }
+        }
+    }
+
+    /// Returns the position of an object in a namespace that has these annotations, and room for the listeners of a host.
+    fn set_for(&mut self, namespace: &str, annotations: Annotations) -> usize {
+        let is_here = |set: &Set| set.key.namespace == namespace;
+        let fits = |set: &Set| is_here(set) && set.annotations == annotations && set.listeners.len() + 2 <= MAX_LISTENERS;
+        self.sets.all.iter().position(fits).unwrap_or_else(|| {
+            let number = self.sets.all.iter().filter(|set| is_here(set)).count() + 1;
+            let (gateway, kind) = match &self.options.target {
+                Target::Gateways { name } => (ObjectKey::new(namespace, name.as_str()), if number == 1 { "Gateway" } else { "ListenerSet" }),
+                Target::Shared { gateway, .. } | Target::Live { gateway, .. } => (gateway.clone(), "ListenerSet"),
+            };
+            let name = if number == 1 { gateway.name.to_string() } else { format!("{}-{number}", gateway.name) };
+            let key = ObjectKey::new(namespace, name);
+            self.sets.all.push(Set { kind, key, gateway, annotations, listeners: Vec::new() });
+            self.sets.all.len() - 1
+        })
+    }
+
+    fn listeners(&mut self, server: &Server<'_>, kind: &'static str) -> Vec<Value> {
+        let namespace = server.namespace();
+        let mut http = json!({ "name": section("http", server), "port": 80, "protocol": "HTTP" });
+        if !server.host.is_empty() {
+            http["hostname"] = server.host.as_str().into();
+        }
+        let sources = server.locations.iter().map(|location| location.source).chain([server.source()]);
+        let with_blocks = server.snippet_of.server_snippet.iter().filter(|it| !it.blocks.is_empty());
+        let sources = sources.chain(with_blocks.map(|_| server.snippet_of));
+        if let Some(allowed) = allowed(&sources.map(|source| source.key.namespace.as_str()).collect(), namespace) {
+            http["allowedRoutes"] = allowed;
+        }
+        let mut https = http.clone();
+        https["name"] = section("https", server).into();
+        https["port"] = 443.into();
+        if server.passthrough_of.is_some() {
+            https["protocol"] = "TLS".into();
+            https["tls"] = json!({ "mode": "Passthrough" });
+            return vec![http, https];
+        }
+        let Some(secret) = server.certificate(self.options) else { return vec![http] };
+        https["protocol"] = "HTTPS".into();
+        https["tls"] = json!({ "certificateRefs": [{ "name": secret.name }] });
+        if secret.namespace != namespace {
+            https["tls"]["certificateRefs"][0]["namespace"] = secret.namespace.as_str().into();
+            self.grant(kind, namespace, "Secret", &secret);
+        }
+        if let Some((authorities, is_required)) = server.client_authorities(self.options) {
+            https["tls"]["options"] = json!({
+                "postern.dev/client-ca-secret": authorities.to_string(),
+                "postern.dev/client-certificate": if is_required { "Required" } else { "Optional" },
+            });
+            self.grant(kind, namespace, "Secret", &authorities);
+        }
+        vec![http, https]
+    }
+
+    /// external-dns reads the target of its records on the Gateway, so all hosts of a Gateway get the same one.
+    fn add_dns_target(&mut self, server: &Server<'_>, index: usize, report: &mut Report) {
+        let (source, gateway) = (server.source(), self.sets.all[index].gateway.clone());
+        let own: Annotations = source.others_for(Place::Gateway).map(|(name, it)| (name.into(), it.into())).collect();
+        if matches!(self.options.target, Target::Shared { is_created: false, .. }) {
+            let what = format!("external-dns reads it on the Gateway: set it on {gateway}");
+            return own.keys().for_each(|name| report.add(&source.key, name, Verdict::Changed(what.clone())));
+        }
+        let (first, ingress) = self.sets.of_gateways.entry(gateway).or_insert_with(|| (own.clone(), source.key.clone()));
+        if *first != own {
+            let what = format!("external-dns has one target for all hosts of a Gateway, and uses that of Ingress {ingress}");
+            let subject = own.keys().next().cloned().unwrap_or_else(|| server.subject());
+            report.add(&source.key, &subject, Verdict::Changed(what));
+        }
+    }
+}
+
+impl Set {
+    /// Returns what a route in a namespace refers to for one of its listeners.
+    fn reference(&self, listener: &str, namespace: &str) -> Value {
+        let mut parent = json!({ "name": self.key.name, "sectionName": listener });
+        if self.kind != "Gateway" {
+            parent["kind"] = self.kind.into();
+        }
+        if namespace != self.key.namespace {
+            parent["namespace"] = self.key.namespace.as_str().into();
+        }
+        parent
+    }
+}
+
+/// Returns the annotations with which cert-manager issues the certificate of a host.
+fn issuance(server: &Server<'_>) -> Annotations {
+    let annotations = server.secret.iter().flat_map(|(source, _)| source.others_for(Place::Listeners));
+    annotations.map(|(name, value)| (name.into(), value.into())).collect()
+}
+
+/// Returns `allowedRoutes` or `allowedListeners` for some namespaces; `None` if there is only the object's own.
+fn allowed(namespaces: &BTreeSet<&str>, own: &str) -> Option<Value> {
+    let named = json!({ "key": "kubernetes.io/metadata.name", "operator": "In", "values": namespaces });
+    let allowed = json!({ "namespaces": { "from": "Selector", "selector": { "matchExpressions": [named] } } });
+    namespaces.iter().any(|namespace| *namespace != own).then_some(allowed)
+}

@@ -1,0 +1,143 @@
+//! Turns the rules of hosts into objects: routes with their filters and policies, listeners, backends and ReferenceGrants.
+
+mod backends;
+mod listeners;
+mod names;
+mod routes;
+mod streams;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_api::types::{GROUP, OWN_GROUP, X_GROUP};
+use postern_config::ObjectKey;
+use serde_json::{Value, json};
+
+use self::backends::Backends;
+use self::listeners::Sets;
+pub(super) use self::names::{own_name, section};
+use super::report::Report;
+use super::{Cluster, Options};
+
+/// The kinds in the order in which they are applied. A route comes after all that it needs, and a ListenerSet takes its hosts over from
+/// other listeners of a shared Gateway only once their routes exist.
+const ORDER: [&str; 14] = [
+    "Gateway",
+    "ReferenceGrant",
+    "XBackend",
+    "BackendTLSPolicy",
+    "BackendPolicy",
+    "HTTPFilter",
+    "AccessPolicy",
+    "RateLimitPolicy",
+    "TrafficPolicy",
+    "HTTPRoute",
+    "TLSRoute",
+    "TCPRoute",
+    "UDPRoute",
+    "ListenerSet",
+];
+
+/// An object of the result.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Converted {
+    /// The Ingress that it was made for; `None` for one that serves several, such as a Gateway.
+    pub ingress: Option<ObjectKey>,
+    /// The host of a route, which is empty for all hosts.
+    pub host: Option<String>,
+    /// What its reader should know, such as why a rule responds with 500. Each can have any characters, also line breaks.
+    pub comments: Vec<String>,
+    /// The object.
+    pub value: Value,
+}
+
+/// The objects, to which hosts are added.
+pub(super) struct Objects<'a> {
+    options: &'a Options,
+    all: Vec<Converted>,
+    /// The kinds and names that are taken.
+    names: BTreeSet<(&'static str, ObjectKey)>,
+    /// The position in `all` of the filters and policies that more rules can use, by Ingress, kind and `spec`.
+    shared: BTreeMap<(ObjectKey, &'static str, String), usize>,
+    sets: Sets,
+    backends: Backends,
+    /// Objects with their kinds, each with the kinds and namespaces that refer to it from elsewhere.
+    grants: BTreeMap<(ObjectKey, &'static str), BTreeSet<(String, &'static str)>>,
+}
+
+impl<'a> Objects<'a> {
+    pub(super) fn new(options: &'a Options) -> Self {
+        Self {
+            options,
+            all: Vec::new(),
+            names: BTreeSet::new(),
+            shared: BTreeMap::new(),
+            sets: Sets::default(),
+            backends: Backends::default(),
+            grants: BTreeMap::new(),
+        }
+    }
+
+    /// Returns all objects, in the order in which they are applied.
+    pub(super) fn finish(mut self, cluster: &dyn Cluster, report: &mut Report) -> Vec<Converted> {
+        if !self.options.is_live() {
+            self.add_streams(cluster, report);
+            self.add_sets();
+            self.add_grants();
+        }
+        self.add_backends();
+        self.all.sort_by_key(|object| ORDER.iter().position(|kind| object.value["kind"] == *kind));
+        self.all
+    }
+
+    /// Adds an object, and returns its position.
+    fn push(&mut self, ingress: Option<&ObjectKey>, kind: &str, key: &ObjectKey, spec: Value) -> usize {
+        let value = object(kind, key, spec);
+        self.all.push(Converted { ingress: ingress.cloned(), host: None, comments: Vec::new(), value });
+        self.all.len() - 1
+    }
+
+    /// Lets objects of a kind in a namespace refer to an object, if that is in another one.
+    fn grant(&mut self, from: &'static str, namespace: &str, kind: &'static str, to: &ObjectKey) {
+        if to.namespace != namespace {
+            self.grants.entry((to.clone(), kind)).or_default().insert((namespace.into(), from));
+        }
+    }
+
+    fn add_grants(&mut self) {
+        for ((to, kind), all) in std::mem::take(&mut self.grants) {
+            for namespace in all.iter().map(|(namespace, _)| namespace).collect::<BTreeSet<_>>() {
+                let kinds = all.iter().filter(|(other, _)| other == namespace);
+                let from = kinds.map(|(_, from)| json!({ "group": group(from), "kind": from, "namespace": namespace }));
+                let spec = json!({ "from": Vec::from_iter(from), "to": [{ "group": "", "kind": kind, "name": to.name }] });
+                let key = self.free_name("ReferenceGrant", &to.namespace, &format!("{}-for-{namespace}", to.name));
+                let index = self.push(None, "ReferenceGrant", &key, spec);
+                self.all[index].comments.push(format!("Check that namespace {namespace} may use {kind} {to}."));
+            }
+        }
+    }
+}
+
+fn group(kind: &str) -> &'static str {
+    match kind {
+        "AccessPolicy" | "BackendPolicy" | "HTTPFilter" | "RateLimitPolicy" | "TrafficPolicy" => OWN_GROUP,
+        "XBackend" => X_GROUP,
+        _ => GROUP,
+    }
+}
+
+fn object(kind: &str, key: &ObjectKey, spec: Value) -> Value {
+    let version = if group(kind) == GROUP { "v1" } else { "v1alpha1" };
+    json!({
+        "apiVersion": format!("{}/{version}", group(kind)),
+        "kind": kind,
+        "metadata": { "name": key.name, "namespace": key.namespace },
+        "spec": spec,
+    })
+}
+
+/// Sets annotations of an object.
+fn annotate<'t>(object: &mut Value, annotations: impl IntoIterator<Item = (&'t str, &'t str)>) {
+    for (name, value) in annotations {
+        object["metadata"]["annotations"][name] = value.into();
+    }
+}

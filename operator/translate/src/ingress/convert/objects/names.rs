@@ -1,0 +1,54 @@
+//! Names the objects and listeners.
+
+use postern_config::ObjectKey;
+
+use super::Objects;
+use crate::ingress::convert::Options;
+use crate::ingress::convert::servers::Server;
+use crate::workload::short;
+
+/// The longest name of an object, and of a listener.
+pub(super) const MAX_NAME: usize = 253;
+
+/// Returns a name that has the host in it: `http.shop.example`, or `http-any.shop.example` for a wildcard.
+pub(in crate::ingress::convert) fn section(name: &str, server: &Server<'_>) -> String {
+    let name = match server.host.strip_prefix('*') {
+        _ if server.host.is_empty() => name.to_owned(),
+        Some(suffix) => format!("{name}-any{suffix}"),
+        None => format!("{name}.{}", server.host),
+    };
+    short(&name, MAX_NAME)
+}
+
+/// Returns the name of an object of an Ingress that is no route. No stored object has a colon in its name.
+pub(in crate::ingress::convert) fn own_name(options: &Options, ingress: &ObjectKey, suffix: &str) -> String {
+    if options.is_live() {
+        format!("ingress:{}::{suffix}", ingress.name)
+    } else {
+        short(&format!("{}-{suffix}", ingress.name), MAX_NAME)
+    }
+}
+
+impl Objects<'_> {
+    /// Returns the name of a route of an Ingress. The suffix may be empty.
+    pub(super) fn route_name(&mut self, kind: &'static str, ingress: &ObjectKey, server: &Server<'_>, suffix: &str) -> ObjectKey {
+        let is_live = self.options.is_live();
+        let host = if server.host.is_empty() { "*" } else { &server.host };
+        let mut name = if is_live { format!("ingress:{}:{host}", ingress.name) } else { section(&ingress.name, server) };
+        if !suffix.is_empty() {
+            name = format!("{name}{}{suffix}", if is_live { ':' } else { '-' });
+        }
+        self.free_name(kind, &ingress.namespace, &name)
+    }
+
+    /// Returns a name that no other object of a kind has: that of `web.a` for `example` would be that of `web` for `a.example`.
+    pub(super) fn free_name(&mut self, kind: &'static str, namespace: &str, wanted: &str) -> ObjectKey {
+        let (longest, separator) = if self.options.is_live() { (usize::MAX, ':') } else { (MAX_NAME, '-') };
+        let (mut key, mut number) = (ObjectKey::new(namespace, short(wanted, longest)), 1_usize);
+        while !self.names.insert((kind, key.clone())) {
+            number += 1;
+            key = ObjectKey::new(namespace, short(&format!("{wanted}{separator}{number}"), longest));
+        }
+        key
+    }
+}

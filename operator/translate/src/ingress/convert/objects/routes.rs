@@ -1,0 +1,244 @@
+//! Makes the HTTPRoutes and TLSRoutes of a host, with the filters and policies of their rules.
+
+use postern_api::manifest::{self, FieldError};
+use postern_api::types::{GROUP, OWN_GROUP};
+use postern_config::{ObjectKey, PathMatch};
+use serde_json::{Value, json};
+
+use super::{Objects, annotate, object, own_name};
+use crate::ingress::convert::annotations::PREFIX;
+use crate::ingress::convert::behavior::{Filter, Need, Policies};
+use crate::ingress::convert::others::Place;
+use crate::ingress::convert::report::Report;
+use crate::ingress::convert::rules::{Action, Rule};
+use crate::ingress::convert::servers::Server;
+use crate::ingress::convert::source::Source;
+use crate::ingress::convert::{Verdict, paths};
+
+/// The most rules of an HTTPRoute.
+const MAX_RULES: usize = 16;
+/// The most targets of a policy.
+const MAX_TARGETS: usize = 16;
+
+impl Objects<'_> {
+    /// Checks that the API server would accept the objects of a location, and adds what it needs.
+    ///
+    /// Returns what changes because its backends are shared with other locations. Fails with what to do.
+    pub(in crate::ingress::convert) fn admit<'r>(
+        &mut self,
+        source: &Source<'_>,
+        matches: &[PathMatch],
+        actions: impl Iterator<Item = &'r Action>,
+        needs: &[Need],
+    ) -> Result<Vec<String>, String> {
+        let mut objects: Vec<(&str, Value)> = Vec::new();
+        for action in actions {
+            let filters = action.filters.iter().map(|filter| match filter {
+                Filter::Standard(filter) => filter.clone(),
+                Filter::Own(_, spec) => {
+                    objects.push(("HTTPFilter", spec.clone()));
+                    reference("HTTPFilter", "filter")
+                }
+            });
+            let rule = rule(matches, action, filters.collect(), None);
+            objects.push(("HTTPRoute", json!({ "rules": [rule] })));
+            objects.extend(policies(&action.policies).map(|(kind, _, mut spec)| {
+                spec["targetRefs"] = json!([target("route")]);
+                (kind, spec)
+            }));
+        }
+        let mut checked: Vec<&(&str, Value)> = Vec::new();
+        for wanted in &objects {
+            if !checked.contains(&wanted) {
+                check(wanted.0, wanted.1.clone())?;
+                checked.push(wanted);
+            }
+        }
+        self.add_needs(source, needs)
+    }
+
+    /// Adds the routes of a host. Without `http`, the rules are for requests with and without TLS.
+    pub(in crate::ingress::convert) fn add_routes(&mut self, server: &Server<'_>, rules: &[Rule<'_>], http: Option<&[Rule<'_>]>) {
+        let has_https = server.serves_https(self.options) && server.passthrough_of.is_none();
+        match (http, has_https) {
+            (None, true) => self.split(server, &["http", "https"], "", rules),
+            (http, false) => self.split(server, &["http"], "", http.unwrap_or(rules)),
+            (Some(http), true) => {
+                self.split(server, &["https"], "", rules);
+                self.split(server, &["http"], "http", http);
+            }
+        }
+    }
+
+    /// Adds the route that passes the TLS connections of a host through to the backends of its path `/`.
+    pub(in crate::ingress::convert) fn add_passthrough(
+        &mut self,
+        server: &Server<'_>,
+        source: &Source<'_>,
+        backends: &[Value],
+        report: &mut Report,
+    ) {
+        let Some(asking) = server.passthrough_of else { return };
+        let verdict = match backends.first().filter(|_| !server.host.is_empty()) {
+            Some(backend) => {
+                let parent = self.parent(server, "https", &source.key.namespace);
+                let spec = json!({ "parentRefs": [parent], "hostnames": [server.host], "rules": [{ "backendRefs": [backend] }] });
+                let key = self.route_name("TLSRoute", &source.key, server, "tls");
+                let index = self.push(Some(&source.key), "TLSRoute", &key, spec);
+                self.all[index].host = Some(server.host.clone());
+                if let Some(namespace) = backend["namespace"].as_str() {
+                    let to = ObjectKey::new(namespace, backend["name"].as_str().unwrap_or_default());
+                    self.grant("TLSRoute", &source.key.namespace, "Service", &to);
+                }
+                Verdict::Kept
+            }
+            None => Verdict::Unsupported("TLS connections are closed: give the Ingress a host whose path `/` is served".into()),
+        };
+        report.add(&asking.key, &format!("{PREFIX}ssl-passthrough"), verdict);
+    }
+
+    /// Adds routes for rules. The rules of one route have the same Ingress and the same policies.
+    fn split(&mut self, server: &Server<'_>, listeners: &[&str], suffix: &str, rules: &[Rule<'_>]) {
+        let mut routes: Vec<Vec<&Rule<'_>>> = Vec::new();
+        for rule in rules {
+            let fits = |route: &&mut Vec<&Rule<'_>>| {
+                route.len() < MAX_RULES && route[0].source.key == rule.source.key && route[0].action.policies == rule.action.policies
+            };
+            match routes.iter_mut().find(fits) {
+                Some(route) => route.push(rule),
+                None => routes.push(vec![rule]),
+            }
+        }
+        // The route with backends gets the name without a number. Rules with the same matches stay in their order.
+        routes.sort_by_key(|route| (route[0].source.key.clone(), route.iter().all(|it| it.action.backends.is_empty())));
+        routes.iter().for_each(|route| self.add_route(server, listeners, suffix, route));
+    }
+
+    fn add_route(&mut self, server: &Server<'_>, listeners: &[&str], suffix: &str, rules: &[&Rule<'_>]) {
+        let Rule { source, action: Action { policies: wanted, .. }, .. } = rules[0];
+        let key = self.route_name("HTTPRoute", &source.key, server, suffix);
+        let mut required = Vec::new();
+        for (kind, suffix, spec) in policies(wanted) {
+            let name = self.share(&source.key, kind, suffix, spec, Some(&key.name));
+            required.extend((kind == "AccessPolicy").then(|| reference(kind, &name)));
+        }
+        // In ingress-nginx, a wildcard stands for one label.
+        let domain = server.host.strip_prefix('*').filter(|_| server.alias_of.is_none() && !self.options.is_portable);
+        let host = domain.map(|domain| {
+            json!({ "type": "RegularExpression", "name": "Host", "value": format!(r"[\w-]+{}", paths::quoted(domain)) })
+        });
+        let (mut objects, mut comments) = (Vec::new(), Vec::new());
+        for Rule { paths, action, .. } in rules {
+            let mut filters = required.clone();
+            filters.extend(action.filters.iter().map(|filter| match filter {
+                Filter::Standard(filter) => filter.clone(),
+                Filter::Own(suffix, spec) => {
+                    reference("HTTPFilter", &self.share(&source.key, "HTTPFilter", suffix, spec.clone(), None))
+                }
+            }));
+            let path = paths.last().map_or("/", |path| path_parts(path).1);
+            comments.extend(action.obstacles.iter().map(|why| format!("Rule {} ({path}) responds with 500. {why}", objects.len())));
+            objects.push(rule(paths, action, filters, host.as_ref()));
+        }
+        if rules.iter().any(|rule| rule.action.session.is_some()) {
+            comments.push("sessionPersistence needs the experimental channel of the Gateway API.".into());
+        }
+        let parents: Vec<Value> = listeners.iter().map(|name| self.parent(server, name, &key.namespace)).collect();
+        let mut spec = json!({ "parentRefs": parents, "rules": objects });
+        if !server.host.is_empty() {
+            spec["hostnames"] = json!([server.host]);
+        }
+        let index = self.push(Some(&source.key), "HTTPRoute", &key, spec);
+        let route = &mut self.all[index];
+        (route.host, route.comments) = (Some(server.host.clone()), comments);
+        if !self.options.is_live() {
+            annotate(&mut route.value, source.others_for(Place::DnsOfRoutes));
+            // A dashboard would list the application once for each route that has its annotations.
+            if self.names.insert(("annotated", source.key.clone())) {
+                annotate(&mut route.value, source.others_for(Place::Routes));
+            }
+        }
+    }
+
+    /// Returns the name of a filter or a policy of an Ingress, and adds it unless it exists. A policy gets the route as a target.
+    fn share(&mut self, ingress: &ObjectKey, kind: &'static str, suffix: &str, spec: Value, route: Option<&str>) -> String {
+        let id = (ingress.clone(), kind, spec.to_string());
+        let has_room = |index: &usize| self.all[*index].value["spec"]["targetRefs"].as_array().map_or(0, Vec::len) < MAX_TARGETS;
+        let index = self.shared.get(&id).copied().filter(has_room).unwrap_or_else(|| {
+            let key = self.free_name(kind, &ingress.namespace, &own_name(self.options, ingress, suffix));
+            self.push(Some(ingress), kind, &key, spec)
+        });
+        self.shared.insert(id, index);
+        let object = &mut self.all[index].value;
+        if let Some(route) = route {
+            match object["spec"]["targetRefs"].as_array_mut() {
+                Some(targets) => targets.push(target(route)),
+                None => object["spec"]["targetRefs"] = json!([target(route)]),
+            }
+        }
+        object["metadata"]["name"].as_str().unwrap_or_default().into()
+    }
+}
+
+/// Returns the kind, the end of the name and the `spec` of each policy.
+fn policies(policies: &Policies) -> impl Iterator<Item = (&'static str, &'static str, Value)> + '_ {
+    let access = policies.access.iter().map(|spec| ("AccessPolicy", "access", spec.clone()));
+    let limits = policies.limits.iter().map(|spec| ("RateLimitPolicy", "limits", spec.clone()));
+    let traffic = (!policies.traffic.is_empty()).then(|| ("TrafficPolicy", "traffic", policies.traffic.clone().into()));
+    access.chain(limits).chain(traffic)
+}
+
+fn target(route: &str) -> Value {
+    json!({ "group": GROUP, "kind": "HTTPRoute", "name": route })
+}
+
+fn reference(kind: &str, name: &str) -> Value {
+    json!({ "type": "ExtensionRef", "extensionRef": { "group": OWN_GROUP, "kind": kind, "name": name } })
+}
+
+fn path_parts(path: &PathMatch) -> (&'static str, &str) {
+    match path {
+        PathMatch::Exact(value) => ("Exact", value),
+        PathMatch::PathPrefix(value) => ("PathPrefix", value),
+        PathMatch::RegularExpression(value) => ("RegularExpression", value),
+    }
+}
+
+/// Returns a rule. `host` is a header match that all of its matches get.
+fn rule(paths: &[PathMatch], action: &Action, filters: Vec<Value>, host: Option<&Value>) -> Value {
+    let mut condition = json!({});
+    let headers: Vec<&Value> = action.headers.iter().chain(host).collect();
+    if !headers.is_empty() {
+        condition["headers"] = json!(headers);
+    }
+    if let Some(method) = action.method {
+        condition["method"] = method.into();
+    }
+    let with_path = |path: &PathMatch| {
+        let ((kind, value), mut condition) = (path_parts(path), condition.clone());
+        condition["path"] = json!({ "type": kind, "value": value });
+        condition
+    };
+    let mut matches: Vec<Value> = paths.iter().map(with_path).collect();
+    if matches.is_empty() && condition != json!({}) {
+        matches.push(condition);
+    }
+    let mut rule = json!({});
+    for (name, items) in [("matches", matches), ("filters", filters), ("backendRefs", action.backends.clone())] {
+        if !items.is_empty() {
+            rule[name] = items.into();
+        }
+    }
+    if let Some(session) = &action.session {
+        rule["sessionPersistence"] = session.clone();
+    }
+    rule
+}
+
+/// Fails with the reason if the API server would reject an object.
+pub(super) fn check(kind: &str, spec: Value) -> Result<(), String> {
+    let errors = manifest::validate(&object(kind, &ObjectKey::new("default", "object"), spec));
+    let Some(FieldError { path, message, hint }) = errors.into_iter().next() else { return Ok(()) };
+    let hint = hint.map(|hint| format!(" ({hint})")).unwrap_or_default();
+    Err(format!("the API server would reject {path} of its {kind}: {message}{hint}"))
+}

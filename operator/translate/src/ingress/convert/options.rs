@@ -1,0 +1,98 @@
+//! What a conversion is told besides the Ingresses.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::core::v1::ServiceSpec;
+use postern_config::ObjectKey;
+
+use super::annotations::boolean;
+
+/// The objects that Ingresses and their annotations refer to.
+pub trait Cluster {
+    /// Returns a Service, if it is known.
+    fn service(&self, key: &ObjectKey) -> Option<ServiceSpec>;
+    /// Returns the data of a ConfigMap, if it is known.
+    fn config_map(&self, key: &ObjectKey) -> Option<BTreeMap<String, String>>;
+}
+
+/// The Gateways that the routes attach to.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub enum Target {
+    /// A new Gateway in each namespace that has a host.
+    Gateways {
+        /// The name of each of these Gateways.
+        name: String,
+    },
+    /// One Gateway, to which each namespace adds its hosts with a ListenerSet.
+    Shared {
+        /// The Gateway.
+        gateway: ObjectKey,
+        /// Whether the Gateway is part of the result.
+        is_created: bool,
+    },
+    /// The ports 80 and 443 of the Gateway that serves the Ingresses as they are. The objects get names that no stored object can
+    /// have, and no ReferenceGrant is made.
+    Live {
+        /// The Gateway.
+        gateway: ObjectKey,
+        /// Whether an Ingress serves all other hosts, which must not get the requests for paths that a host lacks.
+        has_catch_all: bool,
+    },
+}
+
+/// The settings of ingress-nginx, and the form of the result.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct Options {
+    /// The Gateways that the routes attach to.
+    pub target: Target,
+    /// The data of the controller's ConfigMap.
+    pub config_map: BTreeMap<String, String>,
+    /// The Secret of the controller's `--default-ssl-certificate`.
+    pub default_certificate: Option<ObjectKey>,
+    /// The Service of the controller's `--default-backend-service`, with its port.
+    pub default_backend: Option<(ObjectKey, u16)>,
+    /// The ConfigMap of the controller's `--tcp-services-configmap`.
+    pub tcp_services: Option<ObjectKey>,
+    /// The ConfigMap of the controller's `--udp-services-configmap`.
+    pub udp_services: Option<ObjectKey>,
+    /// Whether standard matches and filters are preferred, even where they handle some requests differently.
+    pub is_portable: bool,
+    /// Whether what ingress-nginx does without being asked is converted, too: the body limit, HSTS and headers such as `X-Real-IP`.
+    pub has_defaults: bool,
+}
+
+impl Options {
+    /// Returns the options for an exact conversion of an ingress-nginx with default settings.
+    pub fn new(target: Target) -> Self {
+        Self {
+            target,
+            config_map: BTreeMap::new(),
+            default_certificate: None,
+            default_backend: None,
+            tcp_services: None,
+            udp_services: None,
+            is_portable: false,
+            has_defaults: true,
+        }
+    }
+
+    pub(super) fn is_live(&self) -> bool {
+        matches!(self.target, Target::Live { .. })
+    }
+
+    /// Returns the value of a key of the ConfigMap, unless it is empty.
+    pub(super) fn setting(&self, key: &str) -> Option<&str> {
+        self.config_map.get(key).map(|value| value.trim()).filter(|value| !value.is_empty())
+    }
+
+    /// Returns whether a key of the ConfigMap is true.
+    pub(super) fn is_on(&self, key: &str, default: bool) -> bool {
+        self.setting(key).and_then(boolean).unwrap_or(default)
+    }
+
+    /// Returns whether a location is in one of the ConfigMap's lists of exemptions, which have ACME challenges by default.
+    pub(super) fn exempts(&self, key: &str, path: &str) -> bool {
+        let list = self.config_map.get(key).map_or(crate::acme::CHALLENGES, String::as_str);
+        super::annotations::items(list).any(|prefix| path.starts_with(prefix))
+    }
+}

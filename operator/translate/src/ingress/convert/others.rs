@@ -1,0 +1,130 @@
+//! The annotations of an Ingress that are not ingress-nginx's: which object gets each, and which ones are guards of other controllers.
+
+use super::annotations::{PREFIX, is_off};
+use super::catalog;
+
+/// Where an annotation belongs after the conversion.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(super) enum Place {
+    /// On the Gateway or ListenerSet that has the host's certificate, where cert-manager looks for it.
+    Listeners,
+    /// On the Gateway, where external-dns looks for the target of its records.
+    Gateway,
+    /// On the routes, where external-dns looks for it.
+    DnsOfRoutes,
+    /// On the routes. No known controller acts on it.
+    Routes,
+    /// Nowhere: it is a tool's note about the Ingress itself.
+    Bookkeeping,
+    /// Nowhere: it is for another Ingress controller.
+    OtherController,
+    /// Nowhere, but another Ingress controller would keep clients out with it.
+    OtherGuard,
+}
+
+/// The beginnings of annotations that would mislead their tools on another object.
+const BOOKKEEPING: [&str; 13] = [
+    "acme.cert-manager.io/http01-edit-in-place",
+    "acme.cert-manager.io/http01-ingress-",
+    "argocd.argoproj.io/tracking-id",
+    "config.kubernetes.io/",
+    "field.cattle.io/publicEndpoints",
+    "ingress.kubernetes.io/backends",
+    "internal.config.kubernetes.io/",
+    "kapp.k14s.io/identity",
+    "kapp.k14s.io/original",
+    "kubectl.kubernetes.io/",
+    "kubernetes.io/ingress.class",
+    "meta.helm.sh/",
+    "objectset.rio.cattle.io/",
+];
+
+/// The domains of other Ingress controllers' annotations. Subdomains count.
+const CONTROLLERS: [&str; 14] = [
+    "haproxy-ingress.github.io",
+    "haproxy.com",
+    "haproxy.org",
+    "haproxy.router.openshift.io",
+    "higress.io",
+    "ingress.citrix.com",
+    "ingress.kubernetes.io",
+    "ingress.pomerium.io",
+    "k8s.apisix.apache.org",
+    "konghq.com",
+    "nginx.com",
+    "nginx.org",
+    "projectcontour.io",
+    "zalando.org",
+];
+
+/// What the names of their guards contain. Middlewares, plugins and filters count, since any of them could be a login.
+const GUARDS: [&str; 20] = [
+    "allow-list",
+    "allowed_",
+    "allowlist",
+    "appprotect",
+    "auth",
+    "deny-list",
+    "inbound-cidrs",
+    "ip_whitelist",
+    "jwt",
+    "limit-req",
+    "middlewares",
+    "mtls",
+    "plugin",
+    "polic",
+    "rate-limit",
+    "security-groups",
+    "skipper-filter",
+    "snippet",
+    "tls.options",
+    "waf",
+];
+
+/// Returns where an annotation belongs; `None` for one of ingress-nginx.
+pub(super) fn place(name: &str, value: &str) -> Option<Place> {
+    if name.starts_with(PREFIX) {
+        return None;
+    }
+    let (domain, rest) = name.split_once('/').unwrap_or(("", name));
+    let is_of = |wanted: &str| domain.strip_suffix(wanted).is_some_and(|it| it.is_empty() || it.ends_with('.'));
+    // A mistyped prefix hides an annotation from ingress-nginx, but its author still wanted the protection.
+    let is_mistyped = name.contains("nginx") && name.contains("ingress");
+    Some(if BOOKKEEPING.iter().any(|start| name.starts_with(start)) {
+        Place::Bookkeeping
+    } else if is_of("cert-manager.io") || name == "kubernetes.io/tls-acme" {
+        Place::Listeners
+    } else if is_of("external-dns.alpha.kubernetes.io") || is_of("external-dns.kubernetes.io") {
+        if rest == "target" { Place::Gateway } else { Place::DnsOfRoutes }
+    } else if CONTROLLERS.iter().copied().any(is_of) || is_mistyped {
+        let is_guard = GUARDS.iter().any(|word| rest.contains(word)) || catalog::looks_like_guard(rest);
+        let is_harmless = ["ssl-policy", "ssl-negotiation-policy", "lb-policy"].contains(&rest) || value == "none";
+        if is_guard && !is_harmless && !is_off(value.trim()) { Place::OtherGuard } else { Place::OtherController }
+    } else {
+        Place::Routes
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn guards_of_other_controllers_are_told_from_their_other_annotations() {
+        for name in [
+            "traefik.ingress.kubernetes.io/router.middlewares",
+            "nginx.org/basic-auth-secret",
+            "haproxy.org/allow-list",
+            "konghq.com/plugins",
+            "alb.ingress.kubernetes.io/inbound-cidrs",
+            "ingress.kubernetes.io/whitelist-source-range",
+            "nginx.ingress.kubernetes/auth-url",
+        ] {
+            assert_eq!(place(name, "a"), Some(Place::OtherGuard), "{name}");
+        }
+        for name in ["nginx.org/rewrites", "traefik.ingress.kubernetes.io/router.entrypoints"] {
+            assert_eq!(place(name, "a"), Some(Place::OtherController), "{name}");
+        }
+        assert_eq!(place("example.com/author", "a"), Some(Place::Routes));
+    }
+}

@@ -1,0 +1,92 @@
+//! Splits text in the syntax of nginx's configuration into directives.
+
+use std::iter::Peekable;
+use std::str::Chars;
+
+/// The deepest nesting of blocks that is read. Only one level is converted, but deeper ones deserve a message about their content.
+const MAX_DEPTH: usize = 8;
+
+/// A directive, with its quotes and escapes resolved.
+#[derive(Debug, PartialEq)]
+pub(super) struct Directive {
+    pub(super) name: String,
+    pub(super) arguments: Vec<String>,
+    /// The directives between its braces, if it has those instead of a semicolon.
+    pub(super) block: Option<Vec<Directive>>,
+}
+
+/// Returns the directives of a text. Fails with what is wrong.
+pub(super) fn directives(text: &str) -> Result<Vec<Directive>, String> {
+    block(&mut text.chars().peekable(), 0)
+}
+
+fn block(chars: &mut Peekable<Chars<'_>>, depth: usize) -> Result<Vec<Directive>, String> {
+    let (mut directives, mut words) = (Vec::new(), Vec::<String>::new());
+    loop {
+        let next = chars.next();
+        match next {
+            Some(char) if char.is_ascii_whitespace() => {}
+            Some('#') => while chars.next_if(|char| *char != '\n').is_some() {},
+            Some('{') if depth == MAX_DEPTH => return Err("its blocks are nested too deeply".into()),
+            Some(end @ (';' | '{')) => {
+                let mut words = std::mem::take(&mut words).into_iter();
+                let name = words.next().ok_or_else(|| format!("`{end}` follows no directive"))?;
+                let block = (end == '{').then(|| block(chars, depth + 1)).transpose()?;
+                directives.push(Directive { name, arguments: words.collect(), block });
+            }
+            None | Some('}') => {
+                return match words.first() {
+                    Some(name) => Err(format!("`{name}` does not end with `;`")),
+                    None if next.is_none() == (depth == 0) => Ok(directives),
+                    None => Err("its braces are not balanced".into()),
+                };
+            }
+            Some(first) => words.push(word(first, chars)?),
+        }
+    }
+}
+
+/// Reads a word, which may be quoted.
+fn word(first: char, chars: &mut Peekable<Chars<'_>>) -> Result<String, String> {
+    let quote = Some(first).filter(|char| ['"', '\''].contains(char));
+    let mut word = String::new();
+    let mut next = if quote.is_some() { chars.next() } else { Some(first) };
+    while let Some(char) = next {
+        match char {
+            _ if Some(char) == quote => return Ok(word),
+            '\\' => match chars.next() {
+                Some(escaped @ ('"' | '\'' | '\\')) => word.push(escaped),
+                Some('n') => word.push('\n'),
+                Some('r') => word.push('\r'),
+                Some('t') => word.push('\t'),
+                other => word.extend(std::iter::once('\\').chain(other)),
+            },
+            _ => word.push(char),
+        }
+        // A brace after `$` is part of a variable.
+        let goes_on = |it: &char| !it.is_ascii_whitespace() && *it != ';' && (*it != '{' || char == '$');
+        next = chars.next_if(|it| quote.is_some() || goes_on(it));
+    }
+    if quote.is_some() { Err("a quote is not closed".into()) } else { Ok(word) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quotes_escapes_comments_and_variables_are_read_as_nginx_reads_them() {
+        let read = directives("a 'b; \\'c' \\.d${e}f#g; # h;\nlocation ~ \"{\"{i;}").expect("it is valid");
+        assert_eq!(read[0].arguments, ["b; 'c", "\\.d${e}f#g"]);
+        assert_eq!(read[1].arguments, ["~", "{"]);
+        assert_eq!(read[1].block, directives("i;").ok());
+        assert_eq!(read.len(), 2);
+    }
+
+    #[test]
+    fn text_that_nginx_rejects_is_rejected() {
+        for text in ["deny all", "a 'b;", "}", "a {", ";", "a { b }", "a; } b {", &"a {".repeat(100_000)] {
+            assert!(directives(text).is_err(), "{text}");
+        }
+    }
+}

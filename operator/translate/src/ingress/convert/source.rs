@@ -1,0 +1,146 @@
+//! An Ingress, with what its annotations decide before it is put together with others.
+
+use k8s_openapi::api::networking::v1::{
+    HTTPIngressPath, Ingress, IngressRule, IngressServiceBackend, IngressSpec,
+};
+use postern_api::ingress::host;
+use postern_config::{Hostname, ObjectKey};
+
+use super::annotations::{Annotations, PREFIX, items};
+use super::canary::Canary;
+use super::others::{self, Place};
+use super::report::Report;
+use super::snippet::{self, Level, Snippet};
+use super::{Options, Verdict, catalog};
+
+const OTHER_GUARD: &str = "another Ingress controller keeps clients out with it: replace it with an AccessPolicy, or remove it if \
+                           it protects nothing";
+
+/// An Ingress that is converted.
+pub(super) struct Source<'a> {
+    pub(super) key: ObjectKey,
+    pub(super) spec: &'a IngressSpec,
+    pub(super) annotations: Annotations<'a>,
+    /// The annotations of other programs, with their values and where they belong.
+    pub(super) others: Vec<(&'a str, &'a str, Place)>,
+    /// How much it gets of the requests for the paths of other Ingresses.
+    pub(super) canary: Option<Canary>,
+    /// Its `configuration-snippet` and the ConfigMap's `location-snippet`, or what to do about them.
+    pub(super) snippet: Result<Snippet, String>,
+    /// Its `server-snippet` and that of the ConfigMap, or what to do about them.
+    pub(super) server_snippet: Result<Snippet, String>,
+    /// The verdicts that do not depend on a location, by the whole names of their annotations.
+    pub(super) verdicts: Vec<(String, Verdict)>,
+}
+
+impl<'a> Source<'a> {
+    /// Reads an Ingress; `None` if it has no `spec`.
+    pub(super) fn new(key: ObjectKey, ingress: &'a Ingress, options: &Options) -> Option<Self> {
+        let (spec, all) = (ingress.spec.as_ref()?, ingress.metadata.annotations.as_ref());
+        let mut annotations = Annotations::new(all);
+        let mut verdicts: Vec<(&str, Verdict)> = Vec::new();
+        if spec.rules.as_ref().is_none_or(Vec::is_empty) {
+            let ignored = Verdict::Unneeded("ingress-nginx ignores it on an Ingress without rules".into());
+            verdicts.extend(annotations.take_those_of_rules().into_iter().map(|name| (name, ignored.clone())));
+        }
+        let is_canary = annotations.is_on("canary", false);
+        for (name, value) in annotations.iter() {
+            let verdict = match is_canary {
+                true if name.starts_with("canary") && catalog::treatment(name).is_some() => Some(Verdict::Kept),
+                // The certificates that clients need are a setting of the host.
+                true if name.starts_with("auth-tls-") => None,
+                true => Some(Verdict::Unneeded("ingress-nginx ignores it on a canary".into())),
+                false => catalog::verdict(name, value),
+            };
+            verdicts.extend(verdict.map(|verdict| (name, verdict)));
+        }
+        let canary = is_canary.then(|| {
+            Canary::read(&annotations).unwrap_or_else(|(name, fix)| {
+                verdicts.push((name, Verdict::Unsupported(fix)));
+                Canary::default()
+            })
+        });
+        let mut verdicts: Vec<_> = verdicts.into_iter().map(|(name, it)| (format!("{PREFIX}{name}"), it)).collect();
+        let others = all.into_iter().flatten();
+        let others = others.filter_map(|(name, value)| Some((&**name, &**value, others::place(name, value)?)));
+        let others: Vec<_> = others.collect();
+        verdicts.extend(others.iter().filter_map(|(name, _, place)| Some(((*name).to_owned(), of_other(*place)?))));
+        // A canary must not be served without the guard of another controller, either.
+        let is_guarded = others.iter().any(|(_, _, place)| *place == Place::OtherGuard);
+        let canary = canary.map(|canary| if is_guarded { Canary::default() } else { canary });
+        let read = |annotation: &str, key: &str, level| match annotations.get(annotation) {
+            Some(_) if !options.is_on("allow-snippet-annotations", true) => {
+                Err("the ConfigMap forbids snippets with `allow-snippet-annotations`: remove one of the two".into())
+            }
+            own => snippet::read(&[own, options.setting(key)].map(Option::unwrap_or_default).join("\n"), level),
+        };
+        let snippet = read("configuration-snippet", "location-snippet", Level::Location);
+        let server_snippet = read("server-snippet", "server-snippet", Level::Server);
+        Some(Self { key, spec, annotations, others, canary, snippet, server_snippet, verdicts })
+    }
+
+    /// Adds a verdict about each annotation that its locations have not judged.
+    pub(super) fn complete(&self, report: &mut Report) {
+        for (subject, verdict) in &self.verdicts {
+            report.add(&self.key, subject, verdict.clone());
+        }
+        for (name, _) in self.annotations.iter() {
+            let subject = format!("{PREFIX}{name}");
+            if !report.has(&self.key, &subject) {
+                let why = "it has no effect in ingress-nginx, with this value and the other annotations";
+                report.add(&self.key, &subject, Verdict::Unneeded(why.into()));
+            }
+        }
+    }
+
+    /// Returns the annotations of other programs that belong in a place.
+    pub(super) fn others_for(&self, wanted: Place) -> impl Iterator<Item = (&'a str, &'a str)> + '_ {
+        self.others.iter().filter(move |(_, _, place)| *place == wanted).map(|(name, value, _)| (*name, *value))
+    }
+
+    /// Returns the other names of its hosts, and those that are no names, but regular expressions.
+    pub(super) fn aliases(&self) -> (Vec<String>, Vec<String>) {
+        let names = items(self.annotations.get("server-alias").unwrap_or_default());
+        names.map(str::to_ascii_lowercase).partition(|name| name.parse::<Hostname>().is_ok())
+    }
+
+    /// Returns the object that `[NAMESPACE/]NAME` in an annotation refers to. Fails with what to do if it is in another namespace,
+    /// unless `may_leave` or the ConfigMap allows that.
+    pub(super) fn reference(&self, text: &str, options: &Options, may_leave: bool) -> Result<ObjectKey, String> {
+        let own = self.key.namespace.as_str();
+        let (namespace, name) = text.split_once('/').unwrap_or((own, text));
+        let namespace = if namespace.is_empty() { own } else { namespace };
+        if namespace != own && !may_leave && !options.is_on("allow-cross-namespace-resources", false) {
+            return Err(format!(
+                "`{text}` is in another namespace, which ingress-nginx refuses unless its ConfigMap has \
+                 `allow-cross-namespace-resources`: pass that ConfigMap, or copy the object to namespace {own}"
+            ));
+        }
+        Ok(ObjectKey::new(namespace, name))
+    }
+
+    pub(super) fn rules(&self) -> impl Iterator<Item = &'a IngressRule> + use<'a> {
+        self.spec.rules.iter().flatten()
+    }
+
+    /// Returns the paths that lead to a Service, each with its host. ingress-nginx leaves out all others.
+    pub(super) fn paths(
+        &self,
+    ) -> impl Iterator<Item = (String, &'a HTTPIngressPath, &'a IngressServiceBackend)> + use<'a> {
+        let paths = self.rules().flat_map(|rule| {
+            let paths = rule.http.iter().flat_map(|http| &http.paths);
+            paths.map(move |path| (host(rule), path))
+        });
+        paths.filter_map(|(host, path)| Some((host, path, path.backend.service.as_ref()?)))
+    }
+}
+
+/// Returns the verdict about an annotation of another program; `None` if it is not worth a line.
+fn of_other(place: Place) -> Option<Verdict> {
+    match place {
+        Place::Listeners | Place::Gateway | Place::DnsOfRoutes => Some(Verdict::Kept),
+        Place::Routes | Place::Bookkeeping => None,
+        Place::OtherController => Some(Verdict::Unneeded("ingress-nginx ignores the annotations of other controllers".into())),
+        Place::OtherGuard => Some(Verdict::Unsupported(OTHER_GUARD.into())),
+    }
+}
