@@ -42,6 +42,13 @@ ingress:
   default: false
   # -- The Gateway that serves these Ingresses. You create it yourself. The namespace defaults to the release namespace
   gateway: { name: "", namespace: "" }
+  annotations:
+    # -- Apply the annotations and the defaults of ingress-nginx, such as its body limit and its redirect to HTTPS
+    enabled: false
+    # -- NAMESPACE/NAME of a ConfigMap with ingress-nginx's settings for all Ingresses. While it is missing, they respond with 500
+    configMap: ""
+    # -- NAMESPACE/NAME:PORT of a Service that gets the requests that no Ingress matches
+    defaultBackend: ""
 
 # Hostname ownership between namespaces that share a Gateway. See docs/guides/tenants.md.
 hosts:

@@ -6,6 +6,7 @@ use std::num::NonZeroUsize;
 use clap::{Args, ValueEnum};
 use http::Uri;
 use k8s_openapi::api::networking::v1::NetworkPolicyPeer;
+use postern_config::ObjectKey;
 use postern_translate::snapshot::{self, CONTROLLER_NAME, Infrastructure};
 use serde_json::{Value, json};
 
@@ -61,6 +62,9 @@ pub struct Settings {
     /// Also serve the Ingresses whose IngressClass has the controller postern.dev/ingress-controller
     #[arg(long)]
     pub ingress: bool,
+    /// How annotations are applied.
+    #[command(flatten)]
+    pub annotations: Annotations,
     /// Reserve each host of a Gateway for the namespace that has the oldest route for it. The hosts of Ingresses are always reserved
     #[arg(long)]
     pub host_owners: bool,
@@ -102,6 +106,46 @@ pub struct Settings {
     /// Percentage of configuration changes to trace
     #[arg(long, value_name = "PERCENT", default_value_t = 100, value_parser = clap::value_parser!(u8).range(1..=100))]
     pub tracing_sampling_rate: u8,
+}
+
+/// The options for the annotations of Ingresses, which the operator shares with the commands that explain. They need `--ingress`.
+#[derive(Args, Clone, Debug, Default)]
+pub struct Annotations {
+    /// Apply the annotations and the defaults of ingress-nginx to Ingresses, as `from-ingress` converts them
+    #[arg(long, requires = "ingress")]
+    ingress_annotations: bool,
+    /// ConfigMap with ingress-nginx's settings for all Ingresses. While it is missing, they respond with 500
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = object, requires = "ingress_annotations")]
+    ingress_config_map: Option<ObjectKey>,
+    /// Service that gets the requests that no Ingress matches
+    #[arg(long, value_name = "NAMESPACE/NAME:PORT", value_parser = service_port, requires = "ingress_annotations")]
+    ingress_default_backend: Option<(ObjectKey, u16)>,
+}
+
+impl Annotations {
+    /// Returns the settings of translation, if annotations are turned on.
+    pub fn translation(&self) -> Option<snapshot::Annotations> {
+        self.ingress_annotations.then(|| snapshot::Annotations {
+            config_map: self.ingress_config_map.clone(),
+            default_backend: self.ingress_default_backend.clone(),
+        })
+    }
+}
+
+/// Reads `NAMESPACE/NAME`.
+pub fn object(text: &str) -> Result<ObjectKey, &'static str> {
+    match text.parse() {
+        Ok(snapshot::Scope { namespace, name: Some(name) }) => Ok(ObjectKey::new(namespace, name)),
+        _ => Err("use NAMESPACE/NAME"),
+    }
+}
+
+/// Reads `NAMESPACE/NAME:PORT`.
+fn service_port(text: &str) -> Result<(ObjectKey, u16), &'static str> {
+    let parts = text.rsplit_once(':').and_then(|(name, port)| object(name).ok().zip(port.parse().ok()));
+    parts
+        .filter(|(_, port)| *port != 0)
+        .ok_or("use NAMESPACE/NAME:PORT, with the number of a port of the Service")
 }
 
 /// The Service type of Gateways.
@@ -181,6 +225,7 @@ impl Settings {
                 cross_namespace_paths: self.cross_namespace_paths,
             },
             secrets: self.secrets.clone(),
+            annotations: self.annotations.translation(),
             ..snapshot::Settings::default()
         }
     }
@@ -219,6 +264,15 @@ mod tests {
         assert!(peers("[]").is_ok());
         for wrong in ["{}", "all", r#"[{"namespaceSelector":{"matchLabel":{}}}]"#, r#"[{"selector":{}}]"#] {
             assert!(peers(wrong).is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn default_backend_needs_a_namespace_and_a_port() {
+        assert_eq!(service_port("infra/pages:8080"), Ok((ObjectKey::new("infra", "pages"), 8080)));
+        for wrong in ["infra/pages", "pages:80", "infra/pages:http", "infra/pages:0", "infra/:80", "a/b/c:80"]
+        {
+            assert!(service_port(wrong).is_err(), "{wrong}");
         }
     }
 

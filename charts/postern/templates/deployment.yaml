@@ -81,6 +81,17 @@ spec:
             {{- end }}
             {{- if .Values.ingress.enabled }}
             - --ingress
+            {{- /* `helm upgrade --reuse-values` keeps the values of a release that had no such key. */}}
+            {{- $annotations := .Values.ingress.annotations | default dict }}
+            {{- if $annotations.enabled }}
+            - --ingress-annotations
+            {{- with $annotations.configMap }}
+            - --ingress-config-map={{ . }}
+            {{- end }}
+            {{- with $annotations.defaultBackend }}
+            - --ingress-default-backend={{ . }}
+            {{- end }}
+            {{- end }}
             {{- end }}
             {{- if .Values.hosts.haveOwners }}
             - --host-owners

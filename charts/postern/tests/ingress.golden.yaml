@@ -449,6 +449,9 @@ spec:
             - --rules-per-namespace=50000
             - --secret-bytes-per-namespace=67108864
             - --ingress
+            - --ingress-annotations
+            - --ingress-config-map=ingress-nginx/controller
+            - --ingress-default-backend=ingress-nginx/pages:8080
             - --host-owners
             - --cross-namespace-paths
             - --channel-address=[::]:15010

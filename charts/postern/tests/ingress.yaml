@@ -3,4 +3,5 @@ ingress:
   enabled: true
   default: true
   gateway: { name: public }
+  annotations: { enabled: true, configMap: ingress-nginx/controller, defaultBackend: "ingress-nginx/pages:8080" }
 hosts: { haveOwners: true, crossNamespacePaths: true }

@@ -31,6 +31,8 @@ names! {
         AddressNotUsable,
         AddressesAssigned,
         BackendNotFound,
+        /// An Ingress is served, but some requests get other responses than from ingress-nginx.
+        BehaviorChanged,
         /// Clients without a valid certificate are accepted.
         ConfigurationChanged,
         /// Another policy of the kind takes precedence.

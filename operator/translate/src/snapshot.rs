@@ -113,6 +113,17 @@ pub struct Settings {
     pub hosts: Hosts,
     /// The only Secrets that are read; all if there is no list.
     pub secrets: Option<Vec<Scope>>,
+    /// How the annotations of ingress-nginx are applied, where Ingresses are served; `None` applies none.
+    pub annotations: Option<Annotations>,
+}
+
+/// What takes the place of ingress-nginx's own flags.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct Annotations {
+    /// The ConfigMap with the settings for all Ingresses.
+    pub config_map: Option<ObjectKey>,
+    /// The Service and its port for the requests that no Ingress matches.
+    pub default_backend: Option<(ObjectKey, u16)>,
 }
 
 /// The objects of a namespace, or one of them: `NAMESPACE` or `NAMESPACE/NAME`.
@@ -255,6 +266,7 @@ impl Default for Settings {
             quotas: Quotas::default(),
             hosts: Hosts::default(),
             secrets: None,
+            annotations: None,
         }
     }
 }

@@ -13,6 +13,7 @@ use postern_config::{Config, ObjectKey, RouteKind, RouteName, SharedMap};
 
 use crate::notes::Notes;
 use crate::parameters::variables::Variables;
+use crate::refusal::Reason;
 use crate::snapshot::PolicyGenerations;
 use crate::workload::Workload;
 
@@ -80,6 +81,13 @@ pub struct Warning {
     pub reason: String,
     /// The fact, then what to do.
     pub message: String,
+}
+
+impl Warning {
+    /// Returns whether something is not served, and not merely served differently than by ingress-nginx.
+    pub fn is_problem(&self) -> bool {
+        self.reason != Reason::BehaviorChanged.as_str()
+    }
 }
 
 /// The conditions of an object, or of a part of it.

@@ -84,9 +84,10 @@ pub async fn run(
     let (events_to, mut events) = mpsc::channel(1024);
     let mut discovered = discover::start(client.clone(), settings.hosts.ingresses, telemetry.clone());
     let mut store = Store {
-        contents: Contents::new(client.clone(), settings.quotas.secret_bytes, telemetry.clone()),
+        contents: Contents::new(client.clone(), &settings, telemetry.clone()),
         client,
         secrets: settings.secrets,
+        has_annotations: settings.annotations.is_some(),
         events: events_to,
         watches: BTreeMap::new(),
         state: ClusterState::default(),
@@ -135,6 +136,8 @@ pub async fn run(
 struct Store {
     client: Client,
     secrets: Option<Vec<Scope>>,
+    /// Whether the annotations of Ingresses are applied.
+    has_annotations: bool,
     events: mpsc::Sender<WatchEvent>,
     watches: BTreeMap<WatchTarget, Watch>,
     state: ClusterState,
@@ -198,7 +201,10 @@ impl Store {
     fn start(&mut self, target: WatchTarget, resource: ApiResource, is_synced: bool, batch: Option<u64>) {
         self.epoch += 1;
         let epoch = self.epoch;
-        let reflect = |scope| reflect(self.client.clone(), target, &resource, scope, &self.telemetry).boxed();
+        let reflect = |scope| {
+            reflect(self.client.clone(), target, &resource, scope, self.has_annotations, &self.telemetry)
+                .boxed()
+        };
         let stream = match self.secrets.as_ref().filter(|_| target.kind == "Secret") {
             Some(all) => scopes::join(
                 all.iter().map(|scope| (scope.clone(), reflect(Some(scope)))).collect(),

@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 
 use super::WatchTarget;
 use super::age::{Liveness, WATCH_SECONDS};
-use super::trim::trim;
+use super::trim::{LAST_APPLIED, trim};
 use crate::telemetry::Telemetry;
 
 /// The longest pause before the first retry, and before any. After an outage of any length, nobody should wait much longer
@@ -88,12 +88,14 @@ impl Parsed {
     }
 }
 
-/// Returns the events of one kind, or of some of the Secrets. They do not end.
+/// Returns the events of one kind, or of some of the Secrets. They do not end. Ingresses keep their annotations whole if
+/// the operator `has_annotations` turned on.
 pub fn reflect(
     client: Client,
     target: WatchTarget,
     resource: &ApiResource,
     scope: Option<&Scope>,
+    has_annotations: bool,
     telemetry: &Telemetry,
 ) -> impl Stream<Item = Event> + use<> {
     let liveness = Liveness::new(telemetry.watch_ages.add(target.kind));
@@ -115,6 +117,7 @@ pub fn reflect(
         events,
         liveness,
         is_scoped: scope.is_some(),
+        keeps_annotations: has_annotations && target.kind == "Ingress",
         failures: 0,
         refusals: 0,
         failing_since: Instant::now(),
@@ -131,6 +134,7 @@ struct Reflector {
     liveness: Liveness,
     /// Whether it watches only a part of the kind.
     is_scoped: bool,
+    keeps_annotations: bool,
     /// Failures in a row, how many of the last were refusals, and when the first happened.
     failures: u32,
     refusals: u32,
@@ -155,9 +159,9 @@ impl Reflector {
             }
             return Some(match event {
                 Ok(watcher::Event::Init) => Event::Init,
-                Ok(watcher::Event::InitApply(object)) => Event::InitApply(parse(self.target, object)),
+                Ok(watcher::Event::InitApply(object)) => Event::InitApply(self.parse(object)),
                 Ok(watcher::Event::InitDone) => Event::InitDone,
-                Ok(watcher::Event::Apply(object)) => Event::Apply(parse(self.target, object)),
+                Ok(watcher::Event::Apply(object)) => Event::Apply(self.parse(object)),
                 Ok(watcher::Event::Delete(object)) => Event::Delete(key(&object.metadata)),
                 Err(error) => match self.fail(&error) {
                     Some(absence) => Event::Unread(absence),
@@ -165,6 +169,19 @@ impl Reflector {
                 },
             });
         }
+    }
+
+    fn parse(&self, mut object: DynamicObject) -> Parsed {
+        // A list of addresses or a snippet that is cut short would mean something else.
+        let annotations = object.metadata.annotations.take_if(|_| self.keeps_annotations);
+        let mut parsed = parse(self.target, object);
+        if let (Parsed::Input(AnyObject::Ingress(ingress)), Some(mut annotations)) =
+            (&mut parsed, annotations)
+        {
+            annotations.remove(LAST_APPLIED);
+            Arc::make_mut(ingress).metadata.annotations = Some(annotations);
+        }
+        parsed
     }
 
     /// Counts a failure. Returns what it means, if it lasts.

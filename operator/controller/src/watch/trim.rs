@@ -7,6 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectM
 use kube::api::DynamicObject;
 use postern_translate::api::{Kind, ListenerSetSpec, PasswordFile};
 use postern_translate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
+use postern_translate::ingress::is_foreign_guard;
 use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
 use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION, GATEWAY_LABEL};
 use postern_translate::{
@@ -21,7 +22,7 @@ use crate::object::gateway_api_owner;
 /// The longest annotation of an Ingress that is kept, in bytes: what is longer is a snippet for nginx, of which the name says enough.
 const MAX_ANNOTATION: usize = 1024;
 /// The annotation in which `kubectl apply` keeps the whole object.
-const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+pub(super) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// The kinds whose labels are read. Those after the first two can be selected by the `targetSelectors` of policies.
 const LABELED: [&str; 12] = [
     "EndpointSlice",
@@ -74,7 +75,8 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
         (false, kind) => {
             match &mut metadata.annotations {
                 Some(annotations) if ["Ingress", "IngressClass"].contains(&kind) => {
-                    annotations.retain(|name, _| name.contains("ingress"));
+                    annotations
+                        .retain(|name, value| name.contains("ingress") || is_foreign_guard(name, value));
                     annotations.values_mut().for_each(|it| shorten(it, MAX_ANNOTATION));
                 }
                 annotations => *annotations = None,

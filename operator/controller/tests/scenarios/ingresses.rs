@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use postern_config::ObjectKey;
 use postern_controller_support::Cluster;
-use postern_translate::snapshot::Hosts;
+use postern_translate::snapshot::{Annotations, Hosts};
 use serde_json::{Value, json};
 
-use super::{Running, SHOP, condition, start_with};
+use super::{Running, SHOP, condition, start_adjusted, start_with};
 
 const INGRESS: &str = r#"
 apiVersion: networking.k8s.io/v1
@@ -126,4 +127,78 @@ async fn ingresses_are_neither_read_nor_served_by_default() {
     assert_eq!(addresses(&cluster), Value::Null);
     let state = running.desired.borrow().clone().expect("a state");
     assert!(state.cluster.forbidden_kinds.is_empty() && !state.cluster.resources.contains_key("Ingress"));
+}
+
+/// Returns the configuration of the Gateway as text.
+fn served(running: &Running) -> String {
+    let state = running.desired.borrow().clone();
+    state
+        .map(|it| format!("{:?}", it.translation.plans.values().next().map(|plan| &plan.config)))
+        .unwrap_or_default()
+}
+
+fn has_message(cluster: &Cluster, text: &str) -> bool {
+    let mut events =
+        cluster.all("events").into_iter().filter(|event| event["regarding"]["kind"] == "Ingress");
+    events.any(|event| event["note"].as_str().is_some_and(|note| note.contains(text)))
+}
+
+#[tokio::test]
+async fn annotations_are_served_whole_and_follow_the_objects_that_they_name() {
+    let cluster = Cluster::default();
+    [SHOP, INGRESS].into_iter().for_each(|yaml| cluster.put(yaml));
+    let networks = Vec::from_iter((100..160).map(|it| format!("2001:db8:aaaa:{it}::/64"))).join(",");
+    assert!(networks.len() > 1024, "it is longer than what is kept with annotations off");
+    cluster.change("ingresses", "shop", "store", |it| {
+        it["metadata"]["annotations"] = json!({
+            "nginx.ingress.kubernetes.io/denylist-source-range": networks,
+            "nginx.ingress.kubernetes.io/auth-type": "basic",
+            "nginx.ingress.kubernetes.io/auth-secret": "users",
+        });
+    });
+    let hosts = Hosts { ingresses: true, ..Hosts::default() };
+    let running = start_adjusted(&cluster, cluster.client(), "example.com/postern:1", hosts, |options| {
+        let config_map = Some(ObjectKey::new("nginx", "settings"));
+        options.translation.annotations = Some(Annotations { config_map, ..Annotations::default() });
+    });
+    running
+        .until("the missing settings are reported", |it| has_message(it, "ConfigMap `nginx/settings`"))
+        .await;
+
+    let config_map = |name: &str, data: Value| json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": name, "namespace": "nginx" }, "data": data });
+    cluster.put_object(config_map("headers", json!({ "X-Edge": "first" })));
+    cluster.put_object(config_map("settings", json!({ "add-headers": "nginx/headers" })));
+    running.until("the missing Secret is reported", |it| has_message(it, "Secret `shop/users`")).await;
+    // The file has the user `ann`.
+    let file = "YW5uOiQyeSQxMCRjYW5hcnljYW5hcnljYW5hcnljYW4uY2FuYXJ5Y2FuYXJ5Y2FuYXJ5Y2FuYXJ5Y2FuYXJ5Lg==";
+    let metadata = json!({ "name": "users", "namespace": "shop" });
+    cluster.put_object(
+        json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": { "auth": file } }),
+    );
+    let has = |text: &str| served(&running).contains(text);
+    running
+        .until("all is served", |_| has("first") && has("2001:db8:aaaa:159::") && !has("shop/users"))
+        .await;
+    cluster.change("configmaps", "nginx", "headers", |it| it["data"]["X-Edge"] = "second".into());
+    running.until("the header follows its ConfigMap", |_| has("second")).await;
+
+    running.until("the Ingress has an address", |it| !addresses(it).is_null()).await;
+    running.at_rest().await;
+    assert_eq!(running.at_rest().await, [""; 0], "it comes to rest");
+    assert_eq!(
+        Vec::from_iter(
+            cluster.written().into_iter().filter(|it| it.contains("ingress:") || it.contains("ingress%3A"))
+        ),
+        [""; 0]
+    );
+}
+
+#[tokio::test]
+async fn guard_of_another_controller_is_reported_with_annotations_off() {
+    let (cluster, running) = shop(true);
+    cluster.change("ingresses", "shop", "store", |it| {
+        it["metadata"]["annotations"] = json!({ "haproxy.org/allow-list": "192.0.2.0/24" });
+    });
+    running.until("the Event names it", |it| has_message(it, "haproxy.org/allow-list")).await;
+    running.until("the Ingress is still served", |it| !addresses(it).is_null()).await;
 }

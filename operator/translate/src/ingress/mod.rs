@@ -8,3 +8,4 @@ pub(crate) mod live;
 pub use convert::{
     Cluster, Conversion, Converted, Finding, Options, Target, Verdict, config_map_findings, convert,
 };
+pub use live::is_foreign_guard;

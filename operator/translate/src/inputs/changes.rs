@@ -155,6 +155,11 @@ impl Changes {
         self.note(refreshed.keys().map(Subject::Ingress));
     }
 
+    /// Adds the Ingresses that were converted again, or are gone.
+    pub(crate) fn add_conversions(&mut self, ingresses: &BTreeSet<ObjectKey>) {
+        ingresses.iter().for_each(|key| self.add(<Ingress as Input>::KIND, key));
+    }
+
     /// Adds an object that changed, or of which something else follows than before.
     pub(super) fn add(&mut self, kind: &'static str, key: &ObjectKey) {
         self.objects.entry(kind).or_default().insert(key.clone());

@@ -55,6 +55,7 @@ impl Reference {
         let Self { from: (from, from_namespace), kind, target } = self;
         let (from, plural) = match from.strip_suffix("cy") {
             Some(stem) => (stem, "cies"),
+            None if from.ends_with("ss") => (*from, "es"),
             None => (*from, if from.ends_with('s') { "" } else { "s" }),
         };
         Reason::RefNotPermitted.because(format!(

@@ -1,6 +1,7 @@
 //! The one way by which stages read. It records each read as a dependency, so that a result stays cached from one
 //! translation to the next until one of its dependencies changes.
 
+pub(crate) mod annotated;
 mod changes;
 mod dependency;
 pub(crate) mod grants;
@@ -15,7 +16,7 @@ pub(crate) mod selectors;
 mod slices;
 pub(crate) mod targets;
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -37,7 +38,7 @@ use serde_json::Value;
 use slices::Slices;
 use targets::{Target, TargetEntry, Targets};
 
-use self::grants::{Grants, Reference, Referrer, TargetKind};
+use self::grants::{Grants, Reference, Referrer, SERVICE, TargetKind};
 use self::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::Refusal;
 use crate::snapshot::{Absence, LastContents, Observed, Settings, Snapshot};
@@ -63,6 +64,8 @@ pub(crate) struct Inputs<'a> {
     usage: Usage,
     /// The dependencies of the result that is being computed, if there is one.
     dependencies: RefCell<Option<Vec<Dependency>>>,
+    /// Whether that result is of an object that an Ingress has been converted into.
+    is_for_ingress: Cell<bool>,
 }
 
 impl<'a> Inputs<'a> {
@@ -83,6 +86,7 @@ impl<'a> Inputs<'a> {
             parsed: previous.take_parsed(),
             usage: previous.take_usage(),
             dependencies: RefCell::new(None),
+            is_for_ingress: Cell::new(false),
         }
     }
 
@@ -243,7 +247,28 @@ impl<'a> Inputs<'a> {
         if from.namespace == target.namespace {
             return Ok(());
         }
-        let reference = Reference::new(from, kind, target);
+        if !self.is_for_ingress.get() {
+            return self.require_grant(Reference::new(from, kind, target));
+        }
+        let default_backend = self.settings.annotations.as_ref().and_then(|it| it.default_backend.as_ref());
+        if kind == SERVICE && default_backend.is_some_and(|(service, _)| service == target) {
+            return Ok(());
+        }
+        let ingress = Referrer { kind: <types::Ingress as Input>::KIND, ..from };
+        let require = |from| self.require_grant(Reference::new(from, kind, target));
+        require(from).or_else(|_| require(ingress))
+    }
+
+    /// Computes the result of an object. If an Ingress has been converted into it, a ReferenceGrant for Ingresses permits its
+    /// references too, and the default backend needs none.
+    pub(crate) fn on_behalf_of<T>(&self, object: &ObjectKey, make: impl FnOnce() -> T) -> T {
+        let outer = self.is_for_ingress.replace(annotated::is_converted(object));
+        let result = make();
+        self.is_for_ingress.set(outer);
+        result
+    }
+
+    fn require_grant(&self, reference: Reference) -> Result<(), Refusal> {
         let is_granted = self.is_granted(&reference);
         let answer = if is_granted { Ok(()) } else { Err(reference.refusal()) };
         self.depend(|| Dependency::Grant(Box::new(reference), is_granted));

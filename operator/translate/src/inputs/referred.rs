@@ -13,7 +13,9 @@ use postern_api::types::{
 use postern_config::ObjectKey;
 use serde_json::Value;
 
+use super::annotated;
 use super::grants::{CONFIG_MAP, Grants, Reference, Referrer, SECRET, TargetKind};
+use crate::snapshot::{Annotations, Settings};
 
 /// The option of a listener that has the certificates of its clients checked against revocation lists.
 pub(crate) const CLIENT_CRL: &str = "postern.dev/client-crl";
@@ -49,6 +51,8 @@ pub struct Referred {
     referrers: BTreeMap<Name, BTreeSet<Name>>,
     /// The referrers that depend on ReferenceGrants.
     crossing: BTreeSet<Name>,
+    /// How the annotations of Ingresses are applied, if they are.
+    annotations: Option<Annotations>,
 }
 
 impl Referred {
@@ -66,6 +70,11 @@ impl Referred {
         "XBackend",
     ];
 
+    /// Returns an empty index for an operator with these settings.
+    pub fn new(settings: &Settings) -> Self {
+        Self { annotations: settings.annotations.clone(), ..Self::default() }
+    }
+
     /// Follows the changes since the last call. Returns the Secrets and ConfigMaps that have gained or lost a referrer.
     pub fn refresh(&mut self, objects: &ObjectSet) -> BTreeSet<Name> {
         let before = std::mem::replace(&mut self.objects, Self::without_targets(objects));
@@ -78,17 +87,42 @@ impl Referred {
         for referrer in outdated {
             let from = Referrer { kind: referrer.0, namespace: &referrer.1.namespace };
             let mut named = named(objects, &referrer);
+            let ingress = objects.ingresses.get(&referrer.1).filter(|_| self.has_annotations(&referrer));
+            named.extend(ingress.into_iter().flat_map(|it| annotated::named(it)));
             match named.iter().any(|(_, key)| key.namespace != from.namespace) {
                 true => self.crossing.insert(referrer.clone()),
                 false => self.crossing.remove(&referrer),
             };
             named.retain(|(kind, key)| {
-                key.namespace == from.namespace || grants.permit(&Reference::new(from, *kind, key))
+                let permits = |from| grants.permit(&Reference::new(from, *kind, key));
+                let converted = || annotated::referrers(*kind).iter().map(|kind| Referrer { kind, ..from });
+                key.namespace == from.namespace
+                    || permits(from)
+                    || ingress.is_some() && converted().any(permits)
             });
             let targets = named.into_iter().map(|(kind, key)| (kind.kind, key)).collect();
             self.set_targets(&referrer, targets, &mut changed);
         }
+        if let Some(key) = self.annotations.as_ref().and_then(|it| it.config_map.clone()) {
+            // The settings name this ConfigMap, so it counts as its own referrer. The administrator needs no grants.
+            let data = objects.config_maps.get(&key).and_then(|map| map.data.as_ref());
+            let named = data.into_iter().flat_map(|data| annotated::named_globally(data, &key.namespace));
+            let targets = named.chain([key.clone()]).map(|key| (CONFIG_MAP.kind, key)).collect();
+            self.set_targets(&(CONFIG_MAP.kind, key), targets, &mut changed);
+        }
         changed
+    }
+
+    fn has_annotations(&self, referrer: &Name) -> bool {
+        self.annotations.is_some() && referrer.0 == "Ingress"
+    }
+
+    /// Returns whether an object may have gained a guard through the annotations of Ingresses, or through the settings for all of
+    /// them. See [`Self::adds_guard`].
+    pub fn adds_annotation(&self, before: &ObjectSet, after: &ObjectSet, referrer: &Name) -> bool {
+        let both = before.ingresses.get(&referrer.1).zip(after.ingresses.get(&referrer.1));
+        let is_edited = both.is_some_and(|(old, new)| old.metadata.annotations != new.metadata.annotations);
+        referrer.0 == CONFIG_MAP.kind || self.has_annotations(referrer) && is_edited
     }
 
     fn set_targets(&mut self, referrer: &Name, targets: BTreeSet<Name>, changed: &mut BTreeSet<Name>) {

@@ -186,7 +186,7 @@ fn of_route(context: &Context<'_>, gateway: &ObjectKey, name: &RouteName) -> Opt
     let (inputs, target) =
         (&context.inputs, Target { kind: ObjectKind::Route(name.kind), key: name.key.clone() });
     Attached::<AccessPolicy>::new(inputs, &target).iter().next()?;
-    // The routes that are made of Ingresses are no objects, and so no targets.
+    // The routes of Ingresses are objects, and so targets, only if they are converted.
     inputs.route(name)?;
     let mut route =
         context.results::<Owners>().rest(gateway, name, context.results::<RouteResults>())?.clone();

@@ -178,7 +178,8 @@ impl Assembly {
             }
             let listener = self.host_listeners.get(&name).and_then(|names| {
                 let offered = names.iter().filter_map(|name| routes.peek(name)?.certificate.as_ref());
-                host_listeners::listener(&self.base, &name, offered)
+                let clients = names.iter().find_map(|name| routes.peek(name)?.clients.as_deref());
+                host_listeners::listener(&self.base, &name, offered, clients)
             });
             let (listener, credentials) = listener.unzip();
             let origin = listener.as_ref().map(|_| host_listeners::origin(&name));

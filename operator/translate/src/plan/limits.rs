@@ -206,7 +206,7 @@ fn of_route(context: &Context<'_>, gateway: &ObjectKey, name: &RouteName) -> Opt
         (&context.inputs, Target { kind: ObjectKind::Route(name.kind), key: name.key.clone() });
     let attached = Vec::from_iter(Attached::<RateLimitPolicy>::new(inputs, &target).widened(inputs));
     attached.first()?;
-    // The routes that are made of Ingresses are no objects, and so no targets.
+    // The routes of Ingresses are objects, and so targets, only if they are converted.
     inputs.route(name)?;
     let route = context.results::<Owners>().rest(gateway, name, context.results::<RouteResults>())?.http()?;
     let level = |section: Option<&str>| {

@@ -179,7 +179,7 @@ impl TrafficPlan {
         recount(&mut self.uses, old, new);
     }
 
-    /// Returns the entry of a route, if it needs one. The routes that are made of Ingresses are no objects, and so no targets.
+    /// Returns the entry of a route, if it needs one. The routes of Ingresses are objects, and so targets, only if they are converted.
     fn of_route(
         &mut self,
         context: &Context<'_>,

@@ -7,6 +7,7 @@ use postern_config::{
     Attachment, CertificateKey, Config, Hostname, Listener, ListenerName, Port, Protocol, Resource, Route,
 };
 
+use crate::ingress::live::clients::HostClients;
 use crate::inputs::parents::ParentListener;
 use crate::tls::certificates::Pair;
 
@@ -51,11 +52,13 @@ pub(crate) fn of_route(route: &Route) -> impl Iterator<Item = &ListenerName> {
     route.attachments.iter().map(|attachment| &attachment.listener).filter(|name| split(name).1.is_some())
 }
 
-/// Returns the listener of a host, made from those of its Gateway, and those of the `offered` certificates that it adds.
+/// Returns the listener of a host, made from those of its Gateway, and those of the `offered` certificates that it adds. It
+/// validates `clients` unless the Gateway's listener has a validation, which no tenant may replace.
 pub(crate) fn listener<'a>(
     gateway: &Config,
     name: &ListenerName,
     offered: impl Iterator<Item = &'a (CertificateKey, Pair)>,
+    clients: Option<&HostClients>,
 ) -> Option<(Arc<Listener>, Vec<Resource>)> {
     let (all, hostname) = split(name);
     let mut listener = Listener { hostname, ..Listener::clone(gateway.listeners.get(all)?) };
@@ -67,6 +70,12 @@ pub(crate) fn listener<'a>(
             certificates.insert(0, key.clone());
             added.push(Resource::Certificate(key.clone(), pair.certificate.clone()));
         }
+    }
+    if let (Protocol::Https { client_validation: validation @ None, .. }, Some(clients)) =
+        (&mut listener.protocol, clients)
+    {
+        *validation = Some(clients.validation.clone());
+        added.extend(clients.authorities.iter().cloned().map(|(key, it)| Resource::Authority(key, it)));
     }
     Some((Arc::new(listener), added))
 }

@@ -12,10 +12,11 @@ use std::sync::Arc;
 
 use postern_api::kinds::{AnyRoute, RouteObject};
 use postern_api::types::RouteStatus;
-use postern_config::{CertificateKey, ObjectKey, RouteName};
+use postern_config::{CertificateKey, ObjectKey, RouteKind, RouteName};
 
 use self::rules::ServedRoute;
 use crate::filters::own::OwnFilters;
+use crate::ingress::live::clients::HostClients;
 use crate::ingress::live::{Ingresses, OurIngress, ingress_of};
 use crate::inputs::parents::{ParentKey, ParentListener};
 use crate::inputs::{Changes, Inputs, Memo, Refreshed};
@@ -37,7 +38,8 @@ impl Stage for RouteResults {
         let new_ingresses = of_ingresses.results(ingresses).flat_map(|(_, ingress)| ingress);
         let changed = changes.routes().chain(new_ingresses.flat_map(OurIngress::routes));
         let refreshed = self.refresh(inputs, changes, changed, |name| match ingress_of(&name.key) {
-            Some(_) => RouteResult::of_ingress(inputs, own_filters, ingresses, name),
+            Some(_) => inputs
+                .on_behalf_of(&name.key, || RouteResult::of_ingress(inputs, own_filters, ingresses, name)),
             None => inputs.route(name).map(|route| RouteResult::new(inputs, own_filters, &route)),
         });
         refreshed.balance(self).for_each(|(route, more)| translation.notes.count(&route.notes, more));
@@ -73,6 +75,8 @@ pub(crate) struct RouteResult {
     pub(crate) served: Vec<(ObjectKey, ServedRoute)>,
     /// The certificate that its host has beside those of listeners. Only an Ingress has one.
     pub(crate) certificate: Option<(CertificateKey, Pair)>,
+    /// How the clients of its host are validated. Only an Ingress decides that.
+    pub(crate) clients: Option<Arc<HostClients>>,
     /// Whether other Ingresses of its namespace may not serve its host, either: what it demands of all requests cannot be done.
     pub(crate) refuses_hosts: bool,
     /// The listeners that count it among their `attachedRoutes`.
@@ -107,6 +111,7 @@ impl RouteResult {
             status: Some(Arc::new(status)),
             served,
             certificate: None,
+            clients: None,
             refuses_hosts: false,
             attached_listeners: if is_accepted { attach::attached_listeners(&parents) } else { Vec::new() },
             notes,
@@ -125,11 +130,15 @@ impl RouteResult {
         ingresses: &Ingresses,
         name: &RouteName,
     ) -> Option<Self> {
+        if name.kind != RouteKind::Http {
+            let Self { status, served, .. } = Self::new(inputs, own_filters, &inputs.route(name)?);
+            return Some(Self { status, served, ..Self::default() });
+        }
         let key = ingress_of(&name.key)?;
         inputs.depend_on_ingress(&key);
         let ingress = ingresses.peek(&key)?.as_ref()?;
         let host = ingress.hosts.get(&name.key)?;
-        let route = AnyRoute::new(&name.key, &host.route, RouteObject::HttpRoute(&host.route));
+        let route = AnyRoute::new(&name.key, &*host.route, RouteObject::HttpRoute(&host.route));
         let Self { status, mut served, .. } = Self::new(inputs, own_filters, &route);
         if host.is_solver {
             // Its listeners are those of the host's owner, who is not known yet.
@@ -147,6 +156,13 @@ impl RouteResult {
         });
         // What else there is to say of a route is for those who write them.
         let (certificate, refuses_hosts) = (host.certificate.clone(), ingress.refuses_hosts);
-        Some(Self { status, served, certificate, refuses_hosts, ..Self::default() })
+        Some(Self {
+            status,
+            served,
+            certificate,
+            clients: host.clients.clone(),
+            refuses_hosts,
+            ..Self::default()
+        })
     }
 }

@@ -75,7 +75,7 @@ fn served_sections<'c, P: Policy>(
 /// Returns the Gateways that serve a route for at least one of its hosts.
 fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> BTreeSet<&'c ObjectKey> {
     let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
-    // The routes that are made of Ingresses are no objects, and so no targets.
+    // The routes of Ingresses are objects, and so targets, only if they are converted.
     let result = context.inputs.route(name).and_then(|_| routes.peek(name));
     let gateways = result.into_iter().flat_map(|result| &result.served).map(|(gateway, _)| gateway);
     gateways.filter(|gateway| owners.rest(gateway, name, routes).is_some()).collect()

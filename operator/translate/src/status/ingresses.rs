@@ -6,18 +6,22 @@ use std::sync::Arc;
 use k8s_openapi::api::networking::v1::{
     IngressLoadBalancerIngress, IngressLoadBalancerStatus, IngressStatus,
 };
-use postern_api::types::{Condition, ConditionStatus, GatewayStatus, GatewayStatusAddress, ParentStatus};
+use postern_api::types::{
+    Condition, ConditionStatus, GatewayStatus, GatewayStatusAddress, ParentStatus, PolicyStatus,
+};
 use postern_config::{ObjectKey, PathMatch, Route, RouteKind, RouteName, SharedMap};
 
 use super::ParentStatuses;
-use crate::ingress::live::{IngressHost, Ingresses, OurIngress, ingress_of};
+use crate::ingress::live::converted::Share;
+use crate::ingress::live::{Ingresses, OurIngress, ingress_of, paths};
+use crate::inputs::annotated::is_converted;
 use crate::inputs::{Changes, Inputs};
 use crate::refusal::{Reason, Refusal};
 use crate::route::owners::Owners;
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, Touched};
 use crate::stage::{Context, Stage};
-use crate::translation::{IngressOutcome, Warning};
+use crate::translation::{IngressOutcome, Statuses, Warning};
 
 /// The most warnings about one Ingress. Each is an Event.
 const MAX_WARNINGS: usize = 16;
@@ -28,6 +32,29 @@ pub(crate) struct IngressOutcomes {
     all: SharedMap<ObjectKey, Arc<IngressOutcome>>,
     /// The statuses of our Gateways that they were made with.
     gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
+    /// The same of policies, filters and XBackends.
+    descendants: Descendants,
+}
+
+/// The statuses of policies, filters and XBackends, by kind and name.
+type Descendants = SharedMap<(&'static str, ObjectKey), Arc<PolicyStatus>>;
+
+/// Leaves out the statuses of the objects that Ingresses are converted into, which no cluster has.
+#[derive(Debug, Default)]
+pub(crate) struct WrittenStatuses {
+    all: Descendants,
+    written: Descendants,
+}
+
+impl WrittenStatuses {
+    /// Removes those statuses from a translation. It looks only at what differs from the last one.
+    pub(crate) fn remove_converted(&mut self, statuses: &mut Statuses) {
+        let before = std::mem::replace(&mut self.all, statuses.descendants.clone());
+        for change in before.changes(&self.all).filter(|change| !is_converted(&change.key.1)) {
+            self.written.set(change.key, change.new.cloned());
+        }
+        statuses.descendants = self.written.clone();
+    }
 }
 
 impl Stage for IngressOutcomes {
@@ -60,13 +87,19 @@ impl IngressOutcomes {
         changed.extend(
             owners.neighboring_ingresses(&touched).iter().filter_map(|(_, name)| ingress_of(&name.key)),
         );
+        let before =
+            std::mem::replace(&mut self.descendants, context.translation.statuses.descendants.clone());
+        changed.extend(before.changed_keys(&self.descendants).filter_map(|(_, key)| ingress_of(key)));
+        let shares = changed.iter().filter_map(|key| ingresses.peek(key)?.as_ref()?.share.as_ref());
+        changed.extend(Vec::from_iter(shares.flat_map(|share| &share.guests).cloned()));
         let mut of_changed = Touched::new();
         for ingress in changed.iter().filter_map(|key| ingresses.peek(key)?.as_ref()) {
-            if let Some(gateway) = &ingress.gateway {
+            // A conversion has already settled the paths that Ingresses have in common.
+            if let Some(gateway) = ingress.gateway.as_ref().filter(|_| ingress.share.is_none()) {
                 of_changed.entry(gateway.clone()).or_default().extend(ingress.routes());
             }
         }
-        let mut repeated = repeated_paths(routes, owners, &of_changed);
+        let mut repeated = repeated_paths(ingresses, routes, owners, &of_changed);
         for key in &changed {
             let outcome = ingresses.peek(key).and_then(|ingress| match ingress {
                 Some(ingress) => {
@@ -90,7 +123,12 @@ impl IngressOutcomes {
         let mut warnings = BTreeSet::new();
         if let Some(gateway) = &ingress.gateway {
             let of_gateway = &self.gateways.get(gateway)?.addresses;
-            if judge(ingress, gateway, routes, owners, &mut refusals, &mut warnings) {
+            let mut is_served = judge(ingress, gateway, routes, owners, &mut refusals, &mut warnings);
+            if let Some(share) = &ingress.share {
+                warnings.extend(self.problems_of_objects(share, routes));
+                is_served |= share.hosted_by.iter().any(|name| owners.rest(gateway, name, routes).is_some());
+            }
+            if is_served {
                 addresses = of_gateway.iter().map(address).collect();
             }
         }
@@ -98,8 +136,31 @@ impl IngressOutcomes {
         warnings.extend(refusals.into_iter().map(warning));
         let load_balancer =
             (!addresses.is_empty()).then_some(IngressLoadBalancerStatus { ingress: Some(addresses) });
-        let warnings = warnings.into_iter().take(MAX_WARNINGS).collect();
+        let (problems, changes): (Vec<_>, Vec<_>) = warnings.into_iter().partition(Warning::is_problem);
+        let warnings = problems.into_iter().chain(changes).take(MAX_WARNINGS).collect();
         Some(IngressOutcome { status: IngressStatus { load_balancer }, warnings })
+    }
+
+    /// Returns what the statuses of the objects that an Ingress is converted into would report, except for those of HTTPRoutes.
+    fn problems_of_objects(&self, share: &Share, routes: &RouteResults) -> Vec<Warning> {
+        let mut all = Vec::new();
+        for (kind, key) in share.objects.iter().map(|it| (it.kind, it.object.key())) {
+            let conditions = if kind == RouteKind::Tls.as_str() {
+                let result = routes.peek(&RouteName { key, kind: RouteKind::Tls });
+                let parents = result.iter().flat_map(|it| &it.status).flat_map(|it| &it.parents);
+                Vec::from_iter(parents.flat_map(|it| &it.conditions))
+            } else {
+                let ancestors = self.descendants.get(&(kind, key)).into_iter().flat_map(|it| &it.ancestors);
+                Vec::from_iter(ancestors.flat_map(|it| &it.conditions))
+            };
+            // Every edit has to wait for the data planes for a moment, which is worth no Event.
+            let lasting = conditions.into_iter().filter(|it| it.reason != Reason::Reconciling.as_str());
+            all.extend(lasting.filter(|it| is_problem(it)).map(|it| Warning {
+                reason: it.reason.clone(),
+                message: format!("In the {kind} for the annotations: {}", it.message),
+            }));
+        }
+        all
     }
 }
 
@@ -117,7 +178,8 @@ fn judge(
         let name = RouteName { key: route.clone(), kind: RouteKind::Http };
         let Some(result) = routes.peek(&name) else { continue };
         let parents = result.status.as_ref().map(|status| status.parents.as_slice()).unwrap_or_default();
-        warnings.extend(parents.iter().filter(|parent| is_needed(parent, host)).flat_map(problems));
+        let needed = parents.iter().filter(|parent| parent.parent_ref.port == host.needed_port);
+        warnings.extend(needed.flat_map(problems));
         if let Some(loss) = owners.loss(gateway, &name) {
             refusals.extend(loss.refusals.iter().cloned());
             is_served |= !loss.is_total();
@@ -134,19 +196,14 @@ fn judge(
     is_served
 }
 
-/// Returns whether a host is to be served on the port of a parent: on that of HTTPS, if it has a certificate, or else on that of HTTP.
-/// On the other one, it is served where the Gateway has a listener.
-fn is_needed(parent: &ParentStatus, host: &IngressHost) -> bool {
-    parent.parent_ref.port == Some(if host.has_tls { 443 } else { 80 })
-}
-
 /// Returns the conditions that report a problem.
 fn problems(parent: &ParentStatus) -> impl Iterator<Item = Warning> {
-    let is_problem = |condition: &&Condition| {
-        (condition.status == ConditionStatus::True) == (condition.kind == "PartiallyInvalid")
-    };
-    let problems = parent.conditions.iter().filter(is_problem);
+    let problems = parent.conditions.iter().filter(|it| is_problem(it));
     problems.map(|it| Warning { reason: it.reason.clone(), message: it.message.clone() })
+}
+
+fn is_problem(condition: &Condition) -> bool {
+    (condition.status == ConditionStatus::True) == (condition.kind == "PartiallyInvalid")
 }
 
 fn address(address: &GatewayStatusAddress) -> IngressLoadBalancerIngress {
@@ -159,10 +216,18 @@ fn address(address: &GatewayStatusAddress) -> IngressLoadBalancerIngress {
 }
 
 /// Finds the paths of some routes that an older Ingress has for the same host, by Ingress. Nobody's requests reach them.
-fn repeated_paths(routes: &RouteResults, owners: &Owners, of: &Touched) -> BTreeMap<ObjectKey, Vec<Refusal>> {
+fn repeated_paths(
+    ingresses: &Ingresses,
+    routes: &RouteResults,
+    owners: &Owners,
+    of: &Touched,
+) -> BTreeMap<ObjectKey, Vec<Refusal>> {
     let mut served: Vec<(i64, &RouteName, &ObjectKey, &Route)> = Vec::new();
     for (gateway, name) in owners.neighboring_ingresses(of) {
-        if let Some(ServedRoute::Http(route)) = owners.rest(gateway, name, routes) {
+        let ingress = ingress_of(&name.key).and_then(|key| ingresses.peek(&key)?.as_ref());
+        if ingress.is_some_and(|it| it.share.is_none())
+            && let Some(ServedRoute::Http(route)) = owners.rest(gateway, name, routes)
+        {
             served.push((route.created, name, gateway, route.as_ref()));
         }
     }
@@ -181,13 +246,9 @@ fn repeated_paths(routes: &RouteResults, owners: &Owners, of: &Touched) -> BTree
             if let [Some(ingress), Some(older)] = ingresses
                 && ingress != older
             {
-                let hosts = hostname.map_or_else(|| "all hosts".into(), |hostname| format!("`{hostname}`"));
-                let message = format!(
-                    "the path `{}` of {hosts} belongs to Ingress `{older}`, which is older: remove it from one of the two",
-                    if path.1.is_empty() { "/" } else { path.1 }
-                );
                 let refusals: &mut Vec<Refusal> = repeated.entry(ingress).or_default();
-                refusals.push(Reason::PathConflict.because(message));
+                let host = hostname.map(ToString::to_string).unwrap_or_default();
+                refusals.push(paths::conflict(if path.1.is_empty() { "/" } else { path.1 }, &host, &older));
             }
         }
     }

@@ -18,7 +18,7 @@ pub(crate) use classes::ClassStatuses;
 pub(crate) use descendants::DescendantStatuses;
 pub(crate) use expiries::Expiries;
 pub(crate) use grants::GrantNotes;
-pub(crate) use ingresses::IngressOutcomes;
+pub(crate) use ingresses::{IngressOutcomes, WrittenStatuses};
 pub(crate) use own::{AffectedTargets, OwnStatuses};
 pub(crate) use own_filters::FilterStatuses;
 pub(crate) use parents::ParentStatuses;

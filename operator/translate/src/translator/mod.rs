@@ -4,6 +4,7 @@ mod own_filters;
 #[cfg(test)]
 mod policy_tests;
 
+use postern_api::kinds::ObjectSet;
 use postern_api::types::{AccessPolicy, BackendPolicy, RateLimitPolicy, TrafficPolicy};
 
 use crate::backend::x_backends::Destinations;
@@ -11,6 +12,7 @@ use crate::filters::own::OwnFilters;
 use crate::gateway::listener_sets::ListenerSets;
 use crate::gateway::{GatewayListeners, Gateways};
 use crate::ingress::live::Ingresses;
+use crate::ingress::live::converted::Conversions;
 use crate::inputs::{Inputs, Previous};
 use crate::plan::{AccessPlans, LimitPlans, Plans, TrafficPlans};
 use crate::policy::access::AccessPolicies;
@@ -23,7 +25,7 @@ use crate::snapshot::Snapshot;
 use crate::stage::{AnyStage, Context, Stage};
 use crate::status::{
     AffectedTargets, ClassStatuses, DescendantStatuses, Expiries, FilterStatuses, GrantNotes,
-    IngressOutcomes, OwnStatuses, ParentStatuses, RouteTotals,
+    IngressOutcomes, OwnStatuses, ParentStatuses, RouteTotals, WrittenStatuses,
 };
 use crate::translation::Translation;
 
@@ -55,13 +57,13 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<ClassStatuses>,
     stage::<RouteTotals>,
     stage::<ParentStatuses>,
-    stage::<IngressOutcomes>,
     stage::<DescendantStatuses>,
     stage::<OwnStatuses<BackendPolicy>>,
     stage::<OwnStatuses<TrafficPolicy>>,
     stage::<OwnStatuses<AccessPolicy>>,
     stage::<OwnStatuses<RateLimitPolicy>>,
     stage::<FilterStatuses>,
+    stage::<IngressOutcomes>,
     stage::<AffectedTargets<AccessPolicy>>,
     stage::<AffectedTargets<RateLimitPolicy>>,
     stage::<AffectedTargets<TrafficPolicy>>,
@@ -85,6 +87,10 @@ pub fn translate(snapshot: &Snapshot) -> Translation {
 #[derive(Debug)]
 pub struct Translator {
     previous: Previous,
+    /// What Ingresses are converted into, before the stages run.
+    conversions: Conversions,
+    /// The statuses of descendants that are objects of their own.
+    written: WrittenStatuses,
     stages: Vec<Box<dyn AnyStage>>,
     /// The parts of the last translation that several stages update in place.
     carried: Translation,
@@ -93,7 +99,8 @@ pub struct Translator {
 impl Default for Translator {
     fn default() -> Self {
         let stages = STAGES.iter().map(|stage| stage()).collect();
-        Self { previous: Previous::default(), stages, carried: Translation::default() }
+        let (previous, conversions, written, carried) = Default::default();
+        Self { previous, conversions, written, stages, carried }
     }
 }
 
@@ -102,6 +109,11 @@ impl Translator {
     /// concerned. Most changes of a cluster are of objects that nothing refers to, and this costs far less than to translate. What it
     /// finds is kept for [`translate`](Self::translate), which does not compare the objects again.
     pub fn is_affected(&mut self, snapshot: &Snapshot) -> bool {
+        if self.conversions.is_outdated(snapshot) {
+            return true;
+        }
+        let expanded = self.conversions.expand(snapshot);
+        let snapshot = expanded.as_ref().unwrap_or(snapshot);
         let changes = self.previous.compare(snapshot);
         let inputs = Inputs::new(snapshot, &mut Previous::default());
         let is_affected = changes.matter_by_themselves()
@@ -116,15 +128,28 @@ impl Translator {
     pub fn translate(&mut self, snapshot: &Snapshot) -> Translation {
         // Should anything below panic, nothing is kept, which is correct, too.
         let mut taken = std::mem::take(self);
-        let translation = taken.run_stages(snapshot);
+        taken.conversions.refresh(snapshot);
+        let mut translation = taken.run_stages(snapshot);
+        if taken.conversions.withhold(&translation) {
+            translation = taken.run_stages(snapshot);
+        }
+        taken.written.remove_converted(&mut translation.statuses);
         *self = taken;
         translation
     }
 
+    /// Adds the objects that the Ingresses of the last translation were converted into. Its configurations name them.
+    pub fn add_converted(&self, objects: &mut ObjectSet) {
+        self.conversions.add_to(objects);
+    }
+
     fn run_stages(&mut self, snapshot: &Snapshot) -> Translation {
+        let expanded = self.conversions.expand(snapshot);
+        let snapshot = expanded.as_ref().unwrap_or(snapshot);
         let changes = self.previous.compare(snapshot);
         let mut context = Context::new(snapshot, Inputs::new(snapshot, &mut self.previous), changes);
         context.translation = std::mem::take(&mut self.carried);
+        self.conversions.run_in(&mut context);
         for stage in &mut self.stages {
             stage.run_in(&mut context);
         }

@@ -3,6 +3,7 @@
 mod access_mistakes;
 mod access_secrets;
 mod access_tokens;
+mod annotations;
 mod attachment;
 mod challenges;
 mod chart;

@@ -16,6 +16,7 @@ use futures::stream::{self, BoxStream, StreamExt};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
 use postern_translate::kinds::{AnyObject, Invalid};
+use postern_translate::snapshot::Settings;
 use postern_translate::{AUTHORITY_ENTRY, Referred};
 use publish::Publisher;
 use tokio::sync::{mpsc, watch};
@@ -64,13 +65,13 @@ pub fn is_content(target: WatchTarget) -> bool {
 }
 
 impl Contents {
-    /// Creates an empty set. `budget` is the number of bytes that is kept of each namespace at most.
-    pub fn new(client: Client, budget: usize, telemetry: Telemetry) -> Self {
+    /// Creates an empty set. The settings say how many bytes are kept of each namespace at most.
+    pub fn new(client: Client, settings: &Settings, telemetry: Telemetry) -> Self {
         Self {
             known: BTreeMap::new(),
             lists: BTreeMap::new(),
-            referred: Referred::default(),
-            budgets: Budgets::new(budget),
+            referred: Referred::new(settings),
+            budgets: Budgets::new(settings.quotas.secret_bytes),
             fetches: Fetches::new(client),
             unused: BTreeSet::new(),
             publisher: Publisher::default(),
@@ -303,7 +304,8 @@ mod tests {
 
     #[tokio::test]
     async fn object_that_nothing_refers_to_is_dropped_before_its_list_ends() {
-        let mut contents = Contents::new(Cluster::default().client(), usize::MAX, Telemetry::default());
+        let mut contents =
+            Contents::new(Cluster::default().client(), &Settings::default(), Telemetry::default());
         let (mut state, secret) = (ClusterState::default(), Arc::new(Secret::default()));
         contents.apply(SECRETS, &Event::Init, &mut state);
         let event = Event::InitApply(Parsed::Input(AnyObject::Secret(Arc::clone(&secret))));
@@ -314,7 +316,8 @@ mod tests {
 
     #[tokio::test]
     async fn list_waits_for_references_and_for_thestore() {
-        let mut contents = Contents::new(Cluster::default().client(), usize::MAX, Telemetry::default());
+        let mut contents =
+            Contents::new(Cluster::default().client(), &Settings::default(), Telemetry::default());
         let (queue, store) = mpsc::channel(1024);
         let mut events = contents.pace(SECRETS, stream::repeat_with(|| Event::Init).boxed(), &queue);
         for (kind, queued) in [("Gateway", 0), ("EndpointSlice", MAX_QUEUED + 1)] {

@@ -101,7 +101,8 @@ fn to_hold(
     waiting.retain(|referrer, fetches| {
         let uid =
             |objects: &ObjectSet| objects.get(referrer.0, &referrer.1).map(|it| it.metadata().uid.clone());
-        if Referred::adds_guard(shown, latest, referrer) {
+        if Referred::adds_guard(shown, latest, referrer) || referred.adds_annotation(shown, latest, referrer)
+        {
             return false;
         }
         if uid(shown) != uid(latest) {

@@ -4,16 +4,23 @@ use postern_api::ingress::our_class;
 use postern_api::types::{GROUP, Gateway, GatewaySpec, Ingress, IngressClass, Kind};
 use postern_config::ObjectKey;
 
-use crate::inputs::Inputs;
+use crate::inputs::{Input, Inputs};
 use crate::refusal::{Reason, Refusal};
 
-/// Returns the class of an Ingress, if it is ours.
-pub(super) fn of<'a>(inputs: &Inputs<'a>, ingress: &Ingress) -> Option<&'a IngressClass> {
-    our_class(|key| inputs.object::<IngressClass>(key), || inputs.all::<IngressClass>(), ingress)
+/// Returns the Gateway that serves an Ingress, or why none does; `None` if the Ingress is not ours.
+pub(super) fn serving(
+    inputs: &Inputs<'_>,
+    key: &ObjectKey,
+    ingress: &Ingress,
+) -> Option<Result<ObjectKey, Refusal>> {
+    ingress.spec.as_ref().filter(|_| inputs.settings.hosts.ingresses)?;
+    let class =
+        our_class(|key| inputs.object::<IngressClass>(key), || inputs.all::<IngressClass>(), ingress)?;
+    Some(inputs.admit(<Ingress as Input>::KIND, key, 0).and_then(|()| gateway(inputs, class)))
 }
 
 /// Returns the Gateway that the parameters of a class name.
-pub(super) fn gateway(inputs: &Inputs<'_>, class: &IngressClass) -> Result<ObjectKey, Refusal> {
+fn gateway(inputs: &Inputs<'_>, class: &IngressClass) -> Result<ObjectKey, Refusal> {
     let name = class.metadata.name.as_deref().unwrap_or_default();
     let parameters = class.spec.as_ref().and_then(|spec| spec.parameters.as_ref());
     let named =

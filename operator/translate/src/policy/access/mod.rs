@@ -52,7 +52,9 @@ impl Stage for AccessPolicies {
     fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
         let Context { inputs, changes, .. } = &*context;
         self.refresh(inputs, changes, changes.objects::<AccessPolicy>(), |key| {
-            inputs.get::<AccessPolicy>(key).map(|spec| translate(inputs, &key.namespace, spec))
+            inputs
+                .get::<AccessPolicy>(key)
+                .map(|spec| inputs.on_behalf_of(key, || translate(inputs, &key.namespace, spec)))
         })
     }
 

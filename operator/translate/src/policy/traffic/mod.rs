@@ -37,7 +37,9 @@ impl Stage for TrafficPolicies {
     fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
         let Context { inputs, changes, .. } = &*context;
         self.refresh(inputs, changes, changes.objects::<TrafficPolicy>(), |key| {
-            inputs.get::<TrafficPolicy>(key).map(|spec| translate(inputs, &key.namespace, spec))
+            inputs
+                .get::<TrafficPolicy>(key)
+                .map(|spec| inputs.on_behalf_of(key, || translate(inputs, &key.namespace, spec)))
         })
     }
 

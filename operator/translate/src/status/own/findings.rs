@@ -177,7 +177,7 @@ fn of_listeners<'c>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> 
 /// Returns the rules of a route that carries HTTP, each on each of its listeners.
 pub(super) fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> Places<'c> {
     let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
-    // The routes that are made of Ingresses are no objects, and so no targets.
+    // The routes of Ingresses are objects, and so targets, only if they are converted.
     let result = context.inputs.route(name).and_then(|_| routes.peek(name));
     let places = result.into_iter().flat_map(|result| &result.served).filter_map(|(gateway, _)| {
         let route = owners.rest(gateway, name, routes)?.http()?;

@@ -8,7 +8,8 @@ use postern_translate::api::GatewayStatusAddress;
 use postern_translate::kinds::KindInfo;
 use postern_translate::manifest::{self, Source};
 use postern_translate::snapshot::{
-    Absence, Claim, Hosts, Infrastructure, Observed, ObservedGateway, Quotas, RequestedAddresses, Snapshot,
+    Absence, Annotations, Claim, Hosts, Infrastructure, Observed, ObservedGateway, Quotas,
+    RequestedAddresses, Snapshot,
 };
 use serde::Deserialize;
 use serde_json::Value;
@@ -37,10 +38,19 @@ struct Given {
     quotas: BTreeMap<String, usize>,
     /// Who gets the requests for a host: `ingresses` are served, too, hosts of routes have `owners`, or are `shared` all the same.
     hosts: Vec<String>,
+    /// Apply the annotations of Ingresses, with these settings.
+    annotations: Option<GivenAnnotations>,
     /// Kinds that the cluster does not have.
     missing_kinds: Vec<String>,
     /// Kinds that may not be read.
     forbidden_kinds: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+struct GivenAnnotations {
+    config_map: Option<ObjectKey>,
+    default_backend: Option<(ObjectKey, u16)>,
 }
 
 #[derive(Default, Deserialize)]
@@ -121,6 +131,9 @@ fn give(snapshot: &mut Snapshot, given: Given) {
         have_owners: has("owners"),
         cross_namespace_paths: has("shared"),
     };
+    snapshot.settings.annotations = given
+        .annotations
+        .map(|it| Annotations { config_map: it.config_map, default_backend: it.default_backend });
     snapshot.obstacles = given.obstacles;
     snapshot.settings.infrastructure = given.image.map(|image| Infrastructure {
         image,

@@ -1,0 +1,4 @@
+# /ingress/annotations/defaultBackend
+ingress:
+  enabled: true
+  annotations: { enabled: true, defaultBackend: pages }

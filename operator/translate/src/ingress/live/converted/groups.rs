@@ -1,0 +1,268 @@
+//! Finds the groups of Ingresses that affect each other, and so have to be converted together.
+//!
+//! A group stays within one namespace unless namespaces share hosts. An Ingress that loses a host to another namespace therefore
+//! has no part in the conversion of the owner's Ingresses.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_api::ingress as fields;
+use postern_api::types::Ingress;
+use postern_config::ObjectKey;
+
+use super::grouped;
+use crate::ingress::live::classes;
+use crate::ingress::live::paths::challenge;
+use crate::inputs::annotated::{annotation, is_set};
+use crate::inputs::{Inputs, Memo, Refreshed};
+use crate::refusal::Refusal;
+
+/// The Gateway of a group, and its namespace, which is empty where namespaces share hosts.
+type Scope = (ObjectKey, String);
+
+/// The Ingresses of a group, without the paths of ACME challenges.
+pub(super) type Members<'a> = BTreeMap<&'a ObjectKey, Arc<Ingress>>;
+
+/// An Ingress of a class of ours.
+#[derive(Debug)]
+pub(crate) struct Member {
+    /// The Ingress.
+    pub(crate) ingress: Arc<Ingress>,
+    /// The Gateway that serves it, or why none does.
+    pub(crate) gateway: Result<ObjectKey, Refusal>,
+    /// `None` if there is nothing to convert.
+    links: Option<Links>,
+}
+
+/// What an Ingress can have in common with others.
+#[derive(Debug, PartialEq)]
+struct Links {
+    scope: Scope,
+    /// The hosts that it may get routes for. An empty one is all hosts.
+    hosts: BTreeSet<String>,
+    /// The domains of its wildcard hosts that have a certificate, each with the dot before it.
+    certified: Vec<String>,
+    /// The Services of its paths.
+    services: BTreeSet<ObjectKey>,
+    is_canary: bool,
+}
+
+impl Member {
+    /// Reads an Ingress, if it is ours.
+    pub(super) fn new(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Arc<Ingress>) -> Option<Self> {
+        let gateway = classes::serving(inputs, key, ingress)?;
+        let namespace = if inputs.settings.hosts.cross_namespace_paths { "" } else { key.namespace.as_str() };
+        let scope = gateway.as_ref().ok().map(|gateway| (gateway.clone(), namespace.to_owned()));
+        let links = scope.and_then(|scope| Links::new(scope, &key.namespace, &*without_challenges(ingress)?));
+        Some(Self { ingress: ingress.clone(), gateway, links })
+    }
+}
+
+/// Returns an Ingress without the paths of ACME challenges, which no annotation applies to; `None` if it has no others.
+pub(super) fn without_challenges(ingress: &Arc<Ingress>) -> Option<Arc<Ingress>> {
+    let rules = ingress.spec.as_ref()?.rules.iter().flatten();
+    let mut paths = rules.flat_map(|rule| &rule.http).flat_map(|http| &http.paths);
+    if paths.all(|path| challenge(path).is_none()) {
+        return Some(ingress.clone());
+    }
+    let mut rest = Ingress::clone(ingress);
+    let spec = rest.spec.as_mut()?;
+    let has_default = spec.default_backend.is_some();
+    let rules = spec.rules.as_mut()?;
+    rules.retain_mut(|rule| {
+        let Some(http) = rule.http.as_mut().filter(|http| !http.paths.is_empty()) else { return true };
+        http.paths.retain(|path| challenge(path).is_none());
+        has_default || !http.paths.is_empty()
+    });
+    (!rules.is_empty()).then(|| Arc::new(rest))
+}
+
+/// Returns the hosts that the rules of an Ingress name. An empty one is all hosts.
+pub(super) fn hosts(ingress: &Ingress) -> impl Iterator<Item = String> {
+    ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()).map(fields::host)
+}
+
+/// Returns the host from which `from-to-www-redirect` redirects to a host, which is also the reverse.
+pub(super) fn counterpart(host: &str) -> String {
+    host.strip_prefix("www.").map_or_else(|| format!("www.{host}"), Into::into)
+}
+
+impl Links {
+    fn new(scope: Scope, namespace: &str, ingress: &Ingress) -> Option<Self> {
+        let spec = ingress.spec.as_ref()?;
+        let mut hosts = BTreeSet::from_iter(hosts(ingress));
+        let certified = hosts.iter().filter(|host| fields::secret(spec, host).is_some());
+        let certified = certified.filter_map(|host| host.strip_prefix('*').map(Into::into)).collect();
+        if is_set(ingress, "from-to-www-redirect") {
+            hosts.extend(Vec::from_iter(hosts.iter().map(|host| counterpart(host))));
+        }
+        if hosts.is_empty() {
+            hosts.insert(String::new());
+        }
+        let aliases = annotation(ingress, "server-alias").unwrap_or_default().split([',', ' ', '\n', '\t']);
+        hosts.extend(aliases.filter(|alias| !alias.is_empty()).map(str::to_ascii_lowercase));
+        let paths = spec.rules.iter().flatten().flat_map(|rule| &rule.http).flat_map(|http| &http.paths);
+        let backends = paths.map(|path| &path.backend).chain(&spec.default_backend);
+        let services = backends.flat_map(|it| &it.service).map(|it| ObjectKey::new(namespace, &it.name));
+        Some(Self {
+            scope,
+            hosts,
+            certified,
+            services: services.collect(),
+            is_canary: is_set(ingress, "canary"),
+        })
+    }
+}
+
+/// Ingresses that are converted together.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(super) struct Group {
+    /// Their names, in order.
+    pub(super) ingresses: Arc<[ObjectKey]>,
+    /// The Gateway that serves them.
+    pub(super) gateway: ObjectKey,
+}
+
+/// The groups of all scopes.
+#[derive(Debug, Default)]
+pub(super) struct Partition(BTreeMap<Scope, BTreeSet<Group>>);
+
+impl Partition {
+    /// Follows a refresh of the Ingresses. Returns the groups that have ended, and those that have begun.
+    pub(super) fn refresh(
+        &mut self,
+        refreshed: &Refreshed<ObjectKey, Option<Member>>,
+        members: &Memo<ObjectKey, Option<Member>>,
+    ) -> (Vec<Group>, Vec<Group>) {
+        fn links(member: &Option<Member>) -> Option<&Links> {
+            member.as_ref()?.links.as_ref()
+        }
+        let before = BTreeMap::from_iter(refreshed.outdated.iter().map(|(key, it)| (key, links(it))));
+        // Most edits leave the hosts and the Services as they are.
+        let mut outdated = BTreeMap::<&Scope, BTreeSet<&ObjectKey>>::new();
+        for key in refreshed.keys() {
+            let (old, new) = (before.get(key).copied().flatten(), members.peek(key).and_then(links));
+            for it in old.into_iter().chain(new).filter(|_| old != new) {
+                outdated.entry(&it.scope).or_default().insert(key);
+            }
+        }
+        let (mut ended, mut begun) = (Vec::new(), Vec::new());
+        for (scope, changed) in outdated {
+            let old = self.0.remove(scope).unwrap_or_default();
+            let others = old.iter().flat_map(|group| group.ingresses.iter());
+            let keys = BTreeSet::from_iter(
+                others.filter(|key| !changed.contains(key)).chain(changed.iter().copied()),
+            );
+            let all = keys.into_iter().filter_map(|key| Some((key, links(members.peek(key)?)?)));
+            let new = groups(&scope.0, &Vec::from_iter(all.filter(|(_, it)| it.scope == *scope)));
+            ended.extend(old.difference(&new).cloned());
+            begun.extend(new.difference(&old).cloned());
+            if !new.is_empty() {
+                self.0.insert(scope.clone(), new);
+            }
+        }
+        (ended, begun)
+    }
+}
+
+/// Returns the groups among the Ingresses of one scope, which are given in order.
+fn groups(gateway: &ObjectKey, all: &[(&ObjectKey, &Links)]) -> BTreeSet<Group> {
+    let links = || all.iter().map(|(_, links)| *links).enumerate();
+    let mut sets = DisjointSets((0..all.len()).collect());
+    let by_host = grouped(links().flat_map(|(index, it)| it.hosts.iter().map(move |host| (host, index))));
+    let certified = BTreeMap::from_iter(
+        links().flat_map(|(index, it)| it.certified.iter().map(move |domain| (domain.as_str(), index))),
+    );
+    // A canary gets a share of all requests for the Service that it stands beside, whichever host they are for.
+    let mut split = BTreeSet::new();
+    for (host, sharing) in &by_host {
+        let wildcard = host.find('.').and_then(|dot| certified.get(&host[dot..]));
+        sets.join(sharing.iter().chain(wildcard).copied());
+        if sharing.iter().any(|index| all[*index].1.is_canary) {
+            split.extend(sharing.iter().flat_map(|index| &all[*index].1.services));
+        }
+    }
+    let uses = links().flat_map(|(index, it)| it.services.iter().map(move |service| (service, index)));
+    for sharing in grouped(uses.filter(|(service, _)| split.contains(service))).into_values() {
+        sets.join(sharing.into_iter());
+    }
+    let by_root = grouped(all.iter().enumerate().map(|(index, (key, _))| (sets.root(index), (*key).clone())));
+    by_root.into_values().map(|keys| Group { ingresses: keys.into(), gateway: gateway.clone() }).collect()
+}
+
+/// A union-find structure: the parent of each element.
+struct DisjointSets(Vec<usize>);
+
+impl DisjointSets {
+    fn root(&mut self, mut element: usize) -> usize {
+        while self.0[element] != element {
+            self.0[element] = self.0[self.0[element]];
+            element = self.0[element];
+        }
+        element
+    }
+
+    fn join(&mut self, mut elements: impl Iterator<Item = usize>) {
+        let Some(root) = elements.next().map(|first| self.root(first)) else { return };
+        for element in elements {
+            let other = self.root(element);
+            self.0[other] = root;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn ingress(host: &str, service: &str, annotations: &[(&str, &str)]) -> Value {
+        let annotations =
+            annotations.iter().map(|(name, it)| (format!("nginx.ingress.kubernetes.io/{name}"), it));
+        let paths =
+            json!([{ "path": "/", "pathType": "Prefix", "backend": { "service": { "name": service } } }]);
+        json!({
+            "metadata": { "annotations": BTreeMap::from_iter(annotations) },
+            "spec": { "rules": [{ "host": host, "http": { "paths": paths } }], "tls": [{ "secretName": "tls" }] },
+        })
+    }
+
+    /// Returns the groups as the places of their Ingresses.
+    fn grouping(ingresses: &[Value]) -> Vec<String> {
+        let gateway = ObjectKey::new("infra", "web");
+        let all = ingresses.iter().enumerate().map(|(place, value)| {
+            let ingress = serde_json::from_value(value.clone()).expect("an Ingress");
+            let links = Links::new((gateway.clone(), "a".into()), "a", &ingress).expect("it has a spec");
+            (ObjectKey::new("a", place.to_string()), links)
+        });
+        let all = Vec::from_iter(all);
+        let found = groups(&gateway, &Vec::from_iter(all.iter().map(|(key, links)| (key, links))));
+        found.iter().map(|group| group.ingresses.iter().map(|key| key.name.as_str()).collect()).collect()
+    }
+
+    #[test]
+    fn ingresses_that_share_a_host_in_any_way_are_one_group() {
+        let all = [
+            ingress("a.test", "app", &[("server-alias", "x.test, B.test")]),
+            ingress("b.test", "app", &[("from-to-www-redirect", "true")]),
+            ingress("www.b.test", "app", &[]),
+            ingress("c.test", "app", &[]),
+            ingress("*.d.test", "app", &[]),
+            ingress("one.d.test", "app", &[]),
+            ingress("two.labels.d.test", "app", &[]),
+        ];
+        assert_eq!(grouping(&all), ["012", "3", "45", "6"]);
+    }
+
+    #[test]
+    fn canary_joins_all_users_of_the_service_that_it_stands_beside() {
+        let all = [
+            ingress("a.test", "app", &[]),
+            ingress("a.test", "next", &[("canary", "true")]),
+            ingress("b.test", "app", &[]),
+            ingress("c.test", "other", &[]),
+        ];
+        assert_eq!(grouping(&all), ["012", "3"]);
+    }
+}

@@ -1,0 +1,108 @@
+//! What the hosts of a group need beyond their routes: certificates, and the warnings about paths that several Ingresses have.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_api::ingress as fields;
+use postern_api::types::{HttpRoute, Ingress};
+use postern_config::ObjectKey;
+
+use super::groups::{Members, counterpart, hosts};
+use crate::ingress::live::clients::ClientCa;
+use crate::ingress::live::{paths, secret};
+use crate::inputs::annotated::is_set;
+use crate::refusal::Refusal;
+
+/// An HTTPRoute, with the TLS settings of its host if it is for HTTPS.
+#[derive(Debug)]
+pub(crate) struct Host {
+    /// The route.
+    pub(crate) route: Arc<HttpRoute>,
+    /// The Secret with the host's certificate.
+    pub(crate) secret: Option<ObjectKey>,
+    /// What the host asks of its clients.
+    pub(crate) client_ca: Option<ClientCa>,
+}
+
+/// The TLS settings of the hosts that the rules of a group name. As with ingress-nginx, the oldest Ingress decides.
+#[derive(Default)]
+pub(super) struct Hosts {
+    secrets: BTreeMap<String, ObjectKey>,
+    client_cas: BTreeMap<String, Option<ClientCa>>,
+}
+
+impl Hosts {
+    /// Collects the settings of a group.
+    pub(super) fn new(members: &Members<'_>) -> Self {
+        let mut all = Self::default();
+        for (key, ingress) in oldest_first(members) {
+            for host in hosts(ingress) {
+                if let Some(wanted) = ClientCa::new(key, ingress) {
+                    all.client_cas.entry(host.clone()).or_insert(wanted);
+                }
+                if let Some(secret) = ingress.spec.as_ref().and_then(|spec| secret(key, spec, &host)) {
+                    all.secrets.entry(host).or_insert(secret);
+                }
+            }
+        }
+        all
+    }
+
+    /// Returns the routes of an Ingress with their settings. An alias, and a host that only redirects, has the certificate of the host
+    /// that it stands for, unless the Ingress names another.
+    pub(super) fn of<'r>(
+        &self,
+        key: &ObjectKey,
+        ingress: &Ingress,
+        routes: impl Iterator<Item = &'r Arc<HttpRoute>>,
+    ) -> Vec<Host> {
+        let named = BTreeSet::from_iter(hosts(ingress));
+        let host = |route: &Arc<HttpRoute>| {
+            let host = host_of(route);
+            let is_secure = route.spec.parent_refs.iter().any(|parent| parent.port == Some(paths::HTTPS));
+            let originals = || {
+                let all = named.get(&counterpart(host)).into_iter().chain(&named);
+                all.take_while(|_| !named.contains(host))
+            };
+            let own = || secret(key, ingress.spec.as_ref()?, host);
+            let original = || originals().find_map(|it| self.secrets.get(it)).cloned();
+            let wildcard = || self.secrets.get(&format!("*{}", &host[host.find('.')?..])).cloned();
+            let secret = self.secrets.get(host).cloned().or_else(own).or_else(original).or_else(wildcard);
+            let client_ca = self.client_cas.get(host).or_else(|| self.client_cas.get(originals().next()?));
+            let client_ca = client_ca.filter(|_| is_secure).cloned().flatten();
+            Host { route: route.clone(), secret: secret.filter(|_| is_secure), client_ca }
+        };
+        routes.map(host).collect()
+    }
+}
+
+/// Returns the host of a route; it is empty for all hosts.
+pub(super) fn host_of(route: &HttpRoute) -> &str {
+    route.spec.hostnames.first().map_or("", String::as_str)
+}
+
+/// Returns the Ingresses of a group in the order in which the converter prefers them.
+fn oldest_first<'m>(members: &'m Members<'_>) -> Vec<(&'m ObjectKey, &'m Ingress)> {
+    let mut sorted = Vec::from_iter(members.iter().map(|(key, ingress)| (*key, &**ingress)));
+    sorted
+        .sort_by_key(|(key, it)| (it.metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(*key)));
+    sorted
+}
+
+/// Returns a warning for each path of an Ingress that an older one has for the same host.
+pub(super) fn repeated_paths(members: &Members<'_>) -> Vec<(ObjectKey, Refusal)> {
+    let (mut first, mut warnings) = (BTreeMap::new(), Vec::new());
+    for (key, ingress) in oldest_first(members).into_iter().filter(|(_, it)| !is_set(it, "canary")) {
+        for rule in ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()) {
+            for path in rule.http.iter().flat_map(|http| &http.paths).map(fields::path) {
+                let host = fields::host(rule);
+                let older = *first.entry((host.clone(), path)).or_insert(key);
+                if older != key {
+                    warnings.push((key.clone(), paths::conflict(path.0, &host, older)));
+                }
+            }
+        }
+    }
+    warnings
+}

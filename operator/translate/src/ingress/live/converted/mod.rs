@@ -1,0 +1,217 @@
+//! Ingresses with their annotations: converts them as `from-ingress` does, and adds the result to the objects that all stages read.
+//!
+//! This runs before the stages, on inputs of its own. `groups` finds the Ingresses that affect each other, `shares` converts each
+//! group, and the result stays cached until something changes that it was made from.
+
+mod cluster;
+mod groups;
+mod hosts;
+mod merged;
+mod objects;
+mod resources;
+mod shares;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use k8s_openapi::api::networking::v1::{
+    IngressBackend, IngressServiceBackend, IngressSpec, ServiceBackendPort,
+};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
+use k8s_openapi::jiff::Timestamp;
+use postern_api::kinds::{self, ObjectSet};
+use postern_api::types::Ingress;
+use postern_config::ObjectKey;
+
+pub(super) use self::groups::Member;
+use self::groups::{Group, Partition};
+use self::merged::Merged;
+pub(crate) use self::shares::Share;
+use self::shares::Shares;
+use crate::inputs::{Changes, Inputs, Memo, Previous};
+use crate::snapshot::{Settings, Snapshot};
+use crate::stage::{Context, Stage};
+use crate::translation::Translation;
+
+/// The conversion of all Ingresses that are ours. It is empty unless the settings turn annotations on.
+#[derive(Debug, Default)]
+pub(crate) struct Conversions {
+    previous: Previous,
+    /// All Ingresses; `None` for those of other controllers.
+    members: Memo<ObjectKey, Option<Member>>,
+    partition: Partition,
+    groups: Memo<Group, Shares>,
+    /// The results of all groups, by Ingress.
+    shares: Shares,
+    /// The Ingresses with objects that are in force only while certain routes are served.
+    conditional: BTreeSet<ObjectKey>,
+    objects: Merged,
+    /// The Ingresses whose results the stages have not seen yet.
+    changed: BTreeSet<ObjectKey>,
+}
+
+impl Stage for Conversions {
+    type Changed = ();
+
+    fn run(&mut self, context: &mut Context<'_>) {
+        context.changes.add_conversions(&std::mem::take(&mut self.changed));
+    }
+
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // It has inputs of its own: see `is_outdated`.
+        false
+    }
+}
+
+impl Conversions {
+    /// Returns whether a snapshot needs another [`refresh`](Self::refresh). It converts nothing.
+    pub(crate) fn is_outdated(&mut self, snapshot: &Snapshot) -> bool {
+        if !are_wanted(&snapshot.settings) {
+            return false;
+        }
+        let own = own_inputs(snapshot);
+        let changes = self.previous.compare(&own);
+        let inputs = Inputs::new(&own, &mut Previous::default());
+        let is_outdated = changes.matter_by_themselves()
+            || self.members.is_outdated(&inputs, &changes)
+            || self.groups.is_outdated(&inputs, &changes);
+        if is_outdated {
+            self.previous.keep(changes);
+        }
+        is_outdated
+    }
+
+    /// Converts the groups that have changed since the last call.
+    pub(crate) fn refresh(&mut self, snapshot: &Snapshot) {
+        if !are_wanted(&snapshot.settings) {
+            let changed = self.members.iter().map(|(key, _)| key.clone()).collect();
+            *self = Self { changed, ..Self::default() };
+            return;
+        }
+        let own = own_inputs(snapshot);
+        let changes = self.previous.compare(&own);
+        let inputs = Inputs::new(&own, &mut self.previous);
+        let members = self.members.refresh(&inputs, &changes, changes.objects::<Ingress>(), |key| {
+            inputs.object::<Ingress>(key).map(|ingress| Member::new(&inputs, key, ingress))
+        });
+        self.changed.extend(members.keys().cloned());
+        let (ended, begun) = self.partition.refresh(&members, &self.members);
+        let mut outdated = Vec::from_iter(ended.iter().filter_map(|group| self.groups.remove(group)));
+        let refreshed =
+            self.groups.refresh(&inputs, &changes, begun.into_iter(), |it| Some(shares::of(&inputs, it)));
+        let made = Vec::from_iter(refreshed.results(&self.groups).map(|(_, shares)| shares.clone()));
+        outdated.extend(refreshed.outdated.into_iter().map(|(_, shares)| shares));
+        outdated.into_iter().flatten().for_each(|(key, share)| self.remove(key, &share));
+        made.into_iter().flatten().for_each(|(key, share)| self.add(key, share));
+        self.previous.take_over(inputs);
+    }
+
+    fn remove(&mut self, ingress: ObjectKey, share: &Share) {
+        share.objects.iter().for_each(|it| _ = self.objects.set(it.kind, &it.object, false));
+        self.shares.remove(&ingress);
+        self.conditional.remove(&ingress);
+        self.changed.insert(ingress);
+    }
+
+    fn add(&mut self, ingress: ObjectKey, share: Arc<Share>) {
+        share.objects.iter().for_each(|it| _ = self.objects.set(it.kind, &it.object, true));
+        if share.objects.iter().any(|it| it.needs.is_some()) {
+            self.conditional.insert(ingress.clone());
+        }
+        self.shares.insert(ingress.clone(), share);
+        self.changed.insert(ingress);
+    }
+
+    /// Returns the snapshot that the stages read, which has the converted objects in place of the Ingresses; `None` if that is the
+    /// snapshot as it is.
+    pub(crate) fn expand(&mut self, snapshot: &Snapshot) -> Option<Snapshot> {
+        are_wanted(&snapshot.settings)
+            .then(|| Snapshot { objects: self.objects.with(&snapshot.objects), ..snapshot.clone() })
+    }
+
+    /// Withholds the objects whose routes a translation does not serve, and restores the others. Returns whether the stages have to
+    /// run again. Which routes are served does not depend on these objects, so one more run is enough.
+    pub(crate) fn withhold(&mut self, translation: &Translation) -> bool {
+        let mut has_changed = false;
+        for share in self.conditional.iter().filter_map(|key| self.shares.get(key)) {
+            let served = translation.plans.get(&share.gateway).map(|plan| &plan.config.routes);
+            for (it, needs) in share.objects.iter().filter_map(|it| Some((it, it.needs.as_ref()?))) {
+                let is_in_force = served.is_some_and(|all| needs.iter().any(|name| all.contains_key(name)));
+                has_changed |= self.objects.set(it.kind, &it.object, is_in_force);
+            }
+        }
+        has_changed
+    }
+
+    /// Adds the converted objects that are in force to a set.
+    pub(crate) fn add_to(&self, objects: &mut ObjectSet) {
+        let all = self.shares.values().flat_map(|share| &share.objects);
+        all.filter(|it| self.objects.has(it.kind, &it.object))
+            .for_each(|it| _ = objects.insert(it.object.clone()));
+    }
+
+    /// Returns an Ingress as it is converted, or `Some(None)` if it is not ours.
+    pub(super) fn member(&self, ingress: &ObjectKey) -> Option<&Option<Member>> {
+        self.members.peek(ingress)
+    }
+
+    /// Returns what an Ingress has been converted into.
+    pub(super) fn share(&self, ingress: &ObjectKey) -> Option<&Arc<Share>> {
+        self.shares.get(ingress)
+    }
+}
+
+/// Returns whether Ingresses are served with their annotations.
+fn are_wanted(settings: &Settings) -> bool {
+    settings.hosts.ingresses && settings.annotations.is_some()
+}
+
+/// Returns the part of a snapshot that conversion reads, so that no other change is looked at twice.
+fn own_inputs(snapshot: &Snapshot) -> Snapshot {
+    let all = &snapshot.objects;
+    let mut objects = ObjectSet {
+        ingresses: all.ingresses.clone(),
+        ingress_classes: all.ingress_classes.clone(),
+        gateways: all.gateways.clone(),
+        services: all.services.clone(),
+        config_maps: all.config_maps.clone(),
+        reference_grants: all.reference_grants.clone(),
+        invalid: all.invalid.clone(),
+        ..ObjectSet::default()
+    };
+    for (service, port) in snapshot.settings.annotations.iter().flat_map(|it| &it.default_backend) {
+        for class in all.ingress_classes.keys() {
+            let ingress = for_unknown_hosts(&class.name, service, *port);
+            objects.ingresses.insert(kinds::key(&ingress.metadata), Arc::new(ingress));
+        }
+    }
+    Snapshot { objects, settings: snapshot.settings.clone(), ..Snapshot::default() }
+}
+
+/// Returns an Ingress that sends the requests for unknown hosts to the default backend. No real Ingress can have its name, and it is
+/// younger than all, so that it takes nothing from them.
+fn for_unknown_hosts(class: &str, service: &ObjectKey, port: u16) -> Ingress {
+    let port = Some(ServiceBackendPort { number: Some(port.into()), name: None });
+    let backend = IngressServiceBackend { name: service.name.clone(), port };
+    Ingress {
+        metadata: ObjectMeta {
+            namespace: Some(service.namespace.clone()),
+            name: Some(format!("_default-backend.{class}")),
+            creation_timestamp: Some(Time(Timestamp::MAX)),
+            ..ObjectMeta::default()
+        },
+        spec: Some(IngressSpec {
+            ingress_class_name: Some(class.into()),
+            default_backend: Some(IngressBackend { service: Some(backend), resource: None }),
+            ..IngressSpec::default()
+        }),
+        status: None,
+    }
+}
+
+/// Groups values by a key.
+fn grouped<K: Ord, V>(entries: impl IntoIterator<Item = (K, V)>) -> BTreeMap<K, Vec<V>> {
+    let mut all = BTreeMap::<K, Vec<V>>::new();
+    entries.into_iter().for_each(|(key, value)| all.entry(key).or_default().push(value));
+    all
+}

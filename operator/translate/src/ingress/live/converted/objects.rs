@@ -1,0 +1,235 @@
+//! Reads the objects that the converter has made. No API server has validated them, so that is done here, and the routes that depend
+//! on an invalid one respond with 500.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::sync::Arc;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::kinds::{AnyObject, KindInfo};
+use postern_api::manifest;
+use postern_api::types::HttpRoute;
+use postern_config::{ObjectKey, RouteKind, RouteName};
+use serde_json::Value;
+
+use super::groups::Members;
+use super::merged::KINDS;
+use crate::ingress::live::ingress_of;
+use crate::inputs::annotated::PREFIX;
+use crate::refusal::{Reason, Refusal};
+
+/// An object that an Ingress has been converted into.
+#[derive(Debug)]
+pub(crate) struct Object {
+    /// As in `kind:`
+    pub(crate) kind: &'static str,
+    /// The object.
+    pub(crate) object: AnyObject,
+    /// If it affects more than the routes of Ingresses: the routes of which one has to be served for it to be in force.
+    pub(super) needs: Option<Vec<RouteName>>,
+}
+
+/// The objects of a group, each with its Ingress, and why paths of Ingresses respond with 500.
+pub(super) type Read = (Vec<(ObjectKey, Object)>, Vec<(ObjectKey, Refusal)>);
+
+/// Reads the objects of a group. Fails if the group cannot be served at all, because the matches of a route are not known.
+pub(super) fn read(values: &[Value], ingresses: &Members<'_>) -> Result<Read, Refusal> {
+    let routes = Routes::new(values);
+    let (mut objects, mut refusals, mut failing) = (Vec::new(), Vec::new(), BTreeSet::new());
+    for value in values {
+        let (key, kind) = (key_of(value), value["kind"].as_str().unwrap_or_default());
+        let info = KindInfo::find(kind).filter(|info| KINDS.contains(&info.kind));
+        let owner = ingress_of(&key).and_then(|owner| ingresses.get_key_value(&owner));
+        let (Some(info), Some((owner, ingress))) = (info, owner) else {
+            return Err(invalid(kind, &format!("`{key}` belongs to no Ingress")));
+        };
+        let parsed =
+            AnyObject::parse(info.group, info.kind, value).ok_or_else(|| invalid(kind, "unknown kind"))?;
+        let error = manifest::validate(&with_valid_names(value)).into_iter().next();
+        let error = error.map(|it| format!("{}: {}", it.path, it.message));
+        let error = error.or_else(|| parsed.as_ref().err().map(ToString::to_string));
+        let is_http_route = kind == RouteKind::Http.as_str();
+        if let Some(error) = &error {
+            if is_http_route && parsed.is_err() {
+                return Err(invalid(kind, error));
+            }
+            let of_owner = routes.all.iter().filter(|route| ingress_of(route).as_ref() == Some(*owner));
+            let users = BTreeSet::from_iter(of_owner.chain(routes.users(value)));
+            let owners = BTreeSet::from_iter(users.iter().filter_map(|route| ingress_of(route)));
+            refusals.extend(owners.into_iter().map(|owner| (owner, invalid(kind, error))));
+            failing.extend(users);
+        }
+        let Some(object) = parsed.ok().filter(|_| error.is_none() || is_http_route) else { continue };
+        let metadata = ObjectMeta {
+            name: Some(key.name),
+            namespace: Some(key.namespace),
+            creation_timestamp: ingress.metadata.creation_timestamp.clone(),
+            ..ObjectMeta::default()
+        };
+        let object =
+            Object { kind: info.kind, object: object.with_metadata(metadata), needs: routes.needs(value) };
+        objects.push((ObjectKey::clone(owner), object));
+    }
+    for (_, it) in objects.iter_mut().filter(|(_, it)| failing.contains(&it.object.key())) {
+        if let AnyObject::HttpRoute(route) = &mut it.object {
+            close(Arc::make_mut(route));
+        }
+    }
+    // A connection that is passed through cannot get a 500.
+    let closed = BTreeSet::from_iter(refusals.iter().map(|(owner, _)| owner));
+    objects.retain(|(owner, it)| it.kind != RouteKind::Tls.as_str() || !closed.contains(owner));
+    Ok((objects, refusals))
+}
+
+/// Makes all rules of a route respond with 500, which those without a backend do.
+fn close(route: &mut HttpRoute) {
+    for rule in &mut route.spec.rules {
+        rule.filters.clear();
+        rule.backend_refs.clear();
+    }
+}
+
+fn invalid(kind: &str, error: &str) -> Refusal {
+    Reason::UnsupportedValue.because(format!(
+        "paths return 500, because the annotations are converted into an invalid {kind} ({error}): change the annotation that \
+         this value comes from, which `postern from-ingress` shows"
+    ))
+}
+
+fn key_of(value: &Value) -> ObjectKey {
+    let text = |field: &str| value["metadata"][field].as_str().unwrap_or_default();
+    ObjectKey::new(text("namespace"), text("name"))
+}
+
+/// Returns a value in which the names of converted objects are such as Kubernetes accepts.
+fn with_valid_names(value: &Value) -> Value {
+    match value {
+        Value::Array(items) => items.iter().map(with_valid_names).collect(),
+        Value::Object(fields) => {
+            let field = |(name, value): (&String, &Value)| match value.as_str() {
+                Some(text) if name == "name" && text.starts_with(PREFIX) => {
+                    let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(text);
+                    (name.clone(), format!("ingress-{hash}").into())
+                }
+                _ => (name.clone(), with_valid_names(value)),
+            };
+            Value::Object(fields.iter().map(field).collect())
+        }
+        other => other.clone(),
+    }
+}
+
+/// Returns the items of a list, or none.
+fn items(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+/// The HTTPRoutes of a group.
+#[derive(Default)]
+struct Routes<'v> {
+    all: BTreeSet<ObjectKey>,
+    /// By the names of their backends.
+    by_backend: BTreeMap<ObjectKey, BTreeSet<ObjectKey>>,
+    by_host: BTreeMap<&'v str, BTreeSet<ObjectKey>>,
+}
+
+impl<'v> Routes<'v> {
+    fn new(values: &'v [Value]) -> Self {
+        let mut routes = Self::default();
+        for value in values.iter().filter(|value| value["kind"] == RouteKind::Http.as_str()) {
+            let (key, spec) = (key_of(value), &value["spec"]);
+            for backend in items(&spec["rules"]).iter().flat_map(|rule| items(&rule["backendRefs"])) {
+                routes.by_backend.entry(named(backend, &key)).or_default().insert(key.clone());
+            }
+            for host in items(&spec["hostnames"]).iter().filter_map(Value::as_str) {
+                routes.by_host.entry(host).or_default().insert(key.clone());
+            }
+            routes.all.insert(key);
+        }
+        routes
+    }
+
+    /// Returns the routes that a policy targets, and those whose backends it targets.
+    fn users(&self, policy: &Value) -> BTreeSet<&ObjectKey> {
+        let key = key_of(policy);
+        let targets = items(&policy["spec"]["targetRefs"]).iter().map(|target| named(target, &key));
+        let users = |target| {
+            self.all.get(&target).into_iter().chain(self.by_backend.get(&target).into_iter().flatten())
+        };
+        targets.flat_map(users).collect()
+    }
+
+    /// Returns [`Object::needs`]. A policy for a Service applies to all routes to that Service, and a TLSRoute claims no host.
+    fn needs(&self, value: &Value) -> Option<Vec<RouteName>> {
+        let spec = &value["spec"];
+        let routes = if value["kind"] == RouteKind::Tls.as_str() {
+            let hosts = items(&spec["hostnames"]).iter().filter_map(Value::as_str);
+            hosts.filter_map(|host| self.by_host.get(host)).flatten().collect()
+        } else if items(&spec["targetRefs"]).iter().any(|target| target["kind"] == "Service") {
+            // Without users, it is for a service that the routes of its Ingress call, such as that of `auth-url`.
+            let owner = ingress_of(&key_of(value));
+            let of_owner = || self.all.iter().filter(|route| ingress_of(route) == owner).collect();
+            Some(self.users(value)).filter(|users| !users.is_empty()).unwrap_or_else(of_owner)
+        } else {
+            return None;
+        };
+        Some(routes.into_iter().map(|key| RouteName { key: key.clone(), kind: RouteKind::Http }).collect())
+    }
+}
+
+/// Returns the object that a reference of `referrer` names.
+fn named(reference: &Value, referrer: &ObjectKey) -> ObjectKey {
+    let namespace = reference["namespace"].as_str().unwrap_or(&referrer.namespace);
+    ObjectKey::new(namespace, reference["name"].as_str().unwrap_or_default())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn route(ingress: &str, service: &str) -> Value {
+        json!({
+            "apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute",
+            "metadata": { "namespace": "a", "name": format!("ingress:{ingress}:shop.test") },
+            "spec": { "hostnames": ["shop.test"], "rules": [{ "backendRefs": [{ "name": service, "port": 80 }] }] },
+        })
+    }
+
+    fn policy(tls: &Value) -> Value {
+        json!({
+            "apiVersion": "postern.dev/v1alpha1", "kind": "BackendPolicy",
+            "metadata": { "namespace": "a", "name": "ingress:one::tls" },
+            "spec": { "targetRefs": [{ "group": "", "kind": "Service", "name": "shared" }], "tls": tls },
+        })
+    }
+
+    /// Returns the Ingresses whose routes have no backend, and those that get a warning.
+    fn closed(last: Value) -> Result<[Vec<String>; 2], Refusal> {
+        let keys = ["one", "two", "three"].map(|name| ObjectKey::new("a", name));
+        let ingresses = keys.iter().map(|key| (key, Arc::default())).collect();
+        let values = [route("one", "own"), route("two", "shared"), route("three", "other"), last];
+        let (objects, refusals) = read(&values, &ingresses)?;
+        let is_closed = |it: &Object| matches!(&it.object, AnyObject::HttpRoute(it) if it.spec.rules[0].backend_refs.is_empty());
+        let closed = objects.into_iter().filter(|(_, it)| is_closed(it)).map(|(key, _)| key.name);
+        Ok([closed.collect(), refusals.into_iter().map(|(key, _)| key.name).collect()])
+    }
+
+    #[test]
+    fn invalid_object_closes_the_routes_of_its_ingress_and_those_that_it_applies_to() {
+        assert_eq!(closed(policy(&json!({ "verify": "None" }))), Ok([vec![], vec![]]));
+        let both = || vec!["one".to_owned(), "two".to_owned()];
+        for tls in [json!({ "verify": "None", "hostname": "not a host" }), json!(7)] {
+            assert_eq!(closed(policy(&tls)), Ok([both(), both()]), "{tls}");
+        }
+    }
+
+    #[test]
+    fn group_is_refused_for_an_unreadable_route_or_an_object_of_no_ingress() {
+        let (mut unreadable, mut elsewhere) = (route("one", "own"), route("one", "own"));
+        unreadable["spec"]["rules"] = 7.into();
+        elsewhere["metadata"]["namespace"] = "b".into();
+        assert!(closed(unreadable).is_err() && closed(elsewhere).is_err());
+    }
+}

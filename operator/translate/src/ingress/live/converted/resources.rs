@@ -1,0 +1,59 @@
+//! Takes `resource` backends, such as XBackends, through the converter. ingress-nginx has none, but Postern serves them.
+//!
+//! For the conversion, each one is a Service whose name no real Service can have: `GROUP/KIND/NAME`.
+
+use std::sync::Arc;
+
+use k8s_openapi::api::networking::v1::{IngressBackend, IngressServiceBackend, ServiceBackendPort};
+use postern_api::types::Ingress;
+use serde_json::Value;
+
+/// Returns an Ingress that has Services in place of its `resource` backends.
+pub(super) fn disguised(ingress: &Arc<Ingress>) -> Arc<Ingress> {
+    let mut copy = Ingress::clone(ingress);
+    let Some(spec) = &mut copy.spec else { return ingress.clone() };
+    let paths =
+        spec.rules.iter_mut().flatten().flat_map(|rule| &mut rule.http).flat_map(|http| &mut http.paths);
+    for IngressBackend { resource, service } in
+        paths.map(|path| &mut path.backend).chain(&mut spec.default_backend)
+    {
+        if let Some(it) = resource.take().filter(|_| service.is_none()) {
+            let name = format!("{}/{}/{}", it.api_group.unwrap_or_default(), it.kind, it.name);
+            let port = Some(ServiceBackendPort { number: Some(80), name: None });
+            *service = Some(IngressServiceBackend { name, port });
+        }
+    }
+    Arc::new(copy)
+}
+
+/// Restores those backends in the references of a converted object.
+pub(super) fn restore(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(restore),
+        Value::Object(fields) => {
+            for (name, field) in fields {
+                if let ("backendRefs" | "targetRefs", Some(references)) =
+                    (name.as_str(), field.as_array_mut())
+                {
+                    references.iter_mut().for_each(restore_reference);
+                } else if name == "backendRef" {
+                    restore_reference(field);
+                }
+                restore(field);
+            }
+        }
+        _ => {}
+    }
+}
+
+fn restore_reference(reference: &mut Value) {
+    let Some(fields) = reference.as_object_mut() else { return };
+    let text = fields.get("name").and_then(Value::as_str).unwrap_or_default().to_owned();
+    let is_service = fields.get("kind").is_none_or(|kind| kind == "Service");
+    if let (true, &[group, kind, name]) = (is_service, &Vec::from_iter(text.splitn(3, '/'))[..]) {
+        fields.retain(|field, _| !["port", "sectionName"].contains(&field.as_str()));
+        fields.extend(
+            [("group", group), ("kind", kind), ("name", name)].map(|(field, it)| (field.into(), it.into())),
+        );
+    }
+}

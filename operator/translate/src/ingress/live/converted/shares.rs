@@ -1,0 +1,129 @@
+//! Converts one group of Ingresses, and gives each of them its share of the result.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use postern_api::kinds::{self, AnyObject};
+use postern_api::types::{HttpRoute, Ingress};
+use postern_config::{ObjectKey, RouteKind, RouteName};
+
+use super::cluster::{self, Visible};
+use super::grouped;
+use super::groups::{Group, Members, hosts, without_challenges};
+use super::hosts::{Host, Hosts, host_of, repeated_paths};
+use super::objects::{self, Object, Read};
+use super::resources;
+use crate::ingress::convert::{Finding, Options, Target, Verdict, convert};
+use crate::ingress::live::paths;
+use crate::inputs::Inputs;
+use crate::refusal::{Reason, Refusal};
+
+/// What Ingresses have been converted into, by Ingress.
+pub(super) type Shares = BTreeMap<ObjectKey, Arc<Share>>;
+
+/// What one Ingress has been converted into.
+#[derive(Debug)]
+pub(crate) struct Share {
+    /// The Gateway that serves it.
+    pub(super) gateway: ObjectKey,
+    /// Its objects, including its routes.
+    pub(crate) objects: Vec<Object>,
+    /// Its HTTPRoutes.
+    pub(crate) hosts: Vec<Host>,
+    /// What is not served, or not as ingress-nginx serves it.
+    pub(crate) warnings: Vec<Refusal>,
+    /// If it has no routes of its own, as a canary has not: a route of another Ingress for each of its hosts.
+    pub(crate) hosted_by: Vec<RouteName>,
+    /// The Ingresses that have one of its routes in `hosted_by`.
+    pub(crate) guests: Vec<ObjectKey>,
+}
+
+/// Converts a group.
+pub(super) fn of(inputs: &Inputs<'_>, group: &Group) -> Shares {
+    let member = |key| Some((key, without_challenges(inputs.object::<Ingress>(key)?)?));
+    let members: Members<'_> = group.ingresses.iter().filter_map(member).collect();
+    let (objects, warnings) = converted(inputs, &group.gateway, &members)
+        .unwrap_or_else(|refusal| closed(inputs, &group.gateway, &members, &refusal));
+    let (mut objects, mut warnings) = (grouped(objects), grouped(warnings));
+    let mut first_routes = BTreeMap::new();
+    for (owner, route) in objects.iter().flat_map(|(owner, all)| routes(all).map(move |it| (owner, it))) {
+        let name = RouteName { key: kinds::key(&route.metadata), kind: RouteKind::Http };
+        first_routes.entry(host_of(route).to_owned()).or_insert((owner.clone(), name));
+    }
+    let without_routes =
+        members.iter().filter(|(key, _)| objects.get(**key).is_none_or(|all| routes(all).next().is_none()));
+    let visits = Vec::from_iter(without_routes.flat_map(|(key, ingress)| {
+        hosts(ingress).filter_map(|host| first_routes.get(&host)).map(move |route| (*key, route))
+    }));
+    let mut guests = grouped(visits.iter().map(|(guest, (owner, _))| (owner, ObjectKey::clone(guest))));
+    let mut hosted_by = grouped(visits.iter().map(|(guest, (_, name))| (*guest, name.clone())));
+    let settings = Hosts::new(&members);
+    let shares = members.iter().map(|(&key, ingress)| {
+        let objects = objects.remove(key).unwrap_or_default();
+        let hosts = settings.of(key, ingress, routes(&objects));
+        let share = Share {
+            gateway: group.gateway.clone(),
+            objects,
+            hosts,
+            warnings: warnings.remove(key).unwrap_or_default(),
+            hosted_by: hosted_by.remove(key).unwrap_or_default(),
+            guests: guests.remove(key).unwrap_or_default(),
+        };
+        (key.clone(), Arc::new(share))
+    });
+    shares.collect()
+}
+
+fn routes(objects: &[Object]) -> impl Iterator<Item = &Arc<HttpRoute>> {
+    objects.iter().filter_map(|it| match &it.object {
+        AnyObject::HttpRoute(route) => Some(route),
+        _ => None,
+    })
+}
+
+/// Runs the converter. Fails if nothing of the group can be served.
+fn converted(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>) -> Result<Read, Refusal> {
+    let config_map = cluster::settings(inputs)?;
+    let visible = Visible::new(inputs, members.iter().map(|(key, ingress)| (*key, &**ingress)), &config_map);
+    let default_backend = inputs.settings.annotations.as_ref().and_then(|it| it.default_backend.clone());
+    // Any other host has listeners to itself, on which no other route gets the requests that its paths leave.
+    let has_catch_all = members.values().flat_map(|it| hosts(it)).any(|host| host.starts_with('*'));
+    let target = Target::Live { gateway: gateway.clone(), has_catch_all };
+    let options = Options { config_map, default_backend, ..Options::new(target) };
+    let ingresses = Vec::from_iter(members.values().map(resources::disguised));
+    let conversion = convert(&Vec::from_iter(ingresses.iter().map(Arc::as_ref)), &options, &visible);
+    let mut values = Vec::from_iter(conversion.objects.into_iter().map(|it| it.value));
+    values.iter_mut().for_each(resources::restore);
+    let (objects, mut warnings) = objects::read(&values, members)?;
+    warnings.extend(visible.refusals);
+    warnings.extend(repeated_paths(members));
+    warnings.extend(conversion.findings.into_iter().filter_map(warning));
+    Ok((objects, warnings))
+}
+
+fn warning(Finding { ingress, subject, verdict }: Finding) -> Option<(ObjectKey, Refusal)> {
+    let refusal = match verdict {
+        Verdict::Kept | Verdict::Unneeded(_) => return None,
+        Verdict::Changed(how) => {
+            Reason::BehaviorChanged.because(format!("`{subject}` differs from ingress-nginx: {how}"))
+        }
+        Verdict::Unsupported(fix) => Reason::UnsupportedValue.because(format!(
+            "`{subject}` is not supported, so the paths that it applies to return 500: {fix}"
+        )),
+    };
+    Some((ingress, refusal))
+}
+
+/// Returns routes that keep the hosts of a group, and respond with 500 to all of their requests.
+fn closed(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>, refusal: &Refusal) -> Read {
+    let mut objects = Vec::new();
+    for (&key, ingress) in members {
+        for host in ingress.spec.iter().flat_map(|spec| paths::rules(inputs, key, spec).0.into_keys()) {
+            // One rule takes everything, since annotations can make a path match more than it says.
+            let route = paths::route(&ingress.metadata, gateway, (&host, ""), vec![Default::default()]);
+            let object = AnyObject::HttpRoute(route);
+            objects.push((key.clone(), Object { kind: RouteKind::Http.as_str(), object, needs: None }));
+        }
+    }
+    (objects, members.keys().map(|&key| (key.clone(), refusal.clone())).collect())
+}

@@ -1,0 +1,155 @@
+//! The paths of an Ingress as the rules of HTTPRoutes, without regard to its annotations.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressBackend, IngressServiceBackend, IngressSpec};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::types::{
+    GROUP, GatewaySpec, HttpBackendRef, HttpPathMatch, HttpRoute, HttpRouteMatch, HttpRouteRule,
+    HttpRouteSpec, Kind, ObjectReference, ParentReference, PathMatchType, Service, UnknownFields,
+};
+use postern_api::{ingress as fields, kinds};
+use postern_config::{ObjectKey, PathMatch};
+
+use crate::acme;
+use crate::inputs::Inputs;
+use crate::inputs::annotated::PREFIX;
+use crate::inputs::grants::SERVICE;
+use crate::refusal::{Reason, Refusal};
+
+/// The port of HTTP. An Ingress has only this one and [`HTTPS`].
+pub(super) const HTTP: u16 = 80;
+/// The port of HTTPS.
+pub(super) const HTTPS: u16 = 443;
+
+/// The rules of each host. An empty host is for all that have no paths of their own, and for what the paths of the others leave: so is
+/// the default backend, which "should handle requests that don't match any rule".
+pub(super) type Rules = BTreeMap<String, Vec<HttpRouteRule>>;
+
+/// Returns the rules for all paths but those of ACME challenges, and the rules for these.
+pub(super) fn rules(inputs: &Inputs<'_>, key: &ObjectKey, spec: &IngressSpec) -> (Rules, Rules) {
+    let (mut rules, mut challenges) = (Rules::new(), Rules::new());
+    for rule in spec.rules.iter().flatten() {
+        for path in rule.http.iter().flat_map(|http| &http.paths) {
+            let (rules, matched) = match challenge(path) {
+                Some(matched) => (&mut challenges, matched),
+                None => (&mut rules, fields::path_match(path)),
+            };
+            rules.entry(fields::host(rule)).or_default().push(self::rule(
+                inputs,
+                key,
+                matched,
+                &path.backend,
+            ));
+        }
+    }
+    if let Some(backend) = &spec.default_backend {
+        // Without paths, a host has nothing else, and still belongs to the Ingress.
+        for host in spec.rules.iter().flatten().map(fields::host).filter(|host| !host.is_empty()) {
+            rules.entry(host).or_insert_with(|| vec![rule(inputs, key, PathMatch::default(), backend)]);
+        }
+        rules.entry(String::new()).or_default().push(rule(inputs, key, PathMatch::default(), backend));
+    }
+    (rules, challenges)
+}
+
+/// Returns the match of a path that is that of an ACME challenge. cert-manager writes it as Exact, or as ImplementationSpecific where its
+/// feature ACMEHTTP01IngressPathTypeExact is off.
+pub(super) fn challenge(path: &HTTPIngressPath) -> Option<PathMatch> {
+    let (text, _) = fields::path(path);
+    (path.path_type != "Prefix" && acme::is_challenge(text)).then(|| PathMatch::Exact(text.into()))
+}
+
+fn rule(inputs: &Inputs<'_>, key: &ObjectKey, matched: PathMatch, backend: &IngressBackend) -> HttpRouteRule {
+    let (kind, value) = match matched {
+        PathMatch::Exact(value) => (PathMatchType::Exact, value),
+        PathMatch::PathPrefix(value) => (PathMatchType::PathPrefix, value),
+        PathMatch::RegularExpression(value) => (PathMatchType::RegularExpression, value),
+    };
+    let path = HttpPathMatch { kind: Some(kind), value: Some(value), ..HttpPathMatch::default() };
+    let reference = reference(inputs, key, backend).map(|reference| HttpBackendRef {
+        reference,
+        weight: None,
+        filters: Vec::new(),
+        unknown: UnknownFields::new(),
+    });
+    HttpRouteRule {
+        matches: vec![HttpRouteMatch { path: Some(path), ..HttpRouteMatch::default() }],
+        backend_refs: reference.into_iter().collect(),
+        ..HttpRouteRule::default()
+    }
+}
+
+/// Returns the reference to a Service, or to another object such as an XBackend.
+fn reference(inputs: &Inputs<'_>, key: &ObjectKey, backend: &IngressBackend) -> Option<ObjectReference> {
+    if let Some(service) = &backend.service {
+        return Some(ObjectReference {
+            group: SERVICE.group.into(),
+            kind: SERVICE.kind.into(),
+            name: service.name.clone(),
+            namespace: None,
+            port: port(inputs, key, service),
+        });
+    }
+    let resource = backend.resource.as_ref()?;
+    let group = resource.api_group.clone().unwrap_or_default();
+    let (kind, name) = (resource.kind.clone(), resource.name.clone());
+    Some(ObjectReference { group, kind, name, namespace: None, port: None })
+}
+
+/// Returns the number of a Service port, which may be given by its name.
+fn port(inputs: &Inputs<'_>, key: &ObjectKey, backend: &IngressServiceBackend) -> Option<u16> {
+    let port = backend.port.as_ref()?;
+    let named = || {
+        let service = ObjectKey::new(key.namespace.as_str(), backend.name.as_str());
+        let spec = inputs.get::<Service>(&service)?.as_ref()?;
+        spec.ports.iter().flatten().find(|it| it.name == port.name).map(|it| it.port)
+    };
+    port.number.or_else(named).and_then(|number| u16::try_from(number).ok())
+}
+
+/// Refuses a path that an older Ingress has for the same host, which is empty for all hosts.
+pub(crate) fn conflict(path: &str, host: &str, older: &ObjectKey) -> Refusal {
+    let hosts = if host.is_empty() { "all hosts".into() } else { format!("`{host}`") };
+    Reason::PathConflict.because(format!(
+        "the path `{path}` of {hosts} belongs to Ingress `{older}`, which is older: remove it from one of the two"
+    ))
+}
+
+/// Returns the route for a host of an Ingress. Its name ends with `suffix`.
+pub(super) fn route(
+    ingress: &ObjectMeta,
+    gateway: &ObjectKey,
+    (host, suffix): (&str, &str),
+    rules: Vec<HttpRouteRule>,
+) -> Arc<HttpRoute> {
+    let ObjectKey { namespace, name } = kinds::key(ingress);
+    let name = format!("{PREFIX}{name}:{}{suffix}", if host.is_empty() { "*" } else { host });
+    let parent = |port| ParentReference {
+        group: GROUP.into(),
+        kind: GatewaySpec::KIND.into(),
+        namespace: Some(gateway.namespace.clone()),
+        name: gateway.name.clone(),
+        section_name: None,
+        port: Some(port),
+        unknown: UnknownFields::new(),
+    };
+    let hostnames = if host.is_empty() { Vec::new() } else { vec![host.into()] };
+    Arc::new(HttpRoute {
+        metadata: ObjectMeta {
+            name: Some(name),
+            namespace: Some(namespace),
+            creation_timestamp: ingress.creation_timestamp.clone(),
+            generation: ingress.generation,
+            ..ObjectMeta::default()
+        },
+        spec: HttpRouteSpec {
+            parent_refs: [HTTP, HTTPS].map(parent).into(),
+            hostnames,
+            rules,
+            ..HttpRouteSpec::default()
+        },
+        status: None,
+    })
+}

@@ -1,0 +1,69 @@
+//! What the annotations of ingress-nginx refer to, and how the objects that they are converted into are recognized.
+
+use std::collections::BTreeMap;
+
+use postern_api::kinds;
+use postern_api::types::Ingress;
+use postern_config::ObjectKey;
+
+use super::grants::{CONFIG_MAP, SECRET, SERVICE, TargetKind};
+
+/// Stands before the name of an Ingress in those of the objects that are made from it. No other object has a colon in its name.
+pub(crate) const PREFIX: &str = "ingress:";
+/// The prefix of ingress-nginx's annotations.
+const NGINX: &str = "nginx.ingress.kubernetes.io/";
+
+/// The annotations whose value is `[NAMESPACE/]NAME`, each with the kind that it names.
+const REFERENCES: [(&str, TargetKind); 5] = [
+    ("auth-proxy-set-headers", CONFIG_MAP),
+    ("auth-secret", SECRET),
+    ("auth-tls-secret", SECRET),
+    ("custom-headers", CONFIG_MAP),
+    ("proxy-ssl-secret", SECRET),
+];
+
+/// The keys of the controller's ConfigMap that name other ConfigMaps.
+const GLOBAL_REFERENCES: [&str; 2] = ["add-headers", "proxy-set-headers"];
+
+/// Returns whether an object was made from an Ingress.
+pub(crate) fn is_converted(key: &ObjectKey) -> bool {
+    key.name.starts_with(PREFIX)
+}
+
+/// Returns the value of an annotation of ingress-nginx, by its name without the prefix.
+pub(crate) fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str> {
+    Some(ingress.metadata.annotations.as_ref()?.get(&format!("{NGINX}{name}"))?.trim())
+}
+
+/// Returns whether an annotation is true, in any spelling that ingress-nginx accepts.
+pub(crate) fn is_set(ingress: &Ingress, name: &str) -> bool {
+    annotation(ingress, name).is_some_and(|it| ["1", "t", "T", "true", "TRUE", "True"].contains(&it))
+}
+
+/// Returns the Secrets and ConfigMaps that the annotations of an Ingress name.
+pub(crate) fn named(ingress: &Ingress) -> Vec<(TargetKind, ObjectKey)> {
+    let namespace = kinds::key(&ingress.metadata).namespace;
+    let named =
+        |(name, kind): &(&str, TargetKind)| Some((*kind, reference(annotation(ingress, name)?, &namespace)?));
+    REFERENCES.iter().filter_map(named).collect()
+}
+
+/// Returns the converted kinds that can refer to a kind in another namespace. A ReferenceGrant may name them instead of Ingress.
+pub(crate) fn referrers(target: TargetKind) -> &'static [&'static str] {
+    match target {
+        SECRET => &["AccessPolicy"],
+        SERVICE => &["AccessPolicy", "HTTPRoute", "TrafficPolicy"],
+        _ => &[],
+    }
+}
+
+/// Returns the ConfigMaps that the data of the controller's ConfigMap in `namespace` names.
+pub(crate) fn named_globally(data: &BTreeMap<String, String>, namespace: &str) -> Vec<ObjectKey> {
+    GLOBAL_REFERENCES.iter().filter_map(|name| reference(data.get(*name)?.trim(), namespace)).collect()
+}
+
+/// Reads `[NAMESPACE/]NAME` for an object in the namespace `own`.
+pub(crate) fn reference(text: &str, own: &str) -> Option<ObjectKey> {
+    let (namespace, name) = text.split_once('/').unwrap_or(("", text));
+    (!name.is_empty()).then(|| ObjectKey::new(if namespace.is_empty() { own } else { namespace }, name))
+}

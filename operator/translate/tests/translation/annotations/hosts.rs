@@ -1,0 +1,182 @@
+//! Who gets a host, and what its listeners have.
+
+use postern_config::Protocol;
+
+use super::*;
+
+const OFFICE: (&str, &str) = ("whitelist-source-range", "192.0.2.0/24");
+
+/// Returns the first certificate of a host, and whether its clients are validated.
+fn tls(translation: &Translation, host: &str) -> (String, bool) {
+    let listener = &config(translation).listeners[&format!("https:{host}")];
+    let Protocol::Https { certificates, client_validation, .. } = &listener.protocol else {
+        panic!("no HTTPS")
+    };
+    (certificates[0].to_string(), client_validation.is_some())
+}
+
+#[test]
+fn converted_objects_are_served_and_get_no_status() {
+    let translation = translated(&[ingress("a/shop", "shop.test/", "web", &[OFFICE, ("limit-rps", "5")])]);
+    assert_eq!(answer(&translation, 80, "shop.test/cart"), "guarded a/web");
+    let config = config(&translation);
+    assert_eq!((config.access_policies.len(), config.rate_limit_policies.len()), (1, 1));
+    assert!(translation.statuses.routes.is_empty() && translation.statuses.descendants.is_empty());
+    assert_eq!((problems(&translation, "a/shop"), has_address(&translation, "a/shop")), (vec![], true));
+}
+
+#[test]
+fn ingress_that_loses_its_host_changes_nothing_for_the_owner() {
+    let owner = [
+        with_tls(ingress("a/shop", "shop.test/cart", "web", &[]), "tls"),
+        certificate("a/tls"),
+        certificate("b/tls"),
+    ];
+    let alone = translated(&owner);
+    let attempts: [&[(&str, &str)]; 6] = [
+        &[("canary", "true"), ("canary-weight", "50")],
+        &[("use-regex", "true"), ("app-root", "/theirs")],
+        &[("server-snippet", "return 403;")],
+        &[("server-snippet", "lua_need_request_body on;")],
+        &[("auth-tls-secret", "b/tls")],
+        &[("ssl-passthrough", "true"), ("backend-protocol", "HTTPS")],
+    ];
+    for annotations in attempts {
+        let stranger = younger(with_tls(ingress("b/shop", "shop.test/cart", "web", annotations), "tls"));
+        let both = translated(&[&owner[..], &[stranger]].concat());
+        assert_eq!(config(&both), config(&alone), "{annotations:?}");
+        assert!(!has_address(&both, "b/shop"), "{annotations:?}");
+    }
+    let alias = younger(ingress("b/shop", "other.test/", "web", &[("server-alias", "shop.test")]));
+    let both = translated(&[&owner[..], &[alias]].concat());
+    assert_eq!([answer(&both, 443, "shop.test/cart"), answer(&both, 443, "shop.test/")], ["a/web", "404"]);
+    assert_eq!(problems(&both, "b/shop"), ["PathConflict"]);
+}
+
+#[test]
+fn refused_ingress_does_not_change_how_the_owner_reaches_their_service() {
+    let secure = younger(ingress("a/shop", "shop.test/", "web", &[("backend-protocol", "HTTPS")]));
+    let uses_tls = |it: &Translation| config(it).backends.values().any(|backend| backend.tls.is_some());
+    assert!(uses_tls(&translated(std::slice::from_ref(&secure))));
+    let owner = route("a/shop", "shop.test", "a/web");
+    assert_eq!(config(&translated(&[owner.clone(), secure])), config(&translated(&[owner])));
+}
+
+#[test]
+fn canary_gets_its_share_and_the_address_of_its_host() {
+    let canary =
+        younger(ingress("a/canary", "shop.test/", "next", &[("canary", "true"), ("canary-weight", "10")]));
+    let translation = translated(&[ingress("a/shop", "shop.test/", "web", &[]), canary]);
+    assert_eq!(answer(&translation, 80, "shop.test/"), "a/web a/next");
+    assert_eq!((problems(&translation, "a/canary"), has_address(&translation, "a/canary")), (vec![], true));
+}
+
+#[test]
+fn repeated_path_belongs_to_the_older_ingress() {
+    let second = younger(ingress("a/second", "shop.test/", "next", &[]));
+    let translation = translated(&[ingress("a/first", "shop.test/", "web", &[]), second]);
+    assert_eq!(answer(&translation, 80, "shop.test/"), "a/web");
+    assert_eq!(
+        [problems(&translation, "a/first"), problems(&translation, "a/second")],
+        [vec![], vec!["PathConflict"]]
+    );
+}
+
+#[test]
+fn solvers_are_served_on_protected_hosts() {
+    const TOKEN: &str = "shop.test/.well-known/acme-challenge/token";
+    let mut solver =
+        younger(ingress("a/solver", TOKEN, "next", &[("whitelist-source-range", "0.0.0.0/0,::/0")]));
+    solver["spec"]["rules"][0]["http"]["paths"][0]["pathType"] = "ImplementationSpecific".into();
+    for annotation in [OFFICE, ("server-snippet", "lua_need_request_body on;"), ("use-regex", "true")] {
+        let protected = with_tls(ingress("a/shop", "shop.test/", "web", &[annotation]), "missing");
+        let mut in_place = protected.clone();
+        let paths = in_place["spec"]["rules"][0]["http"]["paths"].as_array_mut().expect("a list");
+        paths.push(solver["spec"]["rules"][0]["http"]["paths"][0].clone());
+        for objects in [vec![protected, solver.clone()], vec![in_place]] {
+            let translation = translated(&objects);
+            assert_eq!(answer(&translation, 80, TOKEN), "a/next", "{annotation:?}");
+            assert!(
+                !answer(&translation, 80, &format!("{TOKEN}/below")).contains("a/next"),
+                "{annotation:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn aliases_and_redirecting_hosts_get_the_certificate_of_their_host() {
+    let annotations = [("server-alias", "store.test"), ("from-to-www-redirect", "true")];
+    let mut shop = with_tls(ingress("a/shop", "shop.test/", "web", &annotations), "tls");
+    shop["spec"]["tls"][0]["hosts"] = json!(["shop.test", "www.shop.test"]);
+    let translation = translated(&[shop, certificate("a/tls")]);
+    for host in ["shop.test", "store.test", "www.shop.test"] {
+        assert_eq!(tls(&translation, host), ("a/tls".into(), false), "{host}");
+    }
+    assert_eq!(
+        [answer(&translation, 443, "store.test/"), answer(&translation, 443, "www.shop.test/")],
+        ["a/web", "redirect"]
+    );
+}
+
+#[test]
+fn client_certificates_are_required_on_all_paths_and_aliases_of_a_host() {
+    let annotations = [("auth-tls-secret", "a/tls"), ("server-alias", "store.test")];
+    let objects = [
+        with_tls(ingress("a/shop", "shop.test/", "web", &annotations), "tls"),
+        younger(ingress("a/cart", "shop.test/cart", "next", &[])),
+        with_tls(ingress("a/open", "open.test/", "web", &[]), "tls"),
+        certificate("a/tls"),
+    ];
+    let translation = translated(&objects);
+    assert_eq!(
+        ["shop.test", "store.test", "open.test"].map(|host| tls(&translation, host).1),
+        [true, true, false]
+    );
+    assert_eq!(answer(&translation, 443, "shop.test/cart"), "guarded a/next");
+    assert_eq!(config(&translation).authorities.len(), 1);
+
+    let missing =
+        with_tls(ingress("a/shop", "shop.test/", "web", &[("auth-tls-secret", "a/missing")]), "tls");
+    let translation = translated(&[missing, certificate("a/tls")]);
+    assert_eq!(answer(&translation, 443, "shop.test/"), "guarded a/web");
+    assert_eq!(problems(&translation, "a/shop"), ["InvalidCACertificateRef"]);
+}
+
+#[test]
+fn default_backend_gets_unknown_hosts_and_unmatched_paths_without_a_grant() {
+    let mut snapshot =
+        cluster(&[ingress("a/shop", "shop.test/cart", "web", &[]), route("a/own", "own.test", "b/next")]);
+    snapshot.settings.annotations.as_mut().expect("they are on").default_backend = Some((key("b/next"), 80));
+    let translation = translate(&snapshot);
+    let answers = ["shop.test/cart", "shop.test/", "unknown.test/", "own.test/"]
+        .map(|url| answer(&translation, 80, url));
+    assert_eq!(answers, ["a/web", "b/next", "b/next", "500"]);
+}
+
+#[test]
+fn resource_backend_is_served_with_the_annotations() {
+    let spec = json!({ "type": "ExternalHostname", "externalHostname": { "hostname": "store.example" }, "port": { "number": 80 } });
+    let backend =
+        named("gateway.networking.x-k8s.io/v1alpha1", "XBackend", "a/store", json!({ "spec": spec }));
+    let mut shop = ingress("a/shop", "shop.test/", "web", &[OFFICE]);
+    let resource = json!({ "apiGroup": "gateway.networking.x-k8s.io", "kind": "XBackend", "name": "store" });
+    shop["spec"]["rules"][0]["http"]["paths"][0]["backend"] = json!({ "resource": resource });
+    let translation = translated(&[shop, backend]);
+    assert_eq!(answer(&translation, 80, "shop.test/"), "guarded a/store");
+    assert_eq!(problems(&translation, "a/shop"), [""; 0]);
+}
+
+#[test]
+fn guard_of_another_controller_is_refused_with_annotations_and_reported_without() {
+    let mut shop = ingress("a/shop", "shop.test/", "web", &[]);
+    shop["metadata"]["annotations"]["haproxy.org/allow-list"] = "192.0.2.0/24".into();
+    let mut snapshot = cluster(&[shop]);
+    for expected in ["500", "a/web"] {
+        let translation = translate(&snapshot);
+        assert_eq!(answer(&translation, 80, "shop.test/"), expected);
+        let warnings = &translation.statuses.ingresses[&key("a/shop")].warnings;
+        assert!(warnings.iter().any(|it| it.message.contains("haproxy.org/allow-list")), "{warnings:?}");
+        snapshot.settings.annotations = None;
+    }
+}
