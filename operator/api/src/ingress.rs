@@ -80,9 +80,9 @@ pub fn is_normal(path: &str) -> bool {
 }
 
 /// What IngressClasses of ours have in `spec.controller`.
-const CONTROLLER: &str = "postern.dev/ingress-controller";
+pub const CONTROLLER: &str = "postern.dev/ingress-controller";
 /// Marks the class of the Ingresses that name none.
-const IS_DEFAULT: &str = "ingressclass.kubernetes.io/is-default-class";
+pub const IS_DEFAULT: &str = "ingressclass.kubernetes.io/is-default-class";
 
 /// Returns the class of an Ingress, if it is ours. One class is looked up by its name, or all of them for the default.
 pub fn our_class<'a>(
@@ -92,18 +92,20 @@ pub fn our_class<'a>(
 ) -> Option<&'a IngressClass> {
     let class: &'a IngressClass = match class(ingress) {
         Some(name) => named(&ObjectKey::new("", name))?,
-        None => default(all())?,
+        None => default_class(all())?,
     };
     let is_ours = class.spec.as_ref().and_then(|spec| spec.controller.as_deref()) == Some(CONTROLLER);
     is_ours.then_some(class)
 }
 
+/// Returns whether a class is marked as the default.
+pub fn is_default(class: &IngressClass) -> bool {
+    let annotations = class.metadata.annotations.as_ref();
+    annotations.and_then(|all| all.get(IS_DEFAULT)).is_some_and(|value| value == "true")
+}
+
 /// Returns the default class. Of several, the API server gives the newest to new Ingresses, then the first by name.
-fn default(classes: &Objects<IngressClass>) -> Option<&IngressClass> {
-    let is_default = |class: &IngressClass| {
-        let annotations = class.metadata.annotations.as_ref();
-        annotations.and_then(|all| all.get(IS_DEFAULT)).is_some_and(|value| value == "true")
-    };
+pub fn default_class(classes: &Objects<IngressClass>) -> Option<&IngressClass> {
     let defaults = classes.iter().filter(|(_, class)| is_default(class));
     let age = |class: &IngressClass| class.metadata.creation_timestamp.as_ref().map(|time| time.0);
     defaults.max_by_key(|(key, class)| (age(class), Reverse(*key))).map(|(_, class)| &**class)

@@ -28,7 +28,9 @@ by default.
 Examples:
   postern serve -f quickstart.yaml --dev
   # Send the requests for one Service to your own process, and listen on port 3000
-  postern serve -f quickstart.yaml --dev --backend cafe/orders=http://127.0.0.1:9001 --bind 80=3000";
+  postern serve -f quickstart.yaml --dev --backend cafe/orders=http://127.0.0.1:9001 --bind 80=3000
+  # Serve Ingresses as ingress-nginx does
+  postern serve -f ingress.yaml --dev --ingress --ingress-annotations";
 
 /// Serve the Gateways in manifest files on this machine, and reload the files when they change
 #[derive(clap::Args)]
@@ -85,6 +87,7 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
     // Names are resolved before signals are handled, so that a signal can end the wait for a DNS server.
     let endpoints = resolve(&args.backend)?;
     let mut stop = StopSignals::new().map_err(|error| failed("cannot handle signals", error))?;
+    let ingresses = args.files.options.ingresses.clone();
     let mut changes = sources::follow(args.files, Purpose::Serving);
     let first = tokio::select! {
         first = changes.recv() => first.expect("the first load is always sent")?,
@@ -101,6 +104,7 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
         endpoints,
         args.dev.then(DevMode::default),
         args.all_parameters,
+        ingresses,
         gateways.clone(),
         args.admin.is_some().then(|| pages.clone()),
     );

@@ -55,6 +55,13 @@ impl Input {
         if needs != Needs::Gateways {
             let attached = statuses.conditions().filter(|of| of.kind != GatewayClassSpec::KIND);
             examined.extend(attached.map(|of| of.namespace));
+            examined.extend(
+                statuses
+                    .ingresses
+                    .keys()
+                    .filter(|_| !statuses.gateways.is_empty())
+                    .map(|key| key.namespace.as_str()),
+            );
             let grants = objects.reference_grants.keys().filter(|_| !statuses.gateways.is_empty());
             examined.extend(grants.map(|key| key.namespace.as_str()));
         }

@@ -29,7 +29,10 @@ pub fn load_messages(loaded: &Loaded, shows_ignored: bool) -> Vec<String> {
         it.kind == "Ingress" || [GROUP, X_GROUP, OWN_GROUP].contains(&group)
     };
     let (routing, others): (Vec<_>, Vec<_>) = loaded.ignored.iter().partition(is_routing);
-    warnings.extend(routing.iter().map(ToString::to_string));
+    warnings.extend(routing.iter().map(|it| match (it.api_version.as_str(), it.kind.as_str()) {
+        ("networking.k8s.io/v1", "Ingress") => format!("{it}: add --ingress to read Ingresses"),
+        _ => it.to_string(),
+    }));
     if shows_ignored || others.len() <= 1 && loaded.skipped.is_empty() {
         warnings.extend(others.iter().map(ToString::to_string));
         warnings.extend(loaded.skipped.iter().map(skipped));

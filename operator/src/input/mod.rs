@@ -3,6 +3,7 @@
 pub mod authority;
 pub mod examined;
 pub mod folder;
+pub mod ingresses;
 mod kustomize;
 pub mod live;
 pub mod messages;
@@ -175,8 +176,11 @@ pub fn load(files: &Files) -> Result<Input, Failure> {
 
 /// Does the same with versions of manifests that have the same options, and reads all of them in the same way.
 pub fn load_versions<const N: usize>(versions: [&Files; N]) -> Result<[Input; N], Failure> {
-    let mut readings = read_versions(&versions, manifest::DEFAULT_NAMESPACE)?.into_iter();
-    Ok(versions.map(|Files { options, .. }| {
+    let readings = read_versions(&versions, manifest::DEFAULT_NAMESPACE)?;
+    let mut options = versions[0].options.clone();
+    options.ingresses = options.ingresses.among(readings.iter().map(|(it, _)| &it.loaded.objects));
+    let (options, mut readings) = (&options, readings.into_iter());
+    Ok(versions.map(|_| {
         let (reading, is_incomplete) = readings.next().expect("each version is read");
         Input { is_incomplete, ..translate(report(reading, options), options) }
     }))
@@ -191,9 +195,10 @@ pub fn translate(mut loaded: Loaded, options: &Options) -> Input {
     let is_unrendered = |reason| [Skip::Values, Skip::Template, Skip::Patch].contains(&reason);
     let is_partial = loaded.skipped.iter().any(|it| it.has_routing && is_unrendered(it.reason));
     let foreign = std::mem::take(&mut loaded.foreign);
-    let snapshot = snapshot(loaded, Observed::Assumed);
+    let mut snapshot = snapshot(loaded, Observed::Assumed);
+    options.ingresses.apply(&mut snapshot.settings, &mut snapshot.objects);
     let step = format!("translating {} objects", origins.len());
-    let translation = progress::during(&step, || postern_translate::translate(&snapshot));
+    let translation = progress::during(&step, || ingresses::translate(&mut snapshot));
     note_messages(&translation.notes).for_each(|line| output::stderr(&line));
     let unknown_endpoints = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
     Input {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use postern_translate::manifest::{Variables, is_variable_name};
 
+use super::ingresses::IngressOptions;
 use super::source::{io_message, read_at_most};
 use crate::output::failure::{Failure, Message};
 
@@ -32,6 +33,9 @@ pub struct Options {
     /// List everything that was ignored, instead of summarizing it
     #[arg(long, help_heading = HEADING)]
     pub show_ignored: bool,
+    /// How Ingresses are read.
+    #[command(flatten)]
+    pub ingresses: IngressOptions,
 }
 
 impl Options {

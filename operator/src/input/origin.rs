@@ -4,7 +4,7 @@ use clap::ArgGroup;
 use kube::core::discovery::ApiResource;
 use postern_translate::manifest::{Placed, Placement};
 
-use super::live::access::{Access, Connection, KUBECONFIG_HINT, READ_TIMEOUT};
+use super::live::access::{Access, Connection, KUBECONFIG_HINT};
 use super::source::Files;
 use super::{Input, live};
 use crate::output::failure::Failure;
@@ -69,7 +69,7 @@ impl Origin {
         if is_live {
             self.files.options.refuse_for_cluster(false)?;
         }
-        is_live.then(|| self.access.connect(Some(READ_TIMEOUT))).transpose().map_err(
+        is_live.then(|| self.access.connect_for(&self.files.options.ingresses)).transpose().map_err(
             |failure| match failure {
                 Failure::Unreadable(message) if !self.cluster => Failure::Unreadable(
                     message.hint(format!("read manifests with `-f FILE`, or {KUBECONFIG_HINT}")),

@@ -42,7 +42,7 @@ impl SelfSigned {
     }
 }
 
-/// Returns the Secrets that listeners of our Gateways refer to and that do not exist, with the names to cover.
+/// Returns the Secrets that listeners of our Gateways or Ingresses refer to and that do not exist, with the names to cover.
 pub(super) fn missing_secrets(snapshot: &Snapshot) -> BTreeMap<ObjectKey, BTreeSet<String>> {
     let mut missing = BTreeMap::<_, BTreeSet<_>>::new();
     for (namespace, listener) in listeners(snapshot) {
@@ -53,6 +53,19 @@ pub(super) fn missing_secrets(snapshot: &Snapshot) -> BTreeMap<ObjectKey, BTreeS
             }
             let names = missing.entry(key).or_insert_with(|| BTreeSet::from(["localhost".to_owned()]));
             names.extend(listener.hostname.clone().filter(|name| !name.is_empty()));
+        }
+    }
+    for (key, ingress) in &snapshot.objects.ingresses {
+        let Some(spec) = &ingress.spec else { continue };
+        for entry in spec.tls.iter().flatten() {
+            let Some(name) = entry.secret_name.as_deref().filter(|it| !it.is_empty()) else { continue };
+            let secret = ObjectKey::new(key.namespace.as_str(), name);
+            if !snapshot.objects.secrets.contains_key(&secret) {
+                let of_rules = spec.rules.iter().flatten().filter_map(|rule| rule.host.as_ref());
+                let hosts = entry.hosts.iter().flatten().chain(of_rules.filter(|_| entry.hosts.is_none()));
+                let names = missing.entry(secret).or_insert_with(|| BTreeSet::from(["localhost".to_owned()]));
+                names.extend(hosts.filter(|host| !host.is_empty()).cloned());
+            }
         }
     }
     missing

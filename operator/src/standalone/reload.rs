@@ -21,6 +21,7 @@ use super::data_planes::{AppliedPlans, DataPlanes};
 use super::endpoints::{ServiceEndpoints, remove_policy_tls};
 use super::sources::LoadedFiles;
 use super::{echo, missing};
+use crate::input::ingresses::IngressOptions;
 use crate::input::{self, slices};
 use crate::output::columns::Columns;
 use crate::output::{self, TITLE, paint};
@@ -32,6 +33,7 @@ pub struct Reloader {
     endpoints: Vec<ServiceEndpoints>,
     dev: Option<DevMode>,
     all_parameters: bool,
+    ingresses: IngressOptions,
     gateways: Arc<Mutex<DataPlanes>>,
     pages: Option<SharedPages>,
     statuses: Statuses,
@@ -77,6 +79,7 @@ impl Reloader {
         endpoints: Vec<ServiceEndpoints>,
         dev: Option<DevMode>,
         all_parameters: bool,
+        ingresses: IngressOptions,
         gateways: Arc<Mutex<DataPlanes>>,
         pages: Option<SharedPages>,
     ) -> Self {
@@ -84,6 +87,7 @@ impl Reloader {
             endpoints,
             dev,
             all_parameters,
+            ingresses,
             gateways,
             pages,
             statuses: Statuses::default(),
@@ -101,6 +105,7 @@ impl Reloader {
         let LoadedFiles { loaded, mut lines } = files;
         let mut snapshot = input::snapshot(loaded, Observed::Assumed);
         snapshot.settings.all_parameters = self.all_parameters;
+        self.ingresses.apply(&mut snapshot.settings, &mut snapshot.objects);
         snapshot.last_good = self.last_good.follow(&snapshot.objects);
         lines.extend(self.add_stand_ins(&mut snapshot).await);
         let plans = self.translate(&snapshot).plans;

@@ -32,7 +32,20 @@ pub fn findings(statuses: &Statuses) -> Vec<Finding> {
             fact: format!("{}: {}", summary(condition), condition.message),
         })
     });
-    findings.collect()
+    findings.chain(of_ingresses(statuses, true)).collect()
+}
+
+/// Returns the warnings about Ingresses that are problems, or the others.
+fn of_ingresses(statuses: &Statuses, is_problem: bool) -> impl Iterator<Item = Finding> {
+    statuses.ingresses.iter().flat_map(move |(key, outcome)| {
+        outcome.warnings.iter().filter(move |it| it.is_problem() == is_problem).map(move |warning| Finding {
+            kind: "Ingress",
+            name: key.name.clone(),
+            namespace: key.namespace.clone(),
+            subject: format!("Ingress {key}"),
+            fact: format!("{}: {}", warning.reason, warning.message),
+        })
+    })
 }
 
 /// Returns the warnings of accepted objects, in the order of kinds and names. They do not change the exit code.
@@ -46,7 +59,7 @@ pub fn warnings(statuses: &Statuses) -> Vec<Finding> {
             fact: warning.into(),
         })
     });
-    warnings.collect()
+    warnings.chain(of_ingresses(statuses, false)).collect()
 }
 
 /// Names what conditions are about.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use postern_config::ObjectKey;
 use postern_controller::{last_programmed_generation, listener_sets};
-use postern_translate::api::{Condition, Gateway};
+use postern_translate::api::{Condition, Gateway, GatewayStatusAddress};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{Observed, ObservedGateway, Snapshot};
 use postern_translate::{Part, Statuses};
@@ -16,14 +16,18 @@ use super::stamp;
 /// Conditions of what data planes, networks and the operator's release do, which does not follow from objects.
 const OBSERVED: [&str; 3] = ["AddressesAssigned", "Programmed", "SupportedVersion"];
 
-/// Returns what the statuses of Gateways tell: their addresses, and which generations are served.
-pub fn observed(objects: &ObjectSet) -> Observed {
+/// Returns what the statuses of Gateways tell: their addresses, and which generations are served. Those that the command has
+/// `supplied` count as served.
+pub fn observed(objects: &ObjectSet, supplied: &[(&str, ObjectKey)]) -> Observed {
     let sets = listener_sets(objects, |set| last_programmed_generation(&set.status.as_ref()?.conditions));
     let observe = |(key, gateway): (&ObjectKey, &Arc<Gateway>)| {
-        let status = gateway.status.clone().unwrap_or_default();
+        let mut status = gateway.status.clone().unwrap_or_default();
+        let is_supplied = supplied.contains(&("Gateway", key.clone()));
+        status.addresses.extend(is_supplied.then(|| GatewayStatusAddress::ip("127.0.0.1")));
         let observed = ObservedGateway {
             has_workload: !status.addresses.is_empty(),
-            acknowledged_generation: last_programmed_generation(&status.conditions),
+            acknowledged_generation: last_programmed_generation(&status.conditions)
+                .or(is_supplied.then_some(1)),
             acknowledged_listener_sets: sets.get(key).cloned().unwrap_or_default(),
             addresses: status.addresses,
             ..ObservedGateway::default()

@@ -122,6 +122,9 @@ pub fn list(
             joined(controller, ours.map(|ours| &ours.parents), route.status.map(|present| &present.parents));
         items.push(item(&route.object, status.map(|parents| RouteStatus { parents }).as_ref()));
     }
+    for (key, object) in chosen(&objects.ingresses, &wanted) {
+        items.extend(statuses.ingresses.get(key).map(|outcome| item(object, Some(&outcome.status))));
+    }
     for descendant in objects.descendants().filter(|descendant| wanted(&descendant.key.namespace)) {
         let ours = statuses.descendants.get(&(descendant.kind, descendant.key.clone()));
         let present = descendant.status.map(|present| &present.ancestors);

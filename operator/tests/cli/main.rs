@@ -8,6 +8,7 @@ mod echo;
 mod explain;
 mod first_steps;
 mod foreign;
+mod ingresses;
 mod installations;
 mod live;
 mod metrics;

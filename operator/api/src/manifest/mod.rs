@@ -135,7 +135,7 @@ fn names_policy(text: &str) -> bool {
 /// Validates one object, including `apiVersion` and `kind`. Returns no errors for a valid object and for
 /// kinds that are not read.
 pub fn validate(object: &serde_json::Value) -> Vec<FieldError> {
-    match object::read(Node::from_value(object.clone(), Position::default()), DEFAULT_NAMESPACE) {
+    match object::read(Node::from_value(object.clone(), Position::default()), DEFAULT_NAMESPACE, false) {
         Validated::Valid(..) | Validated::Ignored { .. } => Vec::new(),
         Validated::Invalid { findings, .. } => {
             let field_error = |Finding { path, message, hint, .. }| FieldError { path, message, hint };
@@ -249,7 +249,7 @@ impl Loading<'_> {
         }
         let (errors, line) = (self.loaded.errors.len(), node.at.line);
         let is_core = node.text("apiVersion") == Some("v1");
-        self.object(source, node);
+        self.object(source, node, placement.reads_ingresses);
         // Most Secrets and Services of a repository have nothing to do with a Gateway. What refers to this one says that it is invalid.
         let errors_of_object = &self.loaded.errors[errors..];
         let needs_variable =
@@ -265,14 +265,14 @@ impl Loading<'_> {
         self.skipped.entry((reason, source.into())).or_insert(Skipped { reason, origin, has_routing });
     }
 
-    fn object(&mut self, source: &str, node: Node) {
+    fn object(&mut self, source: &str, node: Node, reads_ingresses: bool) {
         let origin = Origin { source: source.into(), line: node.at.line };
         let foreign = foreign::keep(&node, &origin, self.namespace);
         if foreign.is_some() || node.text("kind").and_then(KindInfo::find).is_some() {
             self.size += node.size();
         }
         self.loaded.foreign.extend(foreign);
-        match object::read(node, self.namespace) {
+        match object::read(node, self.namespace, reads_ingresses) {
             Validated::Valid(info, object) => self.insert(origin, info, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
             Validated::Invalid { label, name, findings, node } => {

@@ -32,8 +32,8 @@ pub(super) enum Validated {
 }
 
 /// Reads an object, which is of `namespace` if it names none.
-pub(super) fn read(mut node: Node, namespace: &str) -> Validated {
-    let (info, api_version) = match identify(&node) {
+pub(super) fn read(mut node: Node, namespace: &str, reads_ingresses: bool) -> Validated {
+    let (info, api_version) = match identify(&node, reads_ingresses) {
         Ok(Kind::Known(info)) => (info, node.text("apiVersion").unwrap_or_default().to_owned()),
         Ok(Kind::Ignored { api_version, kind }) => return Validated::Ignored { api_version, kind },
         Err(finding) => return invalid(node, namespace, vec![finding]),
@@ -98,7 +98,7 @@ enum Kind {
     Ignored { api_version: String, kind: String },
 }
 
-fn identify(node: &Node) -> Result<Kind, Finding> {
+fn identify(node: &Node, reads_ingresses: bool) -> Result<Kind, Finding> {
     let missing = |field: &str, hint: &str| finding(node, field, "is required", hint);
     if !matches!(node.content, Content::Map(_)) {
         return Err(finding(
@@ -121,11 +121,15 @@ fn identify(node: &Node) -> Result<Kind, Finding> {
         return Err(finding(node, "items", "must be a list of objects", ""));
     }
     let ignored = || Ok(Kind::Ignored { api_version: api_version.into(), kind: kind.into() });
-    let mut kinds = KINDS.iter().filter(|info| !info.is_of_ingresses());
+    let mut kinds = KINDS.iter().filter(|info| reads_ingresses || !info.is_of_ingresses());
     // An AccessPolicy that is ignored protects nothing, so a likely mistake in its group is an error.
     let is_near = group == types::GROUP || group == types::X_GROUP || group.contains("postern");
-    let is_meant =
-        |info: &KindInfo| info.group == group || group.is_empty() || is_near && info.kind == "AccessPolicy";
+    let is_meant = |info: &KindInfo| {
+        info.group == group
+            || group.is_empty()
+            || group == "extensions" && info.is_of_ingresses()
+            || is_near && info.kind == "AccessPolicy"
+    };
     let Some(info) = kinds.find(|info| known(info) && is_meant(info)) else {
         return misspelled(node, group, kind).map_or_else(ignored, Err);
     };

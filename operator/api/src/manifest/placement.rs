@@ -32,6 +32,8 @@ pub struct Placement {
     pub accepts_encrypted: bool,
     /// Whether its objects can announce [generated](super::Generated) ones, as a Certificate announces its Secret.
     pub announces: bool,
+    /// Whether Ingresses and IngressClasses are loaded, and not ignored.
+    pub reads_ingresses: bool,
     /// Replaces the namespace of every object, as `namespace` in a kustomization does.
     pub namespace: Option<String>,
     /// The namespace of objects that name none.
@@ -70,6 +72,7 @@ static AS_WRITTEN: Placement = Placement {
     treatment: Treatment::Strict,
     accepts_encrypted: false,
     announces: false,
+    reads_ingresses: false,
     namespace: None,
     default_namespace: None,
     variables: None,

@@ -15,7 +15,7 @@ use postern_config::{Config, ObjectKey};
 use self::view::GatewayView;
 use crate::describe::policy::Policies;
 use crate::input::examined::Needs;
-use crate::input::live::access::{Access, READ_TIMEOUT};
+use crate::input::live::access::Access;
 use crate::input::options::Options;
 use crate::input::source::Files;
 use crate::input::{self, Input, live};
@@ -120,7 +120,7 @@ fn versions(args: &Args) -> Result<[Input; 2], Failure> {
     );
     if args.cluster {
         args.options.refuse_for_cluster(true)?;
-        let connection = args.access.connect(Some(READ_TIMEOUT))?;
+        let connection = args.access.connect_for(&args.options.ingresses)?;
         let namespace = args.namespace.as_ref().unwrap_or(&connection.namespace);
         let (manifests, is_incomplete) = input::read(&files(&paths), namespace)?;
         let [old, mut new] = live::load_applied(&connection, namespace, &manifests.objects)?;

@@ -7,6 +7,7 @@ use postern_translate::api::{GatewaySpec, Kind};
 
 use super::{Finding, Linted};
 use crate::describe::certificate::covers;
+use crate::input::ingresses::SUPPLIED_CERTIFICATE;
 
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -26,6 +27,9 @@ fn finding(
     listener: &Listener,
 ) -> Option<Finding> {
     let (keys, _) = listener.protocol.termination()?;
+    if keys.iter().all(|key| key.name == SUPPLIED_CERTIFICATE) {
+        return None;
+    }
     // Without any, the listener has a condition that says so.
     let leaves = linted.certificates.of_listener(keys)?;
     let hostnames = hostnames(config, name, listener);

@@ -7,6 +7,7 @@ mod external_auth;
 mod github;
 mod grants;
 mod hostnames;
+mod ingresses;
 mod limits;
 mod matches;
 mod open;
@@ -146,6 +147,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     ];
     findings.extend(others.iter().flat_map(|check| check(&linted)));
     findings.extend(unverified_tls::check(&linted));
+    // The user cannot edit the objects that Ingresses are converted into.
+    findings.retain(|finding| !finding.object.split_once(' ').is_some_and(|(_, key)| is_converted(key)));
+    findings.extend(ingresses::check(&linted));
     findings.retain(|finding| args.origin.shows(&finding.namespace));
     findings.extend(
         linted.foreign.iter().filter(|it| it.is_in(|name| args.origin.shows(name))).map(Finding::from),
@@ -155,6 +159,11 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         _ => text(&findings),
     };
     args.finish(&linted.input, &findings, text, !findings.is_empty())
+}
+
+/// Returns whether `NAMESPACE/NAME` is an object that an Ingress has been converted into.
+fn is_converted(key: &str) -> bool {
+    key.parse().is_ok_and(|key| postern_translate::ingress_of(&key).is_some())
 }
 
 impl Args {

@@ -5,7 +5,7 @@ use postern_translate::kinds::{KINDS, KindInfo};
 
 use crate::input::name::Selector;
 use crate::input::origin::Origin;
-use crate::input::{Input, name};
+use crate::input::{Input, ingresses, name};
 use crate::output::failure::Message;
 
 fn is_bare_kind(selector: &Selector) -> bool {
@@ -13,7 +13,7 @@ fn is_bare_kind(selector: &Selector) -> bool {
 }
 
 fn is_shown(info: &KindInfo) -> bool {
-    info.has_status() && !info.is_of_ingresses()
+    info.has_status()
 }
 
 /// Reads `httproute menu orders` as kubectl does: as names of one kind.
@@ -26,10 +26,12 @@ fn with_leading_kind(selectors: &[Selector]) -> Vec<Selector> {
     }
 }
 
-/// Removes the objects and statuses that no selector matches. Without selectors, everything stays.
+/// Removes the objects and statuses that no selector matches, and the objects that Ingresses are converted into. Without
+/// selectors, all others stay.
 ///
 /// Fails if a name matches no object of the namespaces that are shown. The input is narrowed even then.
 pub fn narrow(input: &mut Input, selectors: &[Selector], origin: &Origin) -> Result<(), Message> {
+    ingresses::remove_converted(&mut input.snapshot.objects);
     if selectors.is_empty() {
         return Ok(());
     }
@@ -48,6 +50,7 @@ pub fn narrow(input: &mut Input, selectors: &[Selector], origin: &Origin) -> Res
     statuses.gateways.retain(|key, _| is_wanted("Gateway", key));
     statuses.listener_sets.retain(|key, _| is_wanted("ListenerSet", key));
     statuses.routes.retain(|name, _| is_wanted(name.kind.as_str(), &name.key));
+    statuses.ingresses.retain(|key, _| is_wanted("Ingress", key));
     statuses.descendants.retain(|(kind, key), _| is_wanted(kind, key));
     input.differences.retain(|it| is_wanted(it.kind, &ObjectKey::new(&it.namespace, &it.name)));
 

@@ -7,6 +7,7 @@ use postern_translate::api::{
     AncestorStatus, Condition, GatewayStatus, Listener, ListenerSetStatus, ListenerStatus, OWN_GROUP,
     ParentReference, ParentStatus,
 };
+use postern_translate::ingress::fields;
 use postern_translate::kinds::{AnyDescendant, AnyRoute, KINDS, KindInfo, ObjectSet, Role};
 use postern_translate::{Statuses, Translation};
 
@@ -35,6 +36,7 @@ pub fn text(
         let routes = objects.routes().filter(|route| route.kind == *kind && wanted(&route.key.namespace));
         route_table(*kind, routes, statuses)
     }));
+    tables.push(ingress_table(objects, statuses, &wanted));
     tables.extend(KINDS.iter().filter(|info| info.role == Role::Descendant).map(|info| {
         let of_kind = objects.descendants().filter(|it| it.kind == info.kind && wanted(&it.key.namespace));
         descendant_table(info.kind, of_kind, statuses)
@@ -149,6 +151,27 @@ fn route_table<'a>(
             .filter(|wanted| !answered.iter().any(|p| same(&p.parent_ref, wanted, route.key)))
         {
             table.row([&name, &parent_name(reference, &route.key.namespace), &hostnames, "-", "-"], &[]);
+        }
+    }
+    table.render()
+}
+
+/// Lists the Ingresses, each with the warnings that a cluster would publish as Events.
+fn ingress_table(objects: &ObjectSet, statuses: &Statuses, wanted: impl Fn(&str) -> bool) -> String {
+    let mut table = Table::new(["INGRESS", "CLASS", "HOSTS", "ADDRESS"]);
+    for (key, outcome) in statuses.ingresses.iter().filter(|(key, _)| wanted(&key.namespace)) {
+        let ingress = objects.ingresses.get(key);
+        if ingress.is_none() && outcome.warnings.is_empty() {
+            continue;
+        }
+        let class = ingress.and_then(|it| fields::class(it)).unwrap_or("-");
+        let rules = ingress.iter().flat_map(|it| &it.spec).flat_map(|spec| spec.rules.iter().flatten());
+        let hosts = joined(rules.map(|rule| rule.host.as_deref().unwrap_or("*")), "*");
+        let addresses = outcome.status.load_balancer.iter().flat_map(|it| it.ingress.iter().flatten());
+        let addresses = joined(addresses.filter_map(|it| it.ip.as_deref().or(it.hostname.as_deref())), "-");
+        table.row([&key.to_string(), class, &hosts, &addresses], &[]);
+        for warning in &outcome.warnings {
+            table.columns.line(format!("{}: {}", paint(WARN, &warning.reason), warning.message));
         }
     }
     table.render()

@@ -10,6 +10,7 @@ use postern_translate::manifest::DEFAULT_NAMESPACE;
 use tokio::runtime::{Builder, Runtime};
 
 use super::kubeconfig;
+use crate::input::ingresses::IngressOptions;
 use crate::input::source::io_message;
 use crate::output::failure::{Failure, Message};
 
@@ -47,9 +48,16 @@ pub struct Connection {
     pub namespace: String,
     /// The controller name of the command line.
     pub controller_name: Option<String>,
+    /// What the command line says about Ingresses.
+    pub ingresses: IngressOptions,
 }
 
 impl Access {
+    /// Prepares a connection for reading objects. See [`Self::connect`].
+    pub fn connect_for(&self, ingresses: &IngressOptions) -> Result<Connection, Failure> {
+        Ok(Connection { ingresses: ingresses.for_cluster(), ..self.connect(Some(READ_TIMEOUT))? })
+    }
+
     /// Prepares a connection; nothing is sent yet. Answers that never end need one without a `read_timeout`.
     ///
     /// Fails if there is no kubeconfig, or if it does not say how to reach a cluster.
@@ -66,7 +74,13 @@ impl Access {
             };
             Failure::Unreadable(Message::new(fact).hint(KUBECONFIG_HINT))
         })?;
-        Ok(Connection { runtime, client, namespace, controller_name: self.controller_name.clone() })
+        Ok(Connection {
+            runtime,
+            client,
+            namespace,
+            controller_name: self.controller_name.clone(),
+            ingresses: IngressOptions::default(),
+        })
     }
 
     async fn client(&self, read_timeout: Option<Duration>) -> Result<(Client, String), Box<dyn Error>> {

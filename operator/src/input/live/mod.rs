@@ -2,6 +2,7 @@
 //! answer.
 
 pub mod access;
+mod annotations;
 mod apply;
 pub(super) mod credentials;
 pub mod foreign;
@@ -33,6 +34,7 @@ use self::access::{Connection, unanswered};
 use self::list::{Limit, list};
 use self::operators::Operators;
 use self::references::{Crossing, Reference};
+use super::ingresses::{self, IngressOptions};
 use super::{Input, note_messages, slices};
 use crate::output;
 use crate::output::failure::Failure;
@@ -67,6 +69,10 @@ struct Reading {
     unreadable: BTreeSet<Reference>,
     /// Objects that cannot be used, with the reason.
     left_out: Vec<String>,
+    /// What the command line says about Ingresses.
+    ingresses: IngressOptions,
+    /// The objects that were supplied for them, and so have no status in the cluster.
+    supplied: Vec<(&'static str, ObjectKey)>,
 }
 
 /// Reads and translates the objects of a cluster, and reports on standard error what may not be read. Where that is not everything,
@@ -114,14 +120,14 @@ async fn read(connection: &Connection, namespace: &str) -> Result<Reading, Failu
 }
 
 async fn list_all(
-    Connection { client, controller_name, .. }: &Connection,
+    Connection { client, controller_name, ingresses, .. }: &Connection,
     namespace: &str,
 ) -> Result<Reading, Failure> {
     let operators = Operators::find(client).await?;
-    let found = discover(client, operators.serve_ingresses())
+    let found = discover(client, ingresses.ingress || operators.serve_ingresses())
         .await
         .map_err(|error| unanswered("the list of APIs", &error))?;
-    let mut reading = Reading::default();
+    let mut reading = Reading { ingresses: ingresses.clone(), ..Reading::default() };
     let mut lists = Vec::new();
     for info in KINDS {
         match found.resources.get(&WatchTarget { kind: info.kind, managed: false }) {
@@ -221,6 +227,8 @@ impl Reading {
 
     /// Gets the ConfigMaps that are referred to, and finds out which references cannot be followed for want of a right.
     async fn follow_references(&mut self, client: &Client) -> Result<(), Failure> {
+        self.supplied = self.ingresses.apply(&mut self.settings, &mut self.objects);
+        self.follow_annotations(client).await?;
         let mut references = std::mem::take(&mut self.references);
         references.retain(|reference| self.objects.get(reference.kind, &reference.key).is_none());
         let (config_map_references, others): (Vec<_>, Vec<_>) =
@@ -316,15 +324,21 @@ impl Reading {
             claim: if has_classes { Claim::OurClasses } else { Claim::OurAndMissingClasses },
             ..self.settings
         };
-        let snapshot = Snapshot {
-            observed: reported::observed(&self.objects),
+        let mut snapshot = Snapshot {
+            observed: reported::observed(&self.objects, &self.supplied),
             objects: self.objects,
             absent_kinds: self.absent_kinds,
             settings,
             ..Snapshot::default()
         };
-        let mut translation = postern_translate::translate(&snapshot);
-        let differences = reported::compare(&mut translation.statuses, &snapshot);
+        annotations::add_secrets(&mut snapshot);
+        let mut translation = ingresses::translate(&mut snapshot);
+        if !self.ingresses.ingress {
+            // The problems of Ingresses change the exit code only for users who ask for them.
+            translation.statuses.ingresses = Default::default();
+        }
+        let mut differences = reported::compare(&mut translation.statuses, &snapshot);
+        differences.retain(|it| !self.supplied.contains(&(it.kind, ObjectKey::new(&it.namespace, &it.name))));
         Input {
             snapshot,
             origins: BTreeMap::new(),

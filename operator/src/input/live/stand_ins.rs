@@ -36,7 +36,7 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
             "PosternParameters" => json!({ "spec": {} }),
             "Secret" => {
                 let data = json!({ "tls.crt": STANDARD.encode(&pair.0), "tls.key": STANDARD.encode(&pair.1),
-                    HEADERS_ENTRY: "" });
+                    HEADERS_ENTRY: "", "ca.crt": STANDARD.encode(&pair.0) });
                 json!({ "type": "kubernetes.io/tls", "data": data })
             }
             "Service" => json!({ "spec": { "ports": Vec::from_iter(ports.iter().flat_map(service_ports)) } }),

@@ -102,7 +102,8 @@ impl Texts {
 }
 
 impl Reading {
-    fn new(placed: Vec<Placed>, options: &Options, namespace: &str) -> Self {
+    fn new(mut placed: Vec<Placed>, options: &Options, namespace: &str) -> Self {
+        placed.iter_mut().for_each(|it| it.placement.reads_ingresses = options.ingresses.ingress);
         let size = placed.iter().map(|it| it.source.text.len()).sum::<usize>().div_ceil(1 << 20);
         let load = || manifest::load_into(&placed, namespace);
         let mut loaded = progress::during(&format!("reading {size} MiB of manifests"), load);

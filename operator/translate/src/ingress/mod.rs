@@ -8,4 +8,6 @@ pub(crate) mod live;
 pub use convert::{
     Cluster, Conversion, Converted, Finding, Options, Target, Verdict, config_map_findings, convert,
 };
+pub use postern_api::ingress as fields;
+
 pub use live::is_foreign_guard;

@@ -1,0 +1,72 @@
+//! Serves and explains Ingresses as the operator does with `--ingress`.
+
+mod supply;
+
+use postern_config::ObjectKey;
+use postern_translate::kinds::ObjectSet;
+use postern_translate::snapshot::{Settings, Snapshot};
+use postern_translate::{Translation, Translator, ingress_of};
+
+pub use self::supply::CERTIFICATE as SUPPLIED_CERTIFICATE;
+use crate::settings::{self, Annotations};
+
+/// The options that say whether and how Ingresses are read.
+#[derive(clap::Args, Clone, Debug, Default)]
+pub struct IngressOptions {
+    /// Also read Ingresses: those of Postern, of ingress-nginx, and of classes that are missing. A Gateway is supplied for them
+    /// unless an IngressClass of Postern names one
+    #[arg(long)]
+    pub ingress: bool,
+    #[command(flatten)]
+    annotations: Annotations,
+    /// Gateway for the Ingresses whose class names none. It is supplied if it is missing. The default is default/ingress
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = settings::object, requires = "ingress")]
+    ingress_gateway: Option<ObjectKey>,
+    /// Secret in the files with the certificate of the supplied Gateway. The default is a self-signed certificate
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = settings::object, requires = "ingress")]
+    ingress_default_certificate: Option<ObjectKey>,
+    /// The Gateways of a version without Ingresses, with which these are compared.
+    #[arg(skip)]
+    counterparts: Vec<ObjectKey>,
+}
+
+impl IngressOptions {
+    /// Returns the options for one of several versions of the objects. If another one has Gateways and no Ingresses, it is taken for
+    /// the conversion, and the supplied Gateways get the names of those.
+    pub fn among<'a>(&self, versions: impl Iterator<Item = &'a ObjectSet>) -> Self {
+        let converted = versions.filter(|objects| objects.ingresses.is_empty());
+        Self { counterparts: converted.flat_map(|it| it.gateways.keys().cloned()).collect(), ..self.clone() }
+    }
+
+    /// Returns the options for a cluster, whose Secrets are not read.
+    pub fn for_cluster(&self) -> Self {
+        Self { ingress_default_certificate: None, ..self.clone() }
+    }
+
+    /// Turns Ingresses on if the options say so, and adds the classes and Gateways that they lack. Returns what it has added, by kind
+    /// and name. Without `--ingress-annotations`, the settings for annotations stay as they are.
+    pub fn apply(&self, settings: &mut Settings, objects: &mut ObjectSet) -> Vec<(&'static str, ObjectKey)> {
+        if !self.ingress {
+            return Vec::new();
+        }
+        settings.hosts.ingresses = true;
+        settings.annotations = self.annotations.translation().or(settings.annotations.take());
+        let gateways = supply::classes(self, objects);
+        supply::gateways(self, &gateways, settings, objects)
+    }
+}
+
+/// Translates a snapshot, and adds the objects that its Ingresses are converted into, so that their settings can be explained.
+pub fn translate(snapshot: &mut Snapshot) -> Translation {
+    let mut translator = Translator::default();
+    let translation = translator.translate(snapshot);
+    translator.add_converted(&mut snapshot.objects);
+    translation
+}
+
+/// Removes those objects again.
+pub fn remove_converted(objects: &mut ObjectSet) {
+    for (info, key) in objects.names().into_iter().filter(|(_, key)| ingress_of(key).is_some()) {
+        objects.remove(info.kind, &key);
+    }
+}

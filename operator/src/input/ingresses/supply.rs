@@ -1,0 +1,172 @@
+//! Supplies the IngressClasses and Gateways that an installation would have, and that manifests usually leave out.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, LazyLock};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use postern_config::ObjectKey;
+use postern_translate::api::{GROUP, IngressClass};
+use postern_translate::ingress::fields::{self, CONTROLLER, IS_DEFAULT};
+use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::snapshot::Settings;
+use serde_json::{Value, json};
+
+use super::IngressOptions;
+
+/// The controller of the IngressClasses that are taken over.
+const NGINX: &str = "k8s.io/ingress-nginx";
+/// The name of the supplied GatewayClass, and of the IngressClass for Ingresses that name none.
+const CLASS: &str = "postern";
+/// The name of the supplied Secret, and of the ReferenceGrant for another one.
+pub const CERTIFICATE: &str = "ingress-default-certificate";
+
+/// A certificate and its key, which stay the same while `serve` reloads.
+static SELF_SIGNED: LazyLock<[String; 2]> = LazyLock::new(|| {
+    let pair = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("the name is valid");
+    [pair.cert.pem(), pair.signing_key.serialize_pem()].map(|pem| STANDARD.encode(pem))
+});
+
+fn controller(class: &IngressClass) -> &str {
+    class.spec.as_ref().and_then(|spec| spec.controller.as_deref()).unwrap_or_default()
+}
+
+/// Returns the Gateway that a class of ours names.
+fn gateway_of(class: &IngressClass) -> Option<ObjectKey> {
+    let parameters = class.spec.as_ref()?.parameters.as_ref().filter(|_| controller(class) == CONTROLLER)?;
+    Some(ObjectKey::new(parameters.namespace.as_deref()?, &parameters.name))
+}
+
+/// Gives a class of ours to each Ingress whose class is missing or is that of ingress-nginx. Returns the Gateways that Ingresses need.
+pub(super) fn classes(options: &IngressOptions, objects: &mut ObjectSet) -> BTreeSet<ObjectKey> {
+    let given = objects.ingress_classes.clone();
+    let chosen = options.ingress_gateway.clone().or_else(|| given.values().find_map(|it| gateway_of(it)));
+    let counterparts = if chosen.is_none() { &options.counterparts[..] } else { &[] };
+    let common =
+        chosen.or(counterparts.first().cloned()).unwrap_or_else(|| ObjectKey::new("default", "ingress"));
+    let mut needed = BTreeSet::new();
+    for (key, ingress) in &objects.ingresses.clone() {
+        let named = fields::class(ingress);
+        let class = match named {
+            Some(name) => given.get(&ObjectKey::new("", name)).map(Arc::as_ref),
+            None => fields::default_class(&given),
+        };
+        if let Some(class) = class.filter(|it| controller(it) != NGINX) {
+            needed.extend(gateway_of(class));
+            continue;
+        }
+        // `from-ingress` makes a Gateway in each namespace, unless it is asked for a shared one.
+        let own = counterparts.iter().find(|it| it.namespace == key.namespace).filter(|it| **it != common);
+        let name = match own {
+            Some(gateway) => {
+                let (name, mut ingress) = (gateway.to_string(), ingress.clone());
+                Arc::make_mut(&mut ingress)
+                    .spec
+                    .iter_mut()
+                    .for_each(|it| it.ingress_class_name = Some(name.clone()));
+                objects.ingresses.insert(key.clone(), ingress);
+                name
+            }
+            None => named.or_else(|| class?.metadata.name.as_deref()).unwrap_or(CLASS).to_owned(),
+        };
+        let gateway = own.unwrap_or(&common);
+        let class_key = ObjectKey::new("", name);
+        // A class of that name may exist without being the default, and is then not the class of this Ingress.
+        let class_key = match given.get(&class_key) {
+            Some(_) if class.is_none() => ObjectKey::new("", "(default)"),
+            _ => class_key,
+        };
+        let was_default = objects.ingress_classes.get(&class_key).is_some_and(|it| fields::is_default(it));
+        let is_default = was_default || named.is_none() && own.is_none();
+        let parameters = json!({ "apiGroup": GROUP, "kind": "Gateway", "scope": "Namespace",
+            "namespace": gateway.namespace, "name": gateway.name });
+        let class = json!({
+            "metadata": { "name": class_key.name, "annotations": { IS_DEFAULT: is_default.to_string() } },
+            "spec": { "controller": CONTROLLER, "parameters": parameters },
+        });
+        insert(objects, "IngressClass", &class);
+        needed.insert(gateway.clone());
+    }
+    needed
+}
+
+/// Adds those of the `needed` Gateways that are missing, with HTTP and HTTPS for all namespaces. Returns what it has added that has a
+/// status.
+pub(super) fn gateways(
+    options: &IngressOptions,
+    needed: &BTreeSet<ObjectKey>,
+    settings: &Settings,
+    objects: &mut ObjectSet,
+) -> Vec<(&'static str, ObjectKey)> {
+    let mut added = Vec::new();
+    for key in needed {
+        if objects.gateways.contains_key(key) || objects.invalid.contains_key(&("Gateway", key.clone())) {
+            continue;
+        }
+        let ours = objects
+            .gateway_classes
+            .iter()
+            .find(|(_, it)| it.spec.controller_name == settings.controller_name);
+        let class = ours.map(|(key, _)| key.name.clone()).unwrap_or_else(|| {
+            let name = ObjectKey::new("", CLASS);
+            if objects.gateway_classes.contains_key(&name) { format!("{CLASS}-ingress") } else { name.name }
+        });
+        // Files can do without a class.
+        if ours.is_none() && settings.infrastructure.is_some() {
+            let spec = json!({ "controllerName": settings.controller_name });
+            insert(
+                objects,
+                "GatewayClass",
+                &json!({ "metadata": { "name": class, "generation": 1 }, "spec": spec }),
+            );
+            added.push(("GatewayClass", ObjectKey::new("", &class)));
+        }
+        let secret = certificate(options, key, objects);
+        let allowed = json!({ "namespaces": { "from": "All" } });
+        let tls = json!({ "certificateRefs": [{ "namespace": secret.namespace, "name": secret.name }] });
+        let listeners = json!([
+            { "name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": allowed },
+            { "name": "https", "port": 443, "protocol": "HTTPS", "allowedRoutes": allowed, "tls": tls },
+        ]);
+        let metadata = json!({ "namespace": key.namespace, "name": key.name, "generation": 1 });
+        let spec = json!({ "gatewayClassName": class, "listeners": listeners });
+        insert(objects, "Gateway", &json!({ "metadata": metadata, "spec": spec }));
+        added.push(("Gateway", key.clone()));
+    }
+    added
+}
+
+/// Returns the Secret for the HTTPS listener of a supplied Gateway, and adds that Secret or the grant for it.
+fn certificate(options: &IngressOptions, gateway: &ObjectKey, objects: &mut ObjectSet) -> ObjectKey {
+    let Some(secret) = &options.ingress_default_certificate else {
+        let [chain, key] = &*SELF_SIGNED;
+        let metadata = json!({ "namespace": gateway.namespace, "name": CERTIFICATE });
+        let data = json!({ "tls.crt": chain, "tls.key": key });
+        let name = ObjectKey::new(&gateway.namespace, CERTIFICATE);
+        if !objects.secrets.contains_key(&name) {
+            insert(
+                objects,
+                "Secret",
+                &json!({ "metadata": metadata, "type": "kubernetes.io/tls", "data": data }),
+            );
+        }
+        return name;
+    };
+    if secret.namespace != gateway.namespace {
+        let metadata =
+            json!({ "namespace": secret.namespace, "name": format!("{CERTIFICATE}-{}", gateway.namespace) });
+        let from = json!([{ "group": GROUP, "kind": "Gateway", "namespace": gateway.namespace }]);
+        let to = json!([{ "group": "", "kind": "Secret", "name": secret.name }]);
+        insert(
+            objects,
+            "ReferenceGrant",
+            &json!({ "metadata": metadata, "spec": { "from": from, "to": to } }),
+        );
+    }
+    secret.clone()
+}
+
+fn insert(objects: &mut ObjectSet, kind: &str, object: &Value) {
+    let parsed = KindInfo::find(kind).and_then(|info| AnyObject::parse(info.group, kind, object));
+    objects.insert(parsed.and_then(Result::ok).expect("a supplied object has the shape of its kind"));
+}

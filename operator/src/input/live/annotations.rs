@@ -1,0 +1,79 @@
+//! Reads the ConfigMaps that the annotations of a cluster's Ingresses name, and stands in for their Secrets.
+
+use std::collections::BTreeSet;
+
+use futures::{StreamExt, stream};
+use kube::Client;
+use kube::api::{Api, DynamicObject};
+use postern_config::ObjectKey;
+use postern_translate::Referred;
+use postern_translate::kinds::{KindInfo, ObjectSet};
+use postern_translate::snapshot::{Settings, Snapshot};
+use serde_json::json;
+
+use super::access::unanswered;
+use super::references::Reference;
+use super::{MAX_CONCURRENT, Reading, credentials, is_forbidden, stand_ins};
+use crate::input::ingresses;
+use crate::output::failure::Failure;
+
+/// Returns the objects of a kind that Ingresses or their settings name, and that are not at hand.
+fn missing(kind: &str, objects: &ObjectSet, settings: &Settings) -> BTreeSet<ObjectKey> {
+    let (ingresses, reference_grants) = (objects.ingresses.clone(), objects.reference_grants.clone());
+    let referrers = ObjectSet {
+        ingresses,
+        reference_grants,
+        config_maps: objects.config_maps.clone(),
+        ..ObjectSet::default()
+    };
+    let named = Referred::new(settings).refresh(&referrers).into_iter();
+    named.filter(|(of, key)| *of == kind && objects.get(kind, key).is_none()).map(|(_, key)| key).collect()
+}
+
+impl Reading {
+    /// Gets those ConfigMaps. One that may not be read counts as empty.
+    pub(super) async fn follow_annotations(&mut self, client: &Client) -> Result<(), Failure> {
+        let Some(resource) = self.config_maps.clone().filter(|_| self.settings.annotations.is_some()) else {
+            return Ok(());
+        };
+        let (info, mut asked) =
+            (KindInfo::find("ConfigMap").expect("the kind is in the table"), BTreeSet::new());
+        // The ConfigMap with the settings can name others.
+        for _ in 0..2 {
+            let mut keys = missing(info.kind, &self.objects, &self.settings);
+            keys.retain(|key| asked.insert(key.clone()));
+            let gets = keys.into_iter().map(|key| {
+                let api = Api::<DynamicObject>::namespaced_with(client.clone(), &key.namespace, &resource);
+                async move { (api.get_opt(&key.name).await, key) }
+            });
+            for (found, key) in stream::iter(gets).buffered(MAX_CONCURRENT).collect::<Vec<_>>().await {
+                match found {
+                    Ok(object) => object.into_iter().for_each(|object| self.insert(info, object)),
+                    Err(error) if is_forbidden(&error) => {
+                        let empty = json!({ "metadata": { "namespace": key.namespace, "name": key.name } });
+                        stand_ins::insert(&mut self.objects, info.kind, &empty);
+                        self.operator_warnings.push(format!(
+                            "you lack permission to read ConfigMap {key}: Ingresses are shown without its settings"
+                        ));
+                    }
+                    Err(error) => return Err(unanswered(info.kind, &error)),
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Stands in for the Secrets that annotations name.
+pub(super) fn add_secrets(snapshot: &mut Snapshot) {
+    if snapshot.settings.annotations.is_none() {
+        return;
+    }
+    // Only the converted policies tell which entries a Secret with passwords needs.
+    let mut converted = snapshot.clone();
+    ingresses::translate(&mut converted);
+    credentials::Needed::find(&converted.objects).add(&mut snapshot.objects);
+    let rest = missing("Secret", &snapshot.objects, &snapshot.settings).into_iter();
+    let rest = Vec::from_iter(rest.map(|key| Reference { kind: "Secret", key, port: None, entry: None }));
+    stand_ins::add(&mut snapshot.objects, rest.iter());
+}
