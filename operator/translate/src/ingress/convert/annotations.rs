@@ -81,7 +81,9 @@ pub(super) fn items(list: &str) -> impl Iterator<Item = &str> {
 /// Parses a network or a single address. Fails with what to do.
 pub(super) fn network(text: &str) -> Result<IpNet, String> {
     let network = text.parse::<IpNet>().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from));
-    network.map(|network| network.trunc()).ok_or_else(|| format!("`{text}` is not an address or a network: correct it"))
+    network
+        .map(|network| network.trunc())
+        .ok_or_else(|| format!("`{text}` is not an address or a network: correct it"))
 }
 
 /// Parses a list of networks. Fails with what to do.

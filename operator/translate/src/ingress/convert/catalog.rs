@@ -148,7 +148,10 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("service-upstream", Tuning),
     ("session-cookie-change-on-failure", Converted),
     ("session-cookie-conditional-samesite-none", Converted),
-    ("session-cookie-domain", Changed("the session cookie has no Domain, so it is sent only to the host that set it")),
+    (
+        "session-cookie-domain",
+        Changed("the session cookie has no Domain, so it is sent only to the host that set it"),
+    ),
     ("session-cookie-expires", Converted),
     ("session-cookie-max-age", Converted),
     ("session-cookie-name", Converted),
@@ -257,10 +260,24 @@ mod tests {
 
     #[test]
     fn unknown_name_is_not_needed_unless_it_looks_like_a_guard() {
-        for name in ["hsts", "add-base-url", "session-cookie-hash", "ssl-protocols", "proxy-buffers", "set-real-ip-from"] {
+        for name in [
+            "hsts",
+            "add-base-url",
+            "session-cookie-hash",
+            "ssl-protocols",
+            "proxy-buffers",
+            "set-real-ip-from",
+        ] {
             assert!(matches!(verdict(name, "true"), Some(Verdict::Unneeded(_))), "{name}");
         }
-        for name in ["auth-ulr", "atuh-url", "whitelist-source-ranges", "white-list-source-range", "Auth-Type", "limit-rsp"] {
+        for name in [
+            "auth-ulr",
+            "atuh-url",
+            "whitelist-source-ranges",
+            "white-list-source-range",
+            "Auth-Type",
+            "limit-rsp",
+        ] {
             assert!(matches!(verdict(name, "true"), Some(Verdict::Unsupported(_))), "{name}");
         }
     }

@@ -71,17 +71,29 @@ const GUARDS: [&str; 10] = [
 /// The beginnings of keys whose counterparts are settings of a Gateway, each with what to do.
 const OF_GATEWAYS: [(&[&str], &str); 6] = [
     (
-        &["use-forwarded-headers", "compute-full-forwarded-for", "enable-real-ip", "forwarded-", "proxy-real-ip-cidr"],
+        &[
+            "use-forwarded-headers",
+            "compute-full-forwarded-for",
+            "enable-real-ip",
+            "forwarded-",
+            "proxy-real-ip-cidr",
+        ],
         "forwarding headers are trusted only from `dataPlane.trustedProxies` of the PosternParameters: set that, and \
          `dataPlane.clientAddress`, or address lists and limits see the address of your load balancer",
     ),
     (&["use-proxy-protocol"], "turn the PROXY protocol on in the PosternParameters of the Gateway"),
-    (&["ssl-ciphers", "ssl-protocols", "ssl-ecdh-curve", "ssl-reject-handshake"], "connections use the TLS settings of the Gateway"),
+    (
+        &["ssl-ciphers", "ssl-protocols", "ssl-ecdh-curve", "ssl-reject-handshake"],
+        "connections use the TLS settings of the Gateway",
+    ),
     (
         &["log-format", "access-log", "disable-access-log", "skip-access-log", "enable-syslog", "syslog-"],
         "requests are logged in Postern's format: see `dataPlane.accessLog` of the PosternParameters",
     ),
-    (&["enable-opentelemetry", "otel-", "otlp-"], "configure tracing in the PosternParameters of the Gateway"),
+    (
+        &["enable-opentelemetry", "otel-", "otlp-"],
+        "configure tracing in the PosternParameters of the Gateway",
+    ),
     (&["generate-request-id"], "set `dataPlane.requestId` of the PosternParameters to give requests an ID"),
 ];
 
@@ -150,7 +162,9 @@ fn verdict(key: &str, value: &str) -> Verdict {
     } else if is_off(value.trim()) && (GUARDS.contains(&key) || of_gateway.is_some()) {
         Verdict::Unneeded("its value asks for nothing".into())
     } else if GUARDS.contains(&key) {
-        Verdict::Unsupported("it can keep clients out and is not converted: replace it, and remove the key".into())
+        Verdict::Unsupported(
+            "it can keep clients out and is not converted: replace it, and remove the key".into(),
+        )
     } else if let Some((_, what)) = of_gateway {
         Verdict::Changed((*what).into())
     } else {

@@ -3,11 +3,11 @@
 use k8s_openapi::api::networking::v1::Ingress;
 use postern_config::Hostname;
 
+use super::Verdict;
 use super::annotations::{Annotations, PREFIX, admits_everybody, is_off};
 use super::behavior::{OWN_HOST, fixed_redirect, standard_redirect};
 use super::catalog::{self, Treatment};
 use super::others::{self, Place};
-use super::Verdict;
 
 /// What to do about an annotation that can be converted.
 const TURN_ON: &str = "turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`";
@@ -44,7 +44,9 @@ impl Demands {
             let fix = match catalog::verdict(name, value) {
                 Some(Verdict::Unneeded(_)) => continue,
                 Some(Verdict::Unsupported(fix)) => Some(fix),
-                _ if matches!(name, "allowlist-source-range" | "whitelist-source-range") && admits_everybody(value) => {
+                _ if matches!(name, "allowlist-source-range" | "whitelist-source-range")
+                    && admits_everybody(value) =>
+                {
                     continue;
                 }
                 _ => is_protective(&annotations, name, value).then(|| TURN_ON.into()),
@@ -66,8 +68,9 @@ fn is_protective(annotations: &Annotations<'_>, name: &str, value: &str) -> bool
     match name {
         "backend-protocol" => !value.eq_ignore_ascii_case("HTTP"),
         "upstream-vhost" => !OWN_HOST.contains(&value) && !matches!(value.parse(), Ok(Hostname::Exact(_))),
-        "permanent-redirect" | "temporal-redirect" => fixed_redirect(annotations)
-            .is_some_and(|redirect| redirect.name == name && standard_redirect(value, redirect.status).is_none()),
+        "permanent-redirect" | "temporal-redirect" => fixed_redirect(annotations).is_some_and(|redirect| {
+            redirect.name == name && standard_redirect(value, redirect.status).is_none()
+        }),
         _ => catalog::treatment(name) == Some(Treatment::Guard),
     }
 }

@@ -61,19 +61,30 @@ impl Hosts<'_, '_> {
         let mut rules = Rules::default();
         if let Some(location) = &server.start {
             let mut draft = Draft::new((self.options, self.cluster), server, location, false);
-            let rule = |filter| Rule { source: location.source, paths: vec![PathMatch::Exact("/".into())], action: Action::of(filter) };
+            let rule = |filter| Rule {
+                source: location.source,
+                paths: vec![PathMatch::Exact("/".into())],
+                action: Action::of(filter),
+            };
             rules.first.extend(behavior::app_root(&mut draft).map(rule));
             self.report.merge(draft.report);
         }
         let mut compared = Vec::new();
         for entry in &entries {
             let is_simplified = simplifies && matches!(entry.matches[..], [PathMatch::PathPrefix(_)]);
-            let Some(actions) = self.actions(server, entry, is_simplified, &mut rules.first) else { continue };
+            let Some(actions) = self.actions(server, entry, is_simplified, &mut rules.first) else {
+                continue;
+            };
             compared.push((entry, actions.https.clone()));
             // Of two equal matches, the second takes nothing.
-            let taken: Vec<&PathMatch> = rules.first.iter().chain(&rules.https).flat_map(|rule| &rule.paths).collect();
-            let paths: Vec<PathMatch> =
-                entry.matches.iter().filter(|it| !taken.iter().any(|other| paths::is_same(other, it))).cloned().collect();
+            let taken: Vec<&PathMatch> =
+                rules.first.iter().chain(&rules.https).flat_map(|rule| &rule.paths).collect();
+            let paths: Vec<PathMatch> = entry
+                .matches
+                .iter()
+                .filter(|it| !taken.iter().any(|other| paths::is_same(other, it)))
+                .cloned()
+                .collect();
             if !paths.is_empty() {
                 let rule = |action| Rule { source: entry.location.source, paths: paths.clone(), action };
                 rules.https.extend(actions.https.into_iter().map(rule));
@@ -88,12 +99,16 @@ impl Hosts<'_, '_> {
 
     /// Returns whether no location of a host keeps clients out. Simpler matches could give the requests for such a location to another.
     fn is_unprotected(&self, server: &Server<'_>) -> bool {
-        let has_blocks = |location: &Location<'_>| location.source.snippet.iter().any(|it| !it.blocks.is_empty());
+        let has_blocks =
+            |location: &Location<'_>| location.source.snippet.iter().any(|it| !it.blocks.is_empty());
         let is_open = |location: &Location<'_>| {
             let mut draft = Draft::new((self.options, self.cluster), server, location, false);
             behavior::of_location(&mut draft);
             let refuses = matches!(draft.response, Some(Filter::Own("response", _)));
-            draft.policies.access.is_empty() && draft.policies.limits.is_none() && draft.report.obstacles().is_empty() && !refuses
+            draft.policies.access.is_empty()
+                && draft.policies.limits.is_none()
+                && draft.report.obstacles().is_empty()
+                && !refuses
         };
         server.snippet_of.server_snippet.iter().all(|it| it.blocks.is_empty())
             && server.locations.iter().all(|location| !has_blocks(location) && is_open(location))
@@ -119,11 +134,13 @@ impl Hosts<'_, '_> {
             draft.judge_part("path", Verdict::Unsupported(fix.clone()));
         }
         let trusts_proxies = options.is_on("use-forwarded-headers", false) || !server.serves_https(options);
-        let is_vacant = entry.block.is_none() && location.backend.is_none() && options.default_backend.is_none();
+        let is_vacant =
+            entry.block.is_none() && location.backend.is_none() && options.default_backend.is_none();
         if is_vacant && draft.response.is_none() && draft.redirects.is_empty() {
             // A request that no rule matches gets 404 as well.
             let isolates = matches!(options.target, Target::Live { has_catch_all: true, .. });
-            let https: Vec<Action> = isolates.then(|| Action::of(behavior::not_found())).into_iter().collect();
+            let https: Vec<Action> =
+                isolates.then(|| Action::of(behavior::not_found())).into_iter().collect();
             let redirect = draft.to_https.filter(|_| !trusts_proxies).map(|filter| vec![Action::of(filter)]);
             let http = redirect.unwrap_or_else(|| https.clone());
             return (!http.is_empty()).then_some(Actions { https, http });
@@ -132,7 +149,9 @@ impl Hosts<'_, '_> {
         if draft.report.obstacles().is_empty() {
             let all = actions.https.iter().chain(&actions.http);
             match self.objects.admit(location.source, &entry.matches, all, &draft.needs) {
-                Ok(changes) => changes.into_iter().for_each(|what| draft.judge_part("backend", Verdict::Changed(what))),
+                Ok(changes) => {
+                    changes.into_iter().for_each(|what| draft.judge_part("backend", Verdict::Changed(what)))
+                }
                 Err(fix) => {
                     draft.judge_part("rule", Verdict::Unsupported(fix));
                     actions = Actions::new(&draft, trusts_proxies);
@@ -142,7 +161,8 @@ impl Hosts<'_, '_> {
         if entry.block.is_none() {
             first.extend(without_slash(server, location));
             if location.path == "/" && server.passthrough_of.is_some() {
-                let backends = actions.https.last().map(|action| action.backends.as_slice()).unwrap_or_default();
+                let backends =
+                    actions.https.last().map(|action| action.backends.as_slice()).unwrap_or_default();
                 self.objects.add_passthrough(server, location.source, backends, self.report);
             }
         }
@@ -152,7 +172,8 @@ impl Hosts<'_, '_> {
 
     /// Adds the routes of a host. Requests without TLS get routes of their own only if some are redirected.
     fn add_rules(&mut self, server: &Server<'_>, Rules { first, https, mut http }: Rules<'_>) {
-        let is_same = |(one, other): (&Rule<'_>, &Rule<'_>)| (&one.paths, &one.action) == (&other.paths, &other.action);
+        let is_same =
+            |(one, other): (&Rule<'_>, &Rule<'_>)| (&one.paths, &one.action) == (&other.paths, &other.action);
         if https.len() == http.len() && https.iter().zip(&http).all(is_same) {
             return self.objects.add_routes(server, &[first, https].concat(), None);
         }
@@ -174,7 +195,10 @@ impl Hosts<'_, '_> {
 fn without_slash<'a>(server: &Server<'_>, location: &Location<'a>) -> Option<Rule<'a>> {
     let path = location.path.strip_suffix('/').filter(|path| !path.is_empty() && !server.has_expressions)?;
     let mut blocks = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks);
-    if server.locations.iter().any(|other| other.path == path) || blocks.any(|block| block.path == path) || !fields::is_normal(path) {
+    if server.locations.iter().any(|other| other.path == path)
+        || blocks.any(|block| block.path == path)
+        || !fields::is_normal(path)
+    {
         return None;
     }
     let action = Action::of(behavior::redirect_to_path(&fields::escaped(&location.path), 301));
@@ -188,11 +212,15 @@ fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: boo
     for source in server.locations.iter().map(|location| location.source) {
         let (_, patterns) = source.aliases();
         if !patterns.is_empty() {
-            let what = format!("{} is not served: use plain hostnames, not regular expressions", patterns.join(", "));
+            let what = format!(
+                "{} is not served: use plain hostnames, not regular expressions",
+                patterns.join(", ")
+            );
             report.add(&source.key, &format!("{PREFIX}server-alias"), Verdict::Changed(what));
         }
     }
-    let mut change = |what: &str| report.add(&server.source().key, &server.subject(), Verdict::Changed(what.into()));
+    let mut change =
+        |what: &str| report.add(&server.source().key, &server.subject(), Verdict::Changed(what.into()));
     if server.host.starts_with("*.") && server.alias_of.is_none() {
         if options.is_portable {
             change("the wildcard now also matches nested subdomains");
@@ -230,7 +258,10 @@ fn report_simplification(server: &Server<'_>, entries: &[(&Entry<'_>, Vec<Action
             answer: entries.iter().position(|(_, other)| other == actions)?,
         })
     });
-    let host = if server.host.is_empty() { "other.example".into() } else { server.host.replace('*', "other") };
+    let host =
+        if server.host.is_empty() { "other.example".into() } else { server.host.replace('*', "other") };
     changes.extend(differences(&host, &served.collect::<Vec<_>>()));
-    changes.into_iter().for_each(|what| report.add(&server.source().key, &server.subject(), Verdict::Changed(what)));
+    changes
+        .into_iter()
+        .for_each(|what| report.add(&server.source().key, &server.subject(), Verdict::Changed(what)));
 }

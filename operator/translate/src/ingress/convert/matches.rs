@@ -35,12 +35,19 @@ pub(super) struct Entry<'a> {
 }
 
 /// Returns the locations of a host in the order in which nginx asks them. With `simplifies`, expressions become prefixes where they can.
-pub(super) fn entries<'a>(server: &'a Server<'a>, fallback: &'a Location<'a>, simplifies: bool) -> Vec<Entry<'a>> {
+pub(super) fn entries<'a>(
+    server: &'a Server<'a>,
+    fallback: &'a Location<'a>,
+    simplifies: bool,
+) -> Vec<Entry<'a>> {
     let mut locations: Vec<&Location<'_>> = server.locations.iter().collect();
-    locations.sort_by_key(|it| (it.place(), Reverse(it.is_exact && (!server.has_expressions || server.is_whole(it)))));
+    locations.sort_by_key(|it| {
+        (it.place(), Reverse(it.is_exact && (!server.has_expressions || server.is_whole(it))))
+    });
     let blocks: Vec<&Block> = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks).collect();
     let nested = |location: &'a Location<'a>| location.source.snippet.iter().flat_map(|it| &it.blocks);
-    let is_ordered = blocks.iter().any(|it| it.modifier != "=") || locations.iter().any(|it| nested(it).next().is_some());
+    let is_ordered =
+        blocks.iter().any(|it| it.modifier != "=") || locations.iter().any(|it| nested(it).next().is_some());
     let (mut prefixes, mut entries) = (Vec::new(), Vec::new());
     for block in blocks {
         let entry = Entry::of_block(fallback, block, false);
@@ -54,12 +61,16 @@ pub(super) fn entries<'a>(server: &'a Server<'a>, fallback: &'a Location<'a>, si
     }
     for location in locations {
         let length = location.path.len() + usize::from(location.has_slash_added());
-        let mut inner: Vec<Entry<'a>> = nested(location).map(|it| Entry::of_block(location, it, true)).collect();
+        let mut inner: Vec<Entry<'a>> =
+            nested(location).map(|it| Entry::of_block(location, it, true)).collect();
         inner.sort_by_key(Entry::nested_place);
         let mut own = Entry::of_location(server, location, is_ordered, simplifies);
         if !inner.is_empty() && (location.path != "/" || location.is_exact) {
-            own.obstacle = Some("a `location` in a configuration-snippet is converted only for the path `/`: move it to a \
-                                 server-snippet".into());
+            own.obstacle = Some(
+                "a `location` in a configuration-snippet is converted only for the path `/`: move it to a \
+                                 server-snippet"
+                    .into(),
+            );
             inner.clear();
         }
         prefixes.extend(inner.into_iter().chain([own]).map(|entry| (length, entry)));
@@ -75,7 +86,12 @@ pub(super) fn entries<'a>(server: &'a Server<'a>, fallback: &'a Location<'a>, si
 }
 
 impl<'a> Entry<'a> {
-    fn of_location(server: &Server<'_>, location: &'a Location<'a>, is_ordered: bool, simplifies: bool) -> Self {
+    fn of_location(
+        server: &Server<'_>,
+        location: &'a Location<'a>,
+        is_ordered: bool,
+        simplifies: bool,
+    ) -> Self {
         let (path, mut obstacle) = (location.path.as_str(), None);
         let literal = fields::literal(path, location.is_exact);
         let matches = if path == "/" && !location.is_exact {
@@ -87,7 +103,9 @@ impl<'a> Entry<'a> {
                 true => paths::matched(path),
                 // The older prefix is asked first, but only for what is below the path.
                 false if server.is_whole(location) => paths::expression(&format!("{path}(?:[^/]|$)")),
-                false if !location.is_exact && server.locations.iter().any(is_split) => paths::expression(&format!("{path}/")),
+                false if !location.is_exact && server.locations.iter().any(is_split) => {
+                    paths::expression(&format!("{path}/"))
+                }
                 false => paths::expression(path),
             };
             vec![matched.unwrap_or_else(|fix| {
@@ -116,7 +134,8 @@ impl<'a> Entry<'a> {
             "=" if is_nested => PathMatch::RegularExpression(paths::quoted(&fields::escaped(path))),
             "=" => fields::literal(path, true),
             "~" | "~*" => {
-                let expression = format!("{}.*(?:{path}).*", if block.modifier == "~*" { "(?i)" } else { "" });
+                let expression =
+                    format!("{}.*(?:{path}).*", if block.modifier == "~*" { "(?i)" } else { "" });
                 obstacle = check_regex(&expression).err().map(|why| {
                     format!("change the regular expression of `location {path}`: {why}: until then, the host returns 500")
                 });
@@ -138,16 +157,20 @@ impl<'a> Entry<'a> {
         let path = self.block.map_or("", |(block, _)| block.path.as_str());
         let blocks = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks);
         let blocks = blocks.filter(|it| ["", "^~"].contains(&it.modifier.as_str())).map(|it| &it.path);
-        let locations = server.locations.iter().filter(|it| !it.is_exact && !server.has_expressions).map(|it| &it.path);
+        let locations =
+            server.locations.iter().filter(|it| !it.is_exact && !server.has_expressions).map(|it| &it.path);
         if blocks.chain(locations).any(|other| other.len() > path.len() && other.starts_with(path)) {
-            self.obstacle = Some(format!("`location ^~ {path}` is not converted, because a longer prefix is below it: remove `^~`"));
+            self.obstacle = Some(format!(
+                "`location ^~ {path}` is not converted, because a longer prefix is below it: remove `^~`"
+            ));
         }
         self
     }
 
     /// Returns the place of a block among those in one location.
     fn nested_place(&self) -> (usize, Reverse<usize>) {
-        let (modifier, path) = self.block.map_or(("", ""), |(block, _)| (block.modifier.as_str(), block.path.as_str()));
+        let (modifier, path) =
+            self.block.map_or(("", ""), |(block, _)| (block.modifier.as_str(), block.path.as_str()));
         match modifier {
             "=" => (0, Reverse(0)),
             "^~" => (1, Reverse(path.len())),
@@ -169,10 +192,13 @@ fn put_in_order(entries: &mut [Entry<'_>]) {
         for matched in &mut entry.matches {
             let PathMatch::RegularExpression(expression) = matched else { continue };
             if later.len() == MAX_ORDERED {
-                entry.obstacle = Some(format!("the host has more than {MAX_ORDERED} regular expressions: use fewer"));
+                entry.obstacle =
+                    Some(format!("the host has more than {MAX_ORDERED} regular expressions: use fewer"));
                 continue;
             }
-            let rivals = later.iter().filter(|(start, _)| start.starts_with(&entry.start) || entry.start.starts_with(start));
+            let rivals = later
+                .iter()
+                .filter(|(start, _)| start.starts_with(&entry.start) || entry.start.starts_with(start));
             let wanted = rivals.map(|(_, length)| length + 1).max().unwrap_or_default();
             // Spaces mean nothing in this mode, so they add exactly the missing length.
             match wanted.saturating_sub(expression.chars().count()) {

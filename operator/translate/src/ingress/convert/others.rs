@@ -87,7 +87,8 @@ pub(super) fn place(name: &str, value: &str) -> Option<Place> {
         return None;
     }
     let (domain, rest) = name.split_once('/').unwrap_or(("", name));
-    let is_of = |wanted: &str| domain.strip_suffix(wanted).is_some_and(|it| it.is_empty() || it.ends_with('.'));
+    let is_of =
+        |wanted: &str| domain.strip_suffix(wanted).is_some_and(|it| it.is_empty() || it.ends_with('.'));
     // A mistyped prefix hides an annotation from ingress-nginx, but its author still wanted the protection.
     let is_mistyped = name.contains("nginx") && name.contains("ingress");
     Some(if BOOKKEEPING.iter().any(|start| name.starts_with(start)) {
@@ -98,8 +99,13 @@ pub(super) fn place(name: &str, value: &str) -> Option<Place> {
         if rest == "target" { Place::Gateway } else { Place::DnsOfRoutes }
     } else if CONTROLLERS.iter().copied().any(is_of) || is_mistyped {
         let is_guard = GUARDS.iter().any(|word| rest.contains(word)) || catalog::looks_like_guard(rest);
-        let is_harmless = ["ssl-policy", "ssl-negotiation-policy", "lb-policy"].contains(&rest) || value == "none";
-        if is_guard && !is_harmless && !is_off(value.trim()) { Place::OtherGuard } else { Place::OtherController }
+        let is_harmless =
+            ["ssl-policy", "ssl-negotiation-policy", "lb-policy"].contains(&rest) || value == "none";
+        if is_guard && !is_harmless && !is_off(value.trim()) {
+            Place::OtherGuard
+        } else {
+            Place::OtherController
+        }
     } else {
         Place::Routes
     })

@@ -73,7 +73,8 @@ pub(super) fn rewritten(path: &str, target: &str) -> Option<Option<PathModifier>
         return Some(Some(PathModifier::ReplaceFullPath(target.into())));
     }
     let below = prefix(path).and_then(|(prefix, group)| Some((prefix, target.strip_suffix(group?)?)));
-    let (prefix, replaced) = below.filter(|(_, replaced)| replaced.ends_with('/') && !replaced.contains('$'))?;
+    let (prefix, replaced) =
+        below.filter(|(_, replaced)| replaced.ends_with('/') && !replaced.contains('$'))?;
     // The slash at its end is there for the prefix itself, too.
     Some((replaced != prefix).then(|| PathModifier::ReplacePrefixMatch(replaced.into())))
 }

@@ -84,7 +84,8 @@ impl Report {
     /// Returns the findings, sorted by Ingress and subject.
     pub(super) fn into_findings(self) -> Vec<Finding> {
         let findings = self.0.into_iter().flat_map(|((ingress, subject), verdicts)| {
-            let finding = move |verdict| Finding { ingress: ingress.clone(), subject: subject.clone(), verdict };
+            let finding =
+                move |verdict| Finding { ingress: ingress.clone(), subject: subject.clone(), verdict };
             verdicts.into_iter().map(finding)
         });
         findings.collect()

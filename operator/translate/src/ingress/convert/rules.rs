@@ -55,7 +55,12 @@ impl Actions {
         let preflight = draft.preflight.clone().map(|headers| {
             let response = json!({ "type": "DirectResponse", "directResponse": { "statusCode": 204 } });
             let action = unguarded(not_found());
-            Action { method: Some("OPTIONS"), headers, filters: vec![Filter::Own("preflight", response)], ..action }
+            Action {
+                method: Some("OPTIONS"),
+                headers,
+                filters: vec![Filter::Own("preflight", response)],
+                ..action
+            }
         });
         let served: Vec<Action> = match &draft.response {
             _ if !obstacles.is_empty() => vec![Action { obstacles: obstacles.clone(), ..Action::default() }],
@@ -70,7 +75,10 @@ impl Actions {
                 };
                 draft.choices.iter().map(action).collect()
             }
-            response => vec![Action { policies: draft.policies.clone(), ..unguarded(response.clone().unwrap_or_else(not_found)) }],
+            response => vec![Action {
+                policies: draft.policies.clone(),
+                ..unguarded(response.clone().unwrap_or_else(not_found))
+            }],
         };
         let preflight = preflight.filter(|_| obstacles.is_empty());
         let https: Vec<Action> = preflight.iter().chain(&served).cloned().collect();

@@ -61,8 +61,7 @@ type Canary<'a> = (&'a Source<'a>, &'a IngressServiceBackend);
 
 /// Returns the servers of Ingresses, which are given from the oldest on.
 pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Server<'a>> {
-    let (canaries, sources): (Vec<_>, Vec<_>) =
-        all.iter().partition(|source| source.canary.is_some());
+    let (canaries, sources): (Vec<_>, Vec<_>) = all.iter().partition(|source| source.canary.is_some());
     let mut servers: BTreeMap<String, Server<'a>> = BTreeMap::new();
     for source in sources.iter().copied() {
         if source.rules().next().is_none() {
@@ -100,7 +99,9 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
         }
     }
     // With a default backend, ingress-nginx also responds for the hosts that no Ingress names.
-    if let (Some(first), Some(_), false) = (sources.first().copied(), &options.default_backend, options.is_live()) {
+    if let (Some(first), Some(_), false) =
+        (sources.first().copied(), &options.default_backend, options.is_live())
+    {
         let everywhere = servers.entry(String::new()).or_insert_with(|| Server::new(String::new(), first));
         if !everywhere.locations.iter().any(|it| it.path == "/" && !it.is_exact) {
             everywhere.locations.push(Location { backend: None, ..Location::for_all_others(first) });
@@ -160,7 +161,10 @@ impl<'a> Server<'a> {
 
     /// Returns the Ingress that has its first path.
     pub(super) fn source(&self) -> &'a Source<'a> {
-        self.locations.iter().find(|location| location.backend.is_some()).map_or(self.first, |location| location.source)
+        self.locations
+            .iter()
+            .find(|location| location.backend.is_some())
+            .map_or(self.first, |location| location.source)
     }
 
     /// Returns the namespace whose Gateway serves it: that of its certificate, or else that of its first path.
@@ -202,7 +206,8 @@ impl<'a> Server<'a> {
     pub(super) fn client_authorities(&self, options: &Options) -> Option<(ObjectKey, bool)> {
         let source = self.clients_of?;
         let mode = source.annotations.get("auth-tls-verify-client").unwrap_or("on");
-        let secret = source.reference(source.annotations.get("auth-tls-secret")?, options, options.is_live()).ok()?;
+        let secret =
+            source.reference(source.annotations.get("auth-tls-secret")?, options, options.is_live()).ok()?;
         (mode != "off").then_some((secret, mode != "optional"))
     }
 
@@ -255,7 +260,8 @@ impl<'a> Location<'a> {
 
     /// Returns whether ingress-nginx makes two locations of it: one for the path itself, and one with a slash at its end for all below.
     pub(super) fn has_slash_added(&self) -> bool {
-        let is_rewritten = self.source.annotations.get("rewrite-target").is_some_and(|target| target != self.path);
+        let is_rewritten =
+            self.source.annotations.get("rewrite-target").is_some_and(|target| target != self.path);
         !self.is_exact && !self.uses_regex() && !is_rewritten && !self.path.ends_with('/')
     }
 }
@@ -274,7 +280,13 @@ fn add_aliases<'a>(servers: &mut BTreeMap<String, Server<'a>>, sources: &[&'a So
     for (host, source) in named {
         let Some(server) = servers.get(&host).cloned() else { continue };
         for alias in &source.aliases().0 {
-            let mut other = Server { host: alias.clone(), secret: None, alias_of: Some(source), passthrough_of: None, ..server.clone() };
+            let mut other = Server {
+                host: alias.clone(),
+                secret: None,
+                alias_of: Some(source),
+                passthrough_of: None,
+                ..server.clone()
+            };
             other.add_certificate(source);
             servers.entry(alias.clone()).or_insert(other);
         }
@@ -286,11 +298,18 @@ fn add_redirects(servers: &mut BTreeMap<String, Server<'_>>) {
     let mut added = Vec::new();
     for server in servers.values().filter(|it| it.alias_of.is_none() && !it.host.starts_with('*')) {
         let mut sources = server.locations.iter().map(|location| location.source);
-        let Some(source) = sources.find(|it| it.annotations.is_on("from-to-www-redirect", false)) else { continue };
-        let from = server.host.strip_prefix("www.").map_or_else(|| format!("www.{}", server.host), String::from);
+        let Some(source) = sources.find(|it| it.annotations.is_on("from-to-www-redirect", false)) else {
+            continue;
+        };
+        let from =
+            server.host.strip_prefix("www.").map_or_else(|| format!("www.{}", server.host), String::from);
         if !server.host.is_empty() && !servers.contains_key(&from) {
             let secret = fields::secret(source.spec, &from).map(|name| (source, name));
-            added.push(Server { secret, redirects_to: Some(server.host.clone()), ..Server::new(from, source) });
+            added.push(Server {
+                secret,
+                redirects_to: Some(server.host.clone()),
+                ..Server::new(from, source)
+            });
         }
     }
     servers.extend(added.into_iter().map(|server| (server.host.clone(), server)));

@@ -41,12 +41,15 @@ impl<'a> Source<'a> {
         let mut verdicts: Vec<(&str, Verdict)> = Vec::new();
         if spec.rules.as_ref().is_none_or(Vec::is_empty) {
             let ignored = Verdict::Unneeded("ingress-nginx ignores it on an Ingress without rules".into());
-            verdicts.extend(annotations.take_those_of_rules().into_iter().map(|name| (name, ignored.clone())));
+            verdicts
+                .extend(annotations.take_those_of_rules().into_iter().map(|name| (name, ignored.clone())));
         }
         let is_canary = annotations.is_on("canary", false);
         for (name, value) in annotations.iter() {
             let verdict = match is_canary {
-                true if name.starts_with("canary") && catalog::treatment(name).is_some() => Some(Verdict::Kept),
+                true if name.starts_with("canary") && catalog::treatment(name).is_some() => {
+                    Some(Verdict::Kept)
+                }
                 // The certificates that clients need are a setting of the host.
                 true if name.starts_with("auth-tls-") => None,
                 true => Some(Verdict::Unneeded("ingress-nginx ignores it on a canary".into())),
@@ -60,19 +63,26 @@ impl<'a> Source<'a> {
                 Canary::default()
             })
         });
-        let mut verdicts: Vec<_> = verdicts.into_iter().map(|(name, it)| (format!("{PREFIX}{name}"), it)).collect();
+        let mut verdicts: Vec<_> =
+            verdicts.into_iter().map(|(name, it)| (format!("{PREFIX}{name}"), it)).collect();
         let others = all.into_iter().flatten();
-        let others = others.filter_map(|(name, value)| Some((&**name, &**value, others::place(name, value)?)));
+        let others =
+            others.filter_map(|(name, value)| Some((&**name, &**value, others::place(name, value)?)));
         let others: Vec<_> = others.collect();
-        verdicts.extend(others.iter().filter_map(|(name, _, place)| Some(((*name).to_owned(), of_other(*place)?))));
+        verdicts.extend(
+            others.iter().filter_map(|(name, _, place)| Some(((*name).to_owned(), of_other(*place)?))),
+        );
         // A canary must not be served without the guard of another controller, either.
         let is_guarded = others.iter().any(|(_, _, place)| *place == Place::OtherGuard);
         let canary = canary.map(|canary| if is_guarded { Canary::default() } else { canary });
         let read = |annotation: &str, key: &str, level| match annotations.get(annotation) {
             Some(_) if !options.is_on("allow-snippet-annotations", true) => {
-                Err("the ConfigMap forbids snippets with `allow-snippet-annotations`: remove one of the two".into())
+                Err("the ConfigMap forbids snippets with `allow-snippet-annotations`: remove one of the two"
+                    .into())
             }
-            own => snippet::read(&[own, options.setting(key)].map(Option::unwrap_or_default).join("\n"), level),
+            own => {
+                snippet::read(&[own, options.setting(key)].map(Option::unwrap_or_default).join("\n"), level)
+            }
         };
         let snippet = read("configuration-snippet", "location-snippet", Level::Location);
         let server_snippet = read("server-snippet", "server-snippet", Level::Server);
@@ -95,7 +105,10 @@ impl<'a> Source<'a> {
 
     /// Returns the annotations of other programs that belong in a place.
     pub(super) fn others_for(&self, wanted: Place) -> impl Iterator<Item = (&'a str, &'a str)> + '_ {
-        self.others.iter().filter(move |(_, _, place)| *place == wanted).map(|(name, value, _)| (*name, *value))
+        self.others
+            .iter()
+            .filter(move |(_, _, place)| *place == wanted)
+            .map(|(name, value, _)| (*name, *value))
     }
 
     /// Returns the other names of its hosts, and those that are no names, but regular expressions.
@@ -106,7 +119,12 @@ impl<'a> Source<'a> {
 
     /// Returns the object that `[NAMESPACE/]NAME` in an annotation refers to. Fails with what to do if it is in another namespace,
     /// unless `may_leave` or the ConfigMap allows that.
-    pub(super) fn reference(&self, text: &str, options: &Options, may_leave: bool) -> Result<ObjectKey, String> {
+    pub(super) fn reference(
+        &self,
+        text: &str,
+        options: &Options,
+        may_leave: bool,
+    ) -> Result<ObjectKey, String> {
         let own = self.key.namespace.as_str();
         let (namespace, name) = text.split_once('/').unwrap_or((own, text));
         let namespace = if namespace.is_empty() { own } else { namespace };
@@ -140,7 +158,9 @@ fn of_other(place: Place) -> Option<Verdict> {
     match place {
         Place::Listeners | Place::Gateway | Place::DnsOfRoutes => Some(Verdict::Kept),
         Place::Routes | Place::Bookkeeping => None,
-        Place::OtherController => Some(Verdict::Unneeded("ingress-nginx ignores the annotations of other controllers".into())),
+        Place::OtherController => {
+            Some(Verdict::Unneeded("ingress-nginx ignores the annotations of other controllers".into()))
+        }
         Place::OtherGuard => Some(Verdict::Unsupported(OTHER_GUARD.into())),
     }
 }

@@ -22,14 +22,19 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
     let rules = inherited(draft, rules, &[*server]);
     let mut policy = Map::new();
     if !draft.options.exempts("no-auth-locations", &draft.location.path) {
-        policy.extend(basic(draft).map(|basic| ("authentication".into(), json!({ "anyOf": [{ "basic": basic }] }))));
+        policy.extend(
+            basic(draft).map(|basic| ("authentication".into(), json!({ "anyOf": [{ "basic": basic }] }))),
+        );
         policy.extend(external::settings(draft).map(|external| ("external".into(), external)));
     }
     if draft.get("satisfy") == Some("any") && !policy.is_empty() {
         // A client that the list does not allow can still log in, so only the allowed networks matter.
         let before_all = rules.iter().take_while(|(_, is_allowed)| *is_allowed).count();
         if policy.len() > 1 || rules[before_all..].iter().any(|(_, is_allowed)| *is_allowed) {
-            draft.refuse("satisfy", "`any` is converted for one list of allowed networks and one way to log in: remove the rest");
+            draft.refuse(
+                "satisfy",
+                "`any` is converted for one list of allowed networks and one way to log in: remove the rest",
+            );
         }
         if before_all > 0 {
             policy.insert("trustedAddresses".into(), texts(&rules[..before_all], true).into());
@@ -83,7 +88,8 @@ fn inherited(draft: &mut Draft<'_>, own: Rules, outer: &[Option<&Snippet>]) -> R
 /// covers are left out.
 fn addresses(draft: &mut Draft<'_>, rules: &[(IpNet, bool)]) -> Option<Value> {
     if rules.len() > MAX_ADDRESS_RULES {
-        let fix = format!("it has more than {MAX_ADDRESS_RULES} networks: merge them, or write an AccessPolicy");
+        let fix =
+            format!("it has more than {MAX_ADDRESS_RULES} networks: merge them, or write an AccessPolicy");
         draft.judge_part("addresses", Verdict::Unsupported(fix));
         return None;
     }
@@ -108,7 +114,11 @@ fn addresses(draft: &mut Draft<'_>, rules: &[(IpNet, bool)]) -> Option<Value> {
 }
 
 fn texts(rules: &[(IpNet, bool)], wanted: bool) -> Vec<String> {
-    rules.iter().filter(|(_, is_allowed)| *is_allowed == wanted).map(|(network, _)| network.to_string()).collect()
+    rules
+        .iter()
+        .filter(|(_, is_allowed)| *is_allowed == wanted)
+        .map(|(network, _)| network.to_string())
+        .collect()
 }
 
 fn basic(draft: &mut Draft<'_>) -> Option<Value> {
@@ -169,13 +179,17 @@ pub(super) fn client_certificates(draft: &mut Draft<'_>) {
         judge(draft, name, Verdict::Changed(what.into()));
     }
     if source.annotations.is_on("auth-tls-pass-certificate-to-upstream", false) {
-        let what = "backends get the certificate in `Client-Cert` once you turn that on in the PosternParameters";
+        let what =
+            "backends get the certificate in `Client-Cert` once you turn that on in the PosternParameters";
         judge(draft, "auth-tls-pass-certificate-to-upstream", Verdict::Changed(what.into()));
     }
     let secret = draft.secret(source, get("auth-tls-secret").unwrap_or_default());
     let secret = draft.or_refuse(Origin { source, name: "auth-tls-secret" }, secret);
     if let Some(secret) = secret.filter(|_| mode != "optional") {
         let method = json!({ "secretRef": { "name": secret.name, "namespace": secret.namespace } });
-        draft.policies.access.push(json!({ "authentication": { "anyOf": [{ "clientCertificate": method }] } }));
+        draft
+            .policies
+            .access
+            .push(json!({ "authentication": { "anyOf": [{ "clientCertificate": method }] } }));
     }
 }

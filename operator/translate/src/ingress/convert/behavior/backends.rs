@@ -30,12 +30,19 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
             destination.map_err(|fix| draft.judge_part("backend", Verdict::Unsupported(fix))).ok()?;
         // An Ingress that is served as it is has no say about the Services of other namespaces.
         if !draft.options.is_live() || target.namespace == draft.namespace() {
-            draft.needs.push(Need::Backend { target, port, settings: settings.clone(), validation: validation.clone() });
+            draft.needs.push(Need::Backend {
+                target,
+                port,
+                settings: settings.clone(),
+                validation: validation.clone(),
+            });
         }
         Some(reference)
     };
     let Some(main) = backend(draft, location.source, own) else { return };
-    let canary = location.canary.and_then(|(source, its)| Some((source.canary.as_ref()?, backend(draft, source, its)?)));
+    let canary = location
+        .canary
+        .and_then(|(source, its)| Some((source.canary.as_ref()?, backend(draft, source, its)?)));
     let mut shares = vec![main.clone()];
     if let Some((wanted, canary)) = canary {
         let chosen = |(header, is_canary): &(Value, bool)| {
@@ -127,9 +134,15 @@ fn settings(draft: &mut Draft<'_>) -> (Map<String, Value>, Option<Value>) {
     {
         match variables::names(key).into_iter().map(variables::attribute).collect::<Option<Vec<_>>>() {
             Some(attributes) if !attributes.is_empty() => {
-                settings.insert("loadBalancing".into(), json!({ "algorithm": "ConsistentHash", "hashOn": attributes }));
+                settings.insert(
+                    "loadBalancing".into(),
+                    json!({ "algorithm": "ConsistentHash", "hashOn": attributes }),
+                );
             }
-            _ => draft.change("upstream-hash-by", "requests are not hashed, because its variables are not converted"),
+            _ => draft.change(
+                "upstream-hash-by",
+                "requests are not hashed, because its variables are not converted",
+            ),
         }
     }
     (settings, validation)
@@ -156,7 +169,9 @@ fn verification(draft: &mut Draft<'_>, secret: &str, tls: &mut Value) -> Option<
     if name.is_none() {
         draft.refuse("proxy-ssl-verify", "add proxy-ssl-name with a name that the backend's certificate has");
     }
-    Some(json!({ "hostname": name?, "caCertificateRefs": [{ "group": "", "kind": "Secret", "name": secret }] }))
+    Some(
+        json!({ "hostname": name?, "caCertificateRefs": [{ "group": "", "kind": "Secret", "name": secret }] }),
+    )
 }
 
 /// Returns `sessionPersistence`.
@@ -182,7 +197,8 @@ fn session(draft: &mut Draft<'_>, is_split: bool) -> Option<Value> {
     };
     let name = draft.get("session-cookie-name").unwrap_or("INGRESSCOOKIE");
     let mut session = json!({ "type": "Cookie", "cookie": { "name": name, "path": path } });
-    let (max_age, expires) = (draft.number::<u32>("session-cookie-max-age"), draft.number("session-cookie-expires"));
+    let (max_age, expires) =
+        (draft.number::<u32>("session-cookie-max-age"), draft.number("session-cookie-expires"));
     if let Some(seconds) = max_age.or(expires).filter(|seconds| *seconds > 0) {
         session["absoluteTimeout"] = duration(seconds).into();
         session["cookie"]["lifetimeType"] = "Permanent".into();

@@ -26,7 +26,9 @@ pub(super) fn apply(draft: &mut Draft<'_>) -> Vec<Value> {
         ("Allow-Methods", list("cors-allow-methods", "").unwrap_or(DEFAULT_METHODS).to_owned()),
         ("Allow-Headers", list("cors-allow-headers", "0123456789-_").unwrap_or(DEFAULT_HEADERS).to_owned()),
     ];
-    headers.extend(list("cors-expose-headers", "0123456789-_*").map(|names| ("Expose-Headers", names.to_owned())));
+    headers.extend(
+        list("cors-expose-headers", "0123456789-_*").map(|names| ("Expose-Headers", names.to_owned())),
+    );
     headers.push(("Max-Age", draft.number("cors-max-age").unwrap_or(i64::from(DEFAULT_MAX_AGE)).to_string()));
     if draft.is_on("cors-allow-credentials", true) {
         headers.push(("Allow-Credentials", "true".into()));
@@ -43,7 +45,8 @@ pub(super) fn apply(draft: &mut Draft<'_>) -> Vec<Value> {
         return Vec::new();
     }
     let pattern = (!is_any).then(|| format!("(?i)(?:{})", patterns.join("|")));
-    let matches = pattern.iter().map(|it| json!({ "type": "RegularExpression", "name": "Origin", "value": it }));
+    let matches =
+        pattern.iter().map(|it| json!({ "type": "RegularExpression", "name": "Origin", "value": it }));
     draft.preflight = Some(matches.collect());
     headers.insert(0, ("Allow-Origin", if is_any { "*" } else { "%{http.request.header.origin}" }.into()));
     let entries = headers.into_iter().map(|(name, value)| {

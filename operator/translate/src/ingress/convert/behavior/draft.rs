@@ -121,11 +121,18 @@ impl<'a> Draft<'a> {
     }
 
     /// Does the same for a value of some form. ingress-nginx uses the default in place of any other value.
-    pub(super) fn parsed<T>(&mut self, name: &'static str, parse: impl Fn(&'a str) -> Option<T>) -> Option<T> {
+    pub(super) fn parsed<T>(
+        &mut self,
+        name: &'static str,
+        parse: impl Fn(&'a str) -> Option<T>,
+    ) -> Option<T> {
         let own = self.location.source.annotations.get(name).map(&parse);
         match own {
             Some(Some(_)) => self.judge(name, Verdict::Kept),
-            Some(None) => self.judge(name, Verdict::Unneeded("ingress-nginx ignores this value, which is not valid".into())),
+            Some(None) => self.judge(
+                name,
+                Verdict::Unneeded("ingress-nginx ignores this value, which is not valid".into()),
+            ),
             None => {}
         }
         let default = || self.options.setting(name).filter(|_| controller::DEFAULTS.contains(&name));
@@ -172,7 +179,10 @@ impl<'a> Draft<'a> {
             return;
         }
         if source.key != *own && matches!(verdict, Verdict::Unsupported(_)) {
-            let why = format!("the unsupported annotation {name} of Ingress {} applies to the whole host", source.key);
+            let why = format!(
+                "the unsupported annotation {name} of Ingress {} applies to the whole host",
+                source.key
+            );
             self.report.add(own, &self.server.subject(), Verdict::Unsupported(why));
         }
         self.report.add(&source.key, &format!("{PREFIX}{name}"), verdict);

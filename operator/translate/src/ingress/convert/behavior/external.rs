@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 use super::headers::{self, OWN_HOST, entry};
 use super::urls::{self, Url};
 use super::{Draft, Need, backends};
+use crate::ingress::convert::Verdict;
 use crate::ingress::convert::annotations::{boolean, items};
 use crate::ingress::convert::snippet::{self, Level, Snippet};
-use crate::ingress::convert::Verdict;
 
 /// A setting by its annotation and by its key in the ConfigMap.
 type Names = [&'static str; 2];
@@ -31,7 +31,11 @@ struct Reader {
 impl Reader {
     /// Returns the name and the value of a setting.
     fn get<'a>(self, draft: &mut Draft<'a>, [own, global]: Names) -> Option<(&'static str, &'a str)> {
-        if self.is_global { Some((global, draft.options.setting(global)?)) } else { Some((own, draft.get(own)?)) }
+        if self.is_global {
+            Some((global, draft.options.setting(global)?))
+        } else {
+            Some((own, draft.get(own)?))
+        }
     }
 }
 
@@ -82,7 +86,10 @@ pub(super) fn settings(draft: &mut Draft<'_>) -> Option<Value> {
 }
 
 fn is_same_header(one: &Value, other: &Value) -> bool {
-    one["name"].as_str().zip(other["name"].as_str()).is_some_and(|(one, other)| one.eq_ignore_ascii_case(other))
+    one["name"]
+        .as_str()
+        .zip(other["name"].as_str())
+        .is_some_and(|(one, other)| one.eq_ignore_ascii_case(other))
 }
 
 /// Returns the service, with the headers that it gets besides the usual ones. Fails with what to do.
@@ -95,12 +102,18 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
     let path = url.target.split('?').next().unwrap_or_default();
     let covering = server.locations.iter().filter(|it| {
         let rest = path.strip_prefix(it.path.trim_end_matches('/'));
-        if it.is_exact { it.path == path } else { rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/')) }
+        if it.is_exact {
+            it.path == path
+        } else {
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        }
     });
     let direct = covering.max_by_key(|it| it.path.len()).filter(|it| {
         let changes = ["auth-url", "backend-protocol", "rewrite-target", "upstream-vhost"];
         let is_plain = changes.iter().all(|name| it.source.annotations.get(name).is_none());
-        is_plain && it.path != draft.location.path && (!draft.options.is_live() || it.source.key.namespace == draft.namespace())
+        is_plain
+            && it.path != draft.location.path
+            && (!draft.options.is_live() || it.source.key.namespace == draft.namespace())
     });
     if let Some((location, backend)) = direct.and_then(|it| Some((it, it.backend?))) {
         let known = draft.needs.len();
@@ -111,7 +124,10 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
             }
         }
         let scheme = if url.is_tls { "https" } else { "http" };
-        return Ok((reference, vec![entry("X-Forwarded-Host", "%{server.address}"), entry("X-Forwarded-Proto", scheme)]));
+        return Ok((
+            reference,
+            vec![entry("X-Forwarded-Host", "%{server.address}"), entry("X-Forwarded-Proto", scheme)],
+        ));
     }
     if server.host.is_empty() || server.host.starts_with('*') {
         return Err("replace the variable in the URL with the name of the Service".into());
@@ -129,7 +145,8 @@ fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
         && let Some(reference) = draft.get("auth-proxy-set-headers")
     {
         let data = draft.or_refuse(draft.origin("auth-proxy-set-headers"), draft.config_map(reference));
-        wanted.extend(data.into_iter().flatten().map(|(name, value)| ("auth-proxy-set-headers", name, value)));
+        wanted
+            .extend(data.into_iter().flatten().map(|(name, value)| ("auth-proxy-set-headers", name, value)));
     }
     if let Some((name, text)) = reader.get(draft, SNIPPET) {
         let headers = snippet::read(text, Level::Location).and_then(|mut snippet| {
@@ -143,7 +160,10 @@ fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
     let mut entries = Vec::new();
     for (origin, name, text) in wanted.into_iter().filter(|(_, name, _)| !headers::is_of_connection(name)) {
         if name.eq_ignore_ascii_case("host") {
-            draft.judge(origin, Verdict::Changed("the service gets only the Host of its URL, instead of two".into()));
+            draft.judge(
+                origin,
+                Verdict::Changed("the service gets only the Host of its URL, instead of two".into()),
+            );
         } else if let Some(value) = headers::value(draft, draft.origin(origin), &text) {
             entries.push(entry(&name, &value));
         }
@@ -156,9 +176,15 @@ fn sign_in(draft: &mut Draft<'_>, reader: Reader) -> Option<String> {
     let (name, url) = reader.get(draft, SIGN_IN)?;
     let parameter = reader.get(draft, PARAMETER).map_or("rd", |(_, parameter)| parameter);
     let query = url.split_once('?').map_or("", |(_, query)| query);
-    let has_it = query.split('&').any(|pair| pair.split_once('=').is_some_and(|(it, value)| it == parameter && !value.is_empty()));
+    let has_it = query
+        .split('&')
+        .any(|pair| pair.split_once('=').is_some_and(|(it, value)| it == parameter && !value.is_empty()));
     let separator = if query.is_empty() { '?' } else { '&' };
-    let url = if has_it { url.to_owned() } else { format!("{url}{separator}{parameter}=$scheme://$http_host$escaped_request_uri") };
+    let url = if has_it {
+        url.to_owned()
+    } else {
+        format!("{url}{separator}{parameter}=$scheme://$http_host$escaped_request_uri")
+    };
     let url = if url.starts_with('/') { format!("$scheme://$host{url}") } else { url };
     draft.or_refuse(draft.origin(name), draft.template(&url))
 }

@@ -22,10 +22,12 @@ const FORWARDED: [(&str, &str); 4] = [
 ];
 
 /// The other headers that ingress-nginx sends. A snippet that sets one of them adds a second line.
-const ALSO_FORWARDED: [&str; 4] = ["x-forwarded-for", "x-forwarded-host", "x-forwarded-port", "x-forwarded-proto"];
+const ALSO_FORWARDED: [&str; 4] =
+    ["x-forwarded-for", "x-forwarded-host", "x-forwarded-port", "x-forwarded-proto"];
 
 /// The headers that belong to one connection. Postern sets them itself, also for WebSocket.
-const OF_CONNECTIONS: [&str; 5] = ["connection", "content-length", "keep-alive", "transfer-encoding", "upgrade"];
+const OF_CONNECTIONS: [&str; 5] =
+    ["connection", "content-length", "keep-alive", "transfer-encoding", "upgrade"];
 
 /// Returns whether a header belongs to one connection.
 pub(super) fn is_of_connection(name: &str) -> bool {
@@ -33,12 +35,20 @@ pub(super) fn is_of_connection(name: &str) -> bool {
 }
 
 /// Adds the changes of response headers, in the order of nginx's filters. The snippets are given from the outermost on.
-pub(super) fn of_responses(draft: &mut Draft<'_>, snippets: &[(Origin<'_>, Option<&Snippet>)], is_of_ingress: bool) {
+pub(super) fn of_responses(
+    draft: &mut Draft<'_>,
+    snippets: &[(Origin<'_>, Option<&Snippet>)],
+    is_of_ingress: bool,
+) {
     let hidden = items(draft.options.setting("hide-headers").unwrap_or_default());
     let mut entries: Vec<Value> = hidden.map(|name| entry(name, "")).collect();
     entries.extend(hsts(draft).filter(|_| is_of_ingress));
     for (name, value) in draft.global_config_map("add-headers") {
-        entries.extend(of_directive(draft, draft.origin("add-headers"), &Header { name, value, statuses: Vec::new() }));
+        entries.extend(of_directive(
+            draft,
+            draft.origin("add-headers"),
+            &Header { name, value, statuses: Vec::new() },
+        ));
     }
     for (origin, snippet) in snippets {
         for header in snippet.iter().flat_map(|snippet| &snippet.set_headers) {
@@ -101,7 +111,9 @@ fn hsts(draft: &Draft<'_>) -> Option<Value> {
         return None;
     }
     let mut value = format!("max-age={}", literal(options.setting("hsts-max-age").unwrap_or("31536000")));
-    for (key, default, text) in [("hsts-include-subdomains", true, "; includeSubDomains"), ("hsts-preload", false, "; preload")] {
+    for (key, default, text) in
+        [("hsts-include-subdomains", true, "; includeSubDomains"), ("hsts-preload", false, "; preload")]
+    {
         value += if options.is_on(key, default) { text } else { "" };
     }
     let mut entry = entry("Strict-Transport-Security", &value);
@@ -111,11 +123,15 @@ fn hsts(draft: &Draft<'_>) -> Option<Value> {
 
 fn custom_headers(draft: &mut Draft<'_>) -> Vec<Value> {
     let Some(reference) = draft.get("custom-headers") else { return Vec::new() };
-    let headers = draft.or_refuse(draft.origin("custom-headers"), draft.config_map(reference)).unwrap_or_default();
+    let headers =
+        draft.or_refuse(draft.origin("custom-headers"), draft.config_map(reference)).unwrap_or_default();
     if let Some(allowed) = draft.options.setting("global-allowed-response-headers")
         && let Some(name) = headers.keys().find(|name| !items(allowed).any(|it| it == name.as_str()))
     {
-        draft.refuse("custom-headers", format!("add `{name}` to `global-allowed-response-headers` of the ConfigMap"));
+        draft.refuse(
+            "custom-headers",
+            format!("add `{name}` to `global-allowed-response-headers` of the ConfigMap"),
+        );
     }
     headers.iter().map(|(name, value)| entry(name, &literal(value.trim()))).collect()
 }
@@ -128,7 +144,8 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
         entries.push(entry("X-Original-URI", "%{url.target}"));
     }
     let global = draft.global_config_map("proxy-set-headers").into_iter();
-    let mut wanted: Vec<_> = global.map(|(name, text)| (draft.origin("proxy-set-headers"), name, text)).collect();
+    let mut wanted: Vec<_> =
+        global.map(|(name, text)| (draft.origin("proxy-set-headers"), name, text)).collect();
     let own = snippet.iter().flat_map(|snippet| &snippet.request_headers);
     wanted.extend(own.map(|it| (draft.origin("configuration-snippet"), it.name.clone(), it.value.clone())));
     // ingress-nginx sends the prefix only together with a rewrite.
@@ -140,7 +157,8 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
             let what = "backends get one Host header instead of two: to change it, use the annotation upstream-vhost";
             draft.judge_at(origin, Verdict::Changed(what.into()));
         } else if let Some(value) = value(draft, origin, &text) {
-            let is_same = |other: &Value| other["name"].as_str().is_some_and(|it| it.eq_ignore_ascii_case(&name));
+            let is_same =
+                |other: &Value| other["name"].as_str().is_some_and(|it| it.eq_ignore_ascii_case(&name));
             let mut entry = entry(&name, &value);
             if entries.iter().any(is_same) || ALSO_FORWARDED.contains(&name.to_ascii_lowercase().as_str()) {
                 entry["append"] = true.into();
@@ -163,7 +181,8 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
 fn host(draft: &mut Draft<'_>) {
     let Some(text) = draft.get("upstream-vhost") else { return };
     if OWN_HOST.contains(&text) {
-        return draft.judge("upstream-vhost", Verdict::Unneeded("backends get the requested host anyway".into()));
+        return draft
+            .judge("upstream-vhost", Verdict::Unneeded("backends get the requested host anyway".into()));
     }
     let Some(text) = draft.or_refuse(draft.origin("upstream-vhost"), draft.constant(text)) else { return };
     let (name, port) = text.split_once(':').map_or((text.as_str(), None), |(name, port)| (name, Some(port)));
@@ -181,20 +200,24 @@ fn host(draft: &mut Draft<'_>) {
     });
     match rewrite {
         Some(rewrite) => rewrite["hostname"] = name.into(),
-        None => draft.filters.push(Filter::Standard(json!({ "type": "URLRewrite", "urlRewrite": { "hostname": name } }))),
+        None => draft
+            .filters
+            .push(Filter::Standard(json!({ "type": "URLRewrite", "urlRewrite": { "hostname": name } }))),
     }
 }
 
 /// Adds `proxy_redirect`, `proxy_cookie_domain` and `proxy_cookie_path`.
 fn response_rewrite(draft: &mut Draft<'_>) {
     let mut rewrite = Map::new();
-    let mut add = |draft: &mut Draft<'_>, name: &'static str, field: &str, from: &str, to: &str| {
-        match (draft.constant(from), draft.constant(to)) {
-            (Ok(from), Ok(to)) if !from.starts_with('~') => {
-                rewrite.insert(field.into(), json!([{ "from": from, "to": to }]));
-            }
-            _ => draft.change(name, "responses are not rewritten, because the value has an expression or a variable"),
+    let mut add = |draft: &mut Draft<'_>, name: &'static str, field: &str, from: &str, to: &str| match (
+        draft.constant(from),
+        draft.constant(to),
+    ) {
+        (Ok(from), Ok(to)) if !from.starts_with('~') => {
+            rewrite.insert(field.into(), json!([{ "from": from, "to": to }]));
         }
+        _ => draft
+            .change(name, "responses are not rewritten, because the value has an expression or a variable"),
     };
     // `default` replaces the name of ingress-nginx's upstream, which no backend sends.
     if let Some(from) = draft.get("proxy-redirect-from").filter(|from| !["off", "default"].contains(from))
@@ -206,10 +229,15 @@ fn response_rewrite(draft: &mut Draft<'_>) {
         let Some(text) = draft.get(name).filter(|text| *text != "off") else { continue };
         match text.split_once(char::is_whitespace) {
             Some((from, to)) => add(draft, name, field, from.trim_matches('"'), to.trim().trim_matches('"')),
-            None => draft.change(name, "cookies are not rewritten: write the old and the new value with a space between"),
+            None => draft.change(
+                name,
+                "cookies are not rewritten: write the old and the new value with a space between",
+            ),
         }
     }
     if !rewrite.is_empty() {
-        draft.filters.push(Filter::Own("responses", json!({ "type": "ResponseRewrite", "responseRewrite": rewrite })));
+        draft
+            .filters
+            .push(Filter::Own("responses", json!({ "type": "ResponseRewrite", "responseRewrite": rewrite })));
     }
 }

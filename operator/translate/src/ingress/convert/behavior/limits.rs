@@ -16,7 +16,9 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
             None => json!({ "concurrent": count }),
             Some(per) => {
                 // nginx's burst is in addition to the one request that the rate allows.
-                let burst = count.saturating_mul(draft.number("limit-burst-multiplier").unwrap_or(5)).saturating_add(1);
+                let burst = count
+                    .saturating_mul(draft.number("limit-burst-multiplier").unwrap_or(5))
+                    .saturating_add(1);
                 json!({ "requests": count, "per": per, "burst": burst })
             }
         };
@@ -30,10 +32,14 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
     let status = |key| draft.options.setting(key).and_then(|code| code.parse::<u16>().ok()).unwrap_or(503);
     let (status, of_connections) = (status(key), status("limit-conn-status-code"));
     if status != of_connections && limits[0].get("concurrent").is_some() {
-        draft.change("limit-connections", format!("requests over this limit get {status} instead of {of_connections}"));
+        draft.change(
+            "limit-connections",
+            format!("requests over this limit get {status} instead of {of_connections}"),
+        );
     }
     let name = if draft.peek("limit-allowlist").is_some() { "limit-allowlist" } else { "limit-whitelist" };
-    if let Some(exempt) = draft.get(name).and_then(|list| draft.or_refuse(draft.origin(name), networks(list))) {
+    if let Some(exempt) = draft.get(name).and_then(|list| draft.or_refuse(draft.origin(name), networks(list)))
+    {
         let exempt: Vec<String> = exempt.iter().map(ToString::to_string).collect();
         limits.iter_mut().for_each(|limit| limit["exemptAddresses"] = json!(exempt));
     }

@@ -18,7 +18,9 @@ mod variables;
 
 pub(super) use self::draft::{Draft, Filter, Need, Policies};
 pub(super) use self::headers::OWN_HOST;
-pub(super) use self::redirects::{app_root, fixed_redirect, redirect_to_path, standard_redirect, to_other_host};
+pub(super) use self::redirects::{
+    app_root, fixed_redirect, redirect_to_path, standard_redirect, to_other_host,
+};
 pub(super) use self::steps::not_found;
 use super::snippet::{Block, Snippet};
 use super::{Verdict, controller};

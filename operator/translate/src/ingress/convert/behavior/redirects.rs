@@ -22,7 +22,9 @@ pub(in crate::ingress::convert) struct FixedRedirect<'a> {
 }
 
 /// Returns the redirect that all paths of an Ingress have.
-pub(in crate::ingress::convert) fn fixed_redirect<'a>(annotations: &Annotations<'a>) -> Option<FixedRedirect<'a>> {
+pub(in crate::ingress::convert) fn fixed_redirect<'a>(
+    annotations: &Annotations<'a>,
+) -> Option<FixedRedirect<'a>> {
     let temporal = ("temporal-redirect", "temporal-redirect-code", 302_u16, 307_u16);
     let permanent = ("permanent-redirect", "permanent-redirect-code", 301, 308);
     [temporal, permanent].into_iter().find_map(|(name, code_name, default, last)| {
@@ -38,7 +40,10 @@ pub(in crate::ingress::convert) fn standard_redirect(url: &str, status: u16) -> 
     let uri: Uri = place.parse().ok()?;
     let (scheme, host) = (uri.scheme_str()?, uri.host()?.to_ascii_lowercase());
     let is_plain = !place.contains(['$', '?', '#', '@']) && ["http", "https"].contains(&scheme);
-    if !is_plain || (keeps_path && place.matches('/').count() > 2) || ![301, 302, 303, 307, 308].contains(&status) {
+    if !is_plain
+        || (keeps_path && place.matches('/').count() > 2)
+        || ![301, 302, 303, 307, 308].contains(&status)
+    {
         return None;
     }
     let mut redirect = json!({ "scheme": scheme, "hostname": host, "statusCode": status });
@@ -72,7 +77,12 @@ pub(super) fn fixed(
 }
 
 /// Returns the filter for a `rewrite` that redirects. Fails with what to do.
-pub(super) fn conditional(draft: &mut Draft<'_>, pattern: &str, target: &str, status: u16) -> Result<Filter, String> {
+pub(super) fn conditional(
+    draft: &mut Draft<'_>,
+    pattern: &str,
+    target: &str,
+    status: u16,
+) -> Result<Filter, String> {
     // nginx appends the request's query, unless the target ends with a question mark.
     let (target, keeps_query) = target.strip_suffix('?').map_or((target, true), |target| (target, false));
     let location = absolute(draft, draft.template_with_captures(target, paths::groups(pattern))?)?;
@@ -82,12 +92,15 @@ pub(super) fn conditional(draft: &mut Draft<'_>, pattern: &str, target: &str, st
 /// Completes a path to a URL of the requested host, as nginx does. Fails with what to do.
 fn absolute(draft: &mut Draft<'_>, location: String) -> Result<String, String> {
     let starts = |starts: &[&str]| starts.iter().any(|start| location.starts_with(start));
-    if starts(&["http://", "https://", "%{url.scheme}://"]) || (starts(&["/"]) && draft.is_on("relative-redirects", false)) {
+    if starts(&["http://", "https://", "%{url.scheme}://"])
+        || (starts(&["/"]) && draft.is_on("relative-redirects", false))
+    {
         Ok(location)
     } else if starts(&["/", "\\", "%{url.target}", "%{url.path}"]) {
         Ok(format!("%{{url.scheme}}://%{{server.address}}{location}"))
     } else {
-        Err("redirect to a URL that begins with `http://` or `https://`, or to a path that begins with `/`".into())
+        Err("redirect to a URL that begins with `http://` or `https://`, or to a path that begins with `/`"
+            .into())
     }
 }
 
@@ -136,7 +149,8 @@ pub(in crate::ingress::convert) fn app_root(draft: &mut Draft<'_>) -> Option<Fil
         return Some(redirect_to_path(root, 302));
     }
     let root = draft.template_with_captures(root, 0);
-    let root = root.map_err(|fix| draft.change("app-root", format!("`/` is not redirected, because {fix}"))).ok()?;
+    let root =
+        root.map_err(|fix| draft.change("app-root", format!("`/` is not redirected, because {fix}"))).ok()?;
     let location = format!("%{{url.scheme}}://%{{http.request.header.host}}{root}");
     Some(own("app-root", "^", &location, 302, json!({ "keepQuery": false })))
 }
@@ -154,7 +168,13 @@ fn status(options: &Options) -> u16 {
 
 /// Returns the filter that redirects to another origin. ingress-nginx removes a slash from the end of the URL.
 fn same_target(name: &'static str, origin: &str, status: u16) -> Filter {
-    own(name, "^", &format!("{origin}%{{url.target}}"), status, json!({ "keepQuery": false, "trimSlash": true }))
+    own(
+        name,
+        "^",
+        &format!("{origin}%{{url.target}}"),
+        status,
+        json!({ "keepQuery": false, "trimSlash": true }),
+    )
 }
 
 fn standard(redirect: Value) -> Filter {

@@ -15,7 +15,11 @@ pub(in crate::ingress::convert) fn not_found() -> Filter {
 }
 
 /// Adds the steps of a location of an Ingress, in the order of nginx's configuration.
-pub(super) fn of_location<'a>(draft: &mut Draft<'a>, server: Option<&'a Snippet>, location: Option<&'a Snippet>) {
+pub(super) fn of_location<'a>(
+    draft: &mut Draft<'a>,
+    server: Option<&'a Snippet>,
+    location: Option<&'a Snippet>,
+) {
     let own = draft.location;
     let mut steps = of_server(draft, server);
     steps.extend(of_snippet(draft.origin("configuration-snippet"), location));
@@ -35,7 +39,12 @@ pub(super) fn of_location<'a>(draft: &mut Draft<'a>, server: Option<&'a Snippet>
 }
 
 /// Adds the steps of a `location` in a snippet.
-pub(super) fn of_block<'a>(draft: &mut Draft<'a>, origin: Origin<'a>, block: &'a Block, server: Option<&'a Snippet>) {
+pub(super) fn of_block<'a>(
+    draft: &mut Draft<'a>,
+    origin: Origin<'a>,
+    block: &'a Block,
+    server: Option<&'a Snippet>,
+) {
     let mut steps = of_server(draft, server);
     steps.extend(of_snippet(origin, Some(&block.snippet)));
     let pattern = match block.modifier.as_str() {
@@ -87,7 +96,8 @@ fn add(draft: &mut Draft<'_>, steps: &[(Origin<'_>, Step)], pattern: Option<&str
                 return;
             }
             Step::Redirect { pattern, target, status } => {
-                let filter = usable(pattern).and_then(|()| redirects::conditional(draft, pattern, target, *status));
+                let filter =
+                    usable(pattern).and_then(|()| redirects::conditional(draft, pattern, target, *status));
                 let filter = draft.or_refuse(*origin, filter);
                 // The pattern of `rewrite-target` is that of the location, so it matches all of its requests.
                 if origin.name == "rewrite-target" {
@@ -134,19 +144,32 @@ fn direct_response(
 }
 
 /// Returns the filter that changes the path; `None` if the path stays as it is. Fails with what to do.
-fn rewrite(draft: &Draft<'_>, pattern: &str, target: &str, matches_all: bool) -> Result<Option<Filter>, String> {
+fn rewrite(
+    draft: &Draft<'_>,
+    pattern: &str,
+    target: &str,
+    matches_all: bool,
+) -> Result<Option<Filter>, String> {
     let is_standard = matches_all && (draft.is_simplified || !target.contains('$'));
     if let Some(path) = paths::rewritten(&draft.location.path, target).filter(|_| is_standard) {
         let path = path.map(|path| match path {
-            PathModifier::ReplaceFullPath(path) => json!({ "type": "ReplaceFullPath", "replaceFullPath": path }),
-            PathModifier::ReplacePrefixMatch(it) => json!({ "type": "ReplacePrefixMatch", "replacePrefixMatch": it }),
+            PathModifier::ReplaceFullPath(path) => {
+                json!({ "type": "ReplaceFullPath", "replaceFullPath": path })
+            }
+            PathModifier::ReplacePrefixMatch(it) => {
+                json!({ "type": "ReplacePrefixMatch", "replacePrefixMatch": it })
+            }
         });
-        return Ok(path.map(|path| Filter::Standard(json!({ "type": "URLRewrite", "urlRewrite": { "path": path } }))));
+        return Ok(path
+            .map(|path| Filter::Standard(json!({ "type": "URLRewrite", "urlRewrite": { "path": path } }))));
     }
     usable(pattern)?;
     let substitution = draft.template_with_captures(target, paths::groups(pattern))?;
     if substitution.contains("%{") {
-        return Err("only captures such as `$1` are converted in the target of a rewrite: remove other variables".into());
+        return Err(
+            "only captures such as `$1` are converted in the target of a rewrite: remove other variables"
+                .into(),
+        );
     }
     if !target.starts_with(['/', '$']) {
         return Err("use a target that begins with `/`".into());

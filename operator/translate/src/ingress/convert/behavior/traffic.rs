@@ -28,7 +28,10 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
         ("compression", compression(draft)),
         ("errorResponses", error_responses(draft)),
     ];
-    draft.policies.traffic.extend(settings.into_iter().filter_map(|(name, value)| Some((name.into(), value?))));
+    draft
+        .policies
+        .traffic
+        .extend(settings.into_iter().filter_map(|(name, value)| Some((name.into(), value?))));
 }
 
 /// Returns a size of nginx as a quantity.
@@ -59,14 +62,17 @@ fn timeouts(draft: &mut Draft<'_>) -> Option<Value> {
     match (read, send) {
         (None, None) => return None,
         (Some(read), _) if read != idle => draft.change("proxy-read-timeout", what),
-        (_, Some(send)) if send != read.unwrap_or(DEFAULT_TIMEOUT) => draft.change("proxy-send-timeout", what),
+        (_, Some(send)) if send != read.unwrap_or(DEFAULT_TIMEOUT) => {
+            draft.change("proxy-send-timeout", what)
+        }
         _ => {}
     }
     Some(json!({ "idle": duration(idle) }))
 }
 
 fn retry(draft: &mut Draft<'_>) -> Option<Value> {
-    let conditions: Vec<&str> = draft.get("proxy-next-upstream").unwrap_or_default().split_whitespace().collect();
+    let conditions: Vec<&str> =
+        draft.get("proxy-next-upstream").unwrap_or_default().split_whitespace().collect();
     let tries = draft.number::<u32>("proxy-next-upstream-tries");
     if conditions == ["off"] || tries == Some(1) {
         return Some(json!({ "attempts": 0 }));
@@ -87,17 +93,20 @@ fn compression(draft: &Draft<'_>) -> Option<Value> {
     let used: Vec<_> = known.into_iter().filter(|(_, key, _)| options.is_on(key, false)).collect();
     let (_, _, family) = used.last()?;
     let types = options.setting(&format!("{family}-types")).unwrap_or(COMPRESSED_TYPES);
-    let mut types: Vec<&str> = types.split_whitespace().map(|it| if it == "*" { "*/*" } else { it }).collect();
+    let mut types: Vec<&str> =
+        types.split_whitespace().map(|it| if it == "*" { "*/*" } else { it }).collect();
     if !types.contains(&"text/html") {
         types.push("text/html");
     }
-    let min_bytes = options.setting(&format!("{family}-min-length")).and_then(size).unwrap_or_else(|| "256".into());
+    let min_bytes =
+        options.setting(&format!("{family}-min-length")).and_then(size).unwrap_or_else(|| "256".into());
     let encodings: Vec<&str> = used.iter().map(|(encoding, _, _)| *encoding).collect();
     Some(json!({ "encodings": encodings, "types": types, "minBytes": min_bytes }))
 }
 
 fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
-    let codes = draft.parsed("custom-http-errors", |list| items(list).map(|code| code.parse().ok()).collect());
+    let codes =
+        draft.parsed("custom-http-errors", |list| items(list).map(|code| code.parse().ok()).collect());
     let mut codes: Vec<u16> = codes.unwrap_or_default();
     if codes.iter().any(|code| !(400..600).contains(code)) {
         draft.change("custom-http-errors", "only statuses from 400 to 599 are replaced");
@@ -127,7 +136,9 @@ fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
     let mut rules = Vec::new();
     if !codes.is_empty() {
         let from = if draft.is_on("disable-proxy-intercept-errors", false) { "Gateway" } else { "Any" };
-        rules.extend(codes.chunks(32).map(|it| json!({ "statuses": it, "from": from, "backendRef": backend })));
+        rules.extend(
+            codes.chunks(32).map(|it| json!({ "statuses": it, "from": from, "backendRef": backend })),
+        );
     }
     if own.is_some() {
         let what = "while the Service has no ready pod, the default backend gets a GET for `/` with `X-Code: 503` and \
@@ -158,7 +169,10 @@ mod tests {
 
     #[test]
     fn sizes_and_seconds_get_the_units_of_kubernetes() {
-        assert_eq!(["0", "0m", "512", "8M", "1g"].map(|it| size(it).expect(it)), ["0", "0", "512", "8Mi", "1Gi"]);
+        assert_eq!(
+            ["0", "0m", "512", "8M", "1g"].map(|it| size(it).expect(it)),
+            ["0", "0", "512", "8Mi", "1Gi"]
+        );
         assert_eq!(["", "m", "8MB", "1.5m", "-1"].map(size), [const { None }; 5]);
         assert_eq!([0, 75, 3600, 604_800].map(duration), ["0s", "1m15s", "1h", "168h"]);
     }

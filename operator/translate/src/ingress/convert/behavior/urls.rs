@@ -19,11 +19,15 @@ pub(super) struct Url<'t> {
 impl<'t> Url<'t> {
     /// Splits a URL. Fails with what to do.
     pub(super) fn parse(text: &'t str) -> Result<Self, String> {
-        let fix = || "use a URL that begins with `http://` or `https://`, with a host and without a user".to_owned();
-        let (scheme, rest) = text.split_once("://").filter(|(it, _)| ["http", "https"].contains(it)).ok_or_else(fix)?;
+        let fix = || {
+            "use a URL that begins with `http://` or `https://`, with a host and without a user".to_owned()
+        };
+        let (scheme, rest) =
+            text.split_once("://").filter(|(it, _)| ["http", "https"].contains(it)).ok_or_else(fix)?;
         // A variable can be the host, or else it begins the path.
         let ends = |(index, char): &(usize, char)| "/?".contains(*char) || (*char == '$' && *index > 0);
-        let (authority, target) = rest.split_at(rest.char_indices().find(ends).map_or(rest.len(), |(index, _)| index));
+        let (authority, target) =
+            rest.split_at(rest.char_indices().find(ends).map_or(rest.len(), |(index, _)| index));
         let (host, port) = match authority.split_once(':') {
             Some((host, port)) => (host, Some(port.parse().map_err(|_| fix())?)),
             None => (authority, None),
@@ -50,7 +54,12 @@ pub(super) struct Destination {
 /// Returns the backend for a host: the Service that has this name in the cluster, or an XBackend. Fails with what to do.
 ///
 /// `from` is the kind that refers to it.
-pub(super) fn destination(draft: &mut Draft<'_>, from: &'static str, host: &str, port: u16) -> Result<Destination, String> {
+pub(super) fn destination(
+    draft: &mut Draft<'_>,
+    from: &'static str,
+    host: &str,
+    port: u16,
+) -> Result<Destination, String> {
     let host = host.trim_end_matches('.').to_ascii_lowercase();
     if let [name, namespace, "svc", ..] = *host.split('.').collect::<Vec<_>>() {
         return Ok(service(draft, from, ObjectKey::new(namespace, name), port));
@@ -85,8 +94,14 @@ pub(super) fn backend(draft: &mut Draft<'_>, from: &'static str, url: &Url<'_>) 
                  BackendTLSPolicy"
             ));
         }
-        let tls = json!({ "verify": "None", "hostname": url.host.trim_end_matches('.').to_ascii_lowercase() });
-        draft.needs.push(Need::Backend { target, port, settings: Map::from_iter([("tls".into(), tls)]), validation: None });
+        let tls =
+            json!({ "verify": "None", "hostname": url.host.trim_end_matches('.').to_ascii_lowercase() });
+        draft.needs.push(Need::Backend {
+            target,
+            port,
+            settings: Map::from_iter([("tls".into(), tls)]),
+            validation: None,
+        });
     }
     Ok(reference)
 }

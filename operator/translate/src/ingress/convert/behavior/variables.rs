@@ -25,8 +25,11 @@ pub(super) fn attribute(variable: &str) -> Option<String> {
         "request_method" => "http.request.method",
         "request_uri" => "url.target",
         _ => {
-            let header = named("http_", "http.request.header").map(|it| it.replace('_', "-").to_ascii_lowercase());
-            return header.or_else(|| named("cookie_", "http.request.cookie")).or_else(|| named("arg_", "url.query"));
+            let header =
+                named("http_", "http.request.header").map(|it| it.replace('_', "-").to_ascii_lowercase());
+            return header
+                .or_else(|| named("cookie_", "http.request.cookie"))
+                .or_else(|| named("arg_", "url.query"));
         }
     };
     Some(fixed.into())

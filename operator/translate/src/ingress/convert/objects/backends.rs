@@ -37,18 +37,29 @@ impl Objects<'_> {
                     let key = ObjectKey::new(source.key.namespace.as_str(), name.as_str());
                     if self.names.insert(("XBackend", key.clone())) {
                         let index = self.push(Some(&source.key), "XBackend", &key, external(host, *port));
-                        self.all[index].comments.push("XBackend needs the experimental channel of the Gateway API.".into());
+                        self.all[index]
+                            .comments
+                            .push("XBackend needs the experimental channel of the Gateway API.".into());
                     }
                 }
                 Need::Backend { target, port, settings, validation } => {
-                    let first = || Wanted { ingress: source.key.clone(), settings: Map::new(), validation: validation.clone() };
+                    let first = || Wanted {
+                        ingress: source.key.clone(),
+                        settings: Map::new(),
+                        validation: validation.clone(),
+                    };
                     let wanted = self.backends.0.entry((target.clone(), *port)).or_insert_with(first);
                     if wanted.settings.is_empty() && wanted.validation.is_none() {
                         wanted.ingress = source.key.clone();
                     }
                     for (name, value) in settings {
-                        if wanted.settings.entry(name).or_insert_with(|| value.clone()) != value && name != "tls" {
-                            changes.push(format!("{target} has the `{name}` setting that Ingress {} asks for", wanted.ingress));
+                        if wanted.settings.entry(name).or_insert_with(|| value.clone()) != value
+                            && name != "tls"
+                        {
+                            changes.push(format!(
+                                "{target} has the `{name}` setting that Ingress {} asks for",
+                                wanted.ingress
+                            ));
                         }
                     }
                 }
@@ -63,7 +74,8 @@ impl Objects<'_> {
             Need::External { host, port, .. } => return check("XBackend", external(host, *port)),
             Need::Backend { target, port, settings, validation } => (target, *port, settings, validation),
         };
-        let protocol = |settings: &Map<String, Value>| (settings.get("protocol").cloned(), settings.contains_key("tls"));
+        let protocol =
+            |settings: &Map<String, Value>| (settings.get("protocol").cloned(), settings.contains_key("tls"));
         if let Some(first) = self.backends.0.get(&(target.clone(), port))
             && (protocol(&first.settings) != protocol(settings) || first.validation != *validation)
         {
@@ -86,7 +98,9 @@ impl Objects<'_> {
             for (kind, spec) in policies(&target, &settings, validation.as_ref()) {
                 let name = match &target {
                     (key, None) => key.name.to_string(),
-                    (key, Some(port)) if self.options.is_live() => own_name(self.options, &ingress, &format!("{}-{port}", key.name)),
+                    (key, Some(port)) if self.options.is_live() => {
+                        own_name(self.options, &ingress, &format!("{}-{port}", key.name))
+                    }
                     (key, Some(port)) => format!("{}-{port}", key.name),
                 };
                 let key = self.free_name(kind, &target.0.namespace, &name);
@@ -111,7 +125,8 @@ fn policies(
         None => json!({ "group": X_GROUP, "kind": "XBackend", "name": key.name }),
     };
     // A BackendTLSPolicy can name a port only by its name, so it is for the whole Service.
-    let tls = validation.map(|validation| ("BackendTLSPolicy", json!({ "targetRefs": [target], "validation": validation })));
+    let tls = validation
+        .map(|validation| ("BackendTLSPolicy", json!({ "targetRefs": [target], "validation": validation })));
     if let Some(port) = port {
         target["sectionName"] = port.to_string().into();
     }

@@ -44,7 +44,8 @@ impl Objects<'_> {
         if self.options.is_live() {
             return;
         }
-        let mut hosts: Vec<(Annotations, &Server<'_>)> = servers.iter().map(|it| (issuance(it), it)).collect();
+        let mut hosts: Vec<(Annotations, &Server<'_>)> =
+            servers.iter().map(|it| (issuance(it), it)).collect();
         // cert-manager applies the annotations of a Gateway to its ListenerSets, too, so the Gateway gets the hosts without any.
         hosts.sort_by_key(|(annotations, _)| !annotations.is_empty());
         for (annotations, server) in hosts {
@@ -70,7 +71,9 @@ impl Objects<'_> {
             (Target::Live { gateway, .. }, _) => {
                 json!({ "name": gateway.name, "namespace": gateway.namespace, "port": if listener == "http" { 80 } else { 443 } })
             }
-            (_, index) => index.map_or(Value::Null, |it| self.sets.all[*it].reference(&section(listener, server), namespace)),
+            (_, index) => index.map_or(Value::Null, |it| {
+                self.sets.all[*it].reference(&section(listener, server), namespace)
+            }),
         }
     }
 
@@ -84,7 +87,13 @@ impl Objects<'_> {
                 listener["hostname"] = "gateway.invalid".into();
             }
             let (key, annotations) = (gateway.clone(), Annotations::new());
-            all.push(Set { kind: "Gateway", gateway: key.clone(), key, annotations, listeners: vec![listener] });
+            all.push(Set {
+                kind: "Gateway",
+                gateway: key.clone(),
+                key,
+                annotations,
+                listeners: vec![listener],
+            });
         }
         all.sort_by_key(|set| set.key.namespace.clone());
         for set in &all {
@@ -94,7 +103,8 @@ impl Objects<'_> {
             if set.kind == "Gateway" {
                 spec["gatewayClassName"] = "postern".into();
                 if !namespaces.is_empty() {
-                    spec["allowedListeners"] = allowed(&namespaces, &set.key.namespace).unwrap_or(json!({ "namespaces": { "from": "Same" } }));
+                    spec["allowedListeners"] = allowed(&namespaces, &set.key.namespace)
+                        .unwrap_or(json!({ "namespaces": { "from": "Same" } }));
                 }
             } else {
                 spec["parentRef"] = json!({ "name": set.gateway.name });
@@ -103,11 +113,19 @@ impl Objects<'_> {
                 }
             }
             let index = self.push(None, set.kind, &set.key, spec);
-            let dns = of_gateways.get(&set.key).filter(|_| set.kind == "Gateway").map(|(annotations, _)| annotations);
+            let dns = of_gateways
+                .get(&set.key)
+                .filter(|_| set.kind == "Gateway")
+                .map(|(annotations, _)| annotations);
             let annotations = set.annotations.iter().chain(dns.into_iter().flatten());
-            annotate(&mut self.all[index].value, annotations.map(|(name, value)| (name.as_str(), value.as_str())));
+            annotate(
+                &mut self.all[index].value,
+                annotations.map(|(name, value)| (name.as_str(), value.as_str())),
+            );
             if set.kind != "Gateway" && !set.annotations.is_empty() {
-                self.all[index].comments.push("cert-manager reads these annotations once its support for ListenerSets is on.".into());
+                self.all[index].comments.push(
+                    "cert-manager reads these annotations once its support for ListenerSets is on.".into(),
+                );
             }
         }
     }
@@ -115,14 +133,22 @@ impl Objects<'_> {
     /// Returns the position of an object in a namespace that has these annotations, and room for the listeners of a host.
     fn set_for(&mut self, namespace: &str, annotations: Annotations) -> usize {
         let is_here = |set: &Set| set.key.namespace == namespace;
-        let fits = |set: &Set| is_here(set) && set.annotations == annotations && set.listeners.len() + 2 <= MAX_LISTENERS;
+        let fits = |set: &Set| {
+            is_here(set) && set.annotations == annotations && set.listeners.len() + 2 <= MAX_LISTENERS
+        };
         self.sets.all.iter().position(fits).unwrap_or_else(|| {
             let number = self.sets.all.iter().filter(|set| is_here(set)).count() + 1;
             let (gateway, kind) = match &self.options.target {
-                Target::Gateways { name } => (ObjectKey::new(namespace, name.as_str()), if number == 1 { "Gateway" } else { "ListenerSet" }),
-                Target::Shared { gateway, .. } | Target::Live { gateway, .. } => (gateway.clone(), "ListenerSet"),
+                Target::Gateways { name } => (
+                    ObjectKey::new(namespace, name.as_str()),
+                    if number == 1 { "Gateway" } else { "ListenerSet" },
+                ),
+                Target::Shared { gateway, .. } | Target::Live { gateway, .. } => {
+                    (gateway.clone(), "ListenerSet")
+                }
             };
-            let name = if number == 1 { gateway.name.to_string() } else { format!("{}-{number}", gateway.name) };
+            let name =
+                if number == 1 { gateway.name.to_string() } else { format!("{}-{number}", gateway.name) };
             let key = ObjectKey::new(namespace, name);
             self.sets.all.push(Set { kind, key, gateway, annotations, listeners: Vec::new() });
             self.sets.all.len() - 1
@@ -138,7 +164,9 @@ impl Objects<'_> {
         let sources = server.locations.iter().map(|location| location.source).chain([server.source()]);
         let with_blocks = server.snippet_of.server_snippet.iter().filter(|it| !it.blocks.is_empty());
         let sources = sources.chain(with_blocks.map(|_| server.snippet_of));
-        if let Some(allowed) = allowed(&sources.map(|source| source.key.namespace.as_str()).collect(), namespace) {
+        if let Some(allowed) =
+            allowed(&sources.map(|source| source.key.namespace.as_str()).collect(), namespace)
+        {
             http["allowedRoutes"] = allowed;
         }
         let mut https = http.clone();
@@ -169,14 +197,18 @@ impl Objects<'_> {
     /// external-dns reads the target of its records on the Gateway, so all hosts of a Gateway get the same one.
     fn add_dns_target(&mut self, server: &Server<'_>, index: usize, report: &mut Report) {
         let (source, gateway) = (server.source(), self.sets.all[index].gateway.clone());
-        let own: Annotations = source.others_for(Place::Gateway).map(|(name, it)| (name.into(), it.into())).collect();
+        let own: Annotations =
+            source.others_for(Place::Gateway).map(|(name, it)| (name.into(), it.into())).collect();
         if matches!(self.options.target, Target::Shared { is_created: false, .. }) {
             let what = format!("external-dns reads it on the Gateway: set it on {gateway}");
             return own.keys().for_each(|name| report.add(&source.key, name, Verdict::Changed(what.clone())));
         }
-        let (first, ingress) = self.sets.of_gateways.entry(gateway).or_insert_with(|| (own.clone(), source.key.clone()));
+        let (first, ingress) =
+            self.sets.of_gateways.entry(gateway).or_insert_with(|| (own.clone(), source.key.clone()));
         if *first != own {
-            let what = format!("external-dns has one target for all hosts of a Gateway, and uses that of Ingress {ingress}");
+            let what = format!(
+                "external-dns has one target for all hosts of a Gateway, and uses that of Ingress {ingress}"
+            );
             let subject = own.keys().next().cloned().unwrap_or_else(|| server.subject());
             report.add(&source.key, &subject, Verdict::Changed(what));
         }
@@ -206,6 +238,7 @@ fn issuance(server: &Server<'_>) -> Annotations {
 /// Returns `allowedRoutes` or `allowedListeners` for some namespaces; `None` if there is only the object's own.
 fn allowed(namespaces: &BTreeSet<&str>, own: &str) -> Option<Value> {
     let named = json!({ "key": "kubernetes.io/metadata.name", "operator": "In", "values": namespaces });
-    let allowed = json!({ "namespaces": { "from": "Selector", "selector": { "matchExpressions": [named] } } });
+    let allowed =
+        json!({ "namespaces": { "from": "Selector", "selector": { "matchExpressions": [named] } } });
     namespaces.iter().any(|namespace| *namespace != own).then_some(allowed)
 }

@@ -107,11 +107,15 @@ impl<'a> Objects<'a> {
         for ((to, kind), all) in std::mem::take(&mut self.grants) {
             for namespace in all.iter().map(|(namespace, _)| namespace).collect::<BTreeSet<_>>() {
                 let kinds = all.iter().filter(|(other, _)| other == namespace);
-                let from = kinds.map(|(_, from)| json!({ "group": group(from), "kind": from, "namespace": namespace }));
+                let from = kinds
+                    .map(|(_, from)| json!({ "group": group(from), "kind": from, "namespace": namespace }));
                 let spec = json!({ "from": Vec::from_iter(from), "to": [{ "group": "", "kind": kind, "name": to.name }] });
-                let key = self.free_name("ReferenceGrant", &to.namespace, &format!("{}-for-{namespace}", to.name));
+                let key =
+                    self.free_name("ReferenceGrant", &to.namespace, &format!("{}-for-{namespace}", to.name));
                 let index = self.push(None, "ReferenceGrant", &key, spec);
-                self.all[index].comments.push(format!("Check that namespace {namespace} may use {kind} {to}."));
+                self.all[index]
+                    .comments
+                    .push(format!("Check that namespace {namespace} may use {kind} {to}."));
             }
         }
     }

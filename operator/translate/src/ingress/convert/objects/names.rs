@@ -31,10 +31,17 @@ pub(in crate::ingress::convert) fn own_name(options: &Options, ingress: &ObjectK
 
 impl Objects<'_> {
     /// Returns the name of a route of an Ingress. The suffix may be empty.
-    pub(super) fn route_name(&mut self, kind: &'static str, ingress: &ObjectKey, server: &Server<'_>, suffix: &str) -> ObjectKey {
+    pub(super) fn route_name(
+        &mut self,
+        kind: &'static str,
+        ingress: &ObjectKey,
+        server: &Server<'_>,
+        suffix: &str,
+    ) -> ObjectKey {
         let is_live = self.options.is_live();
         let host = if server.host.is_empty() { "*" } else { &server.host };
-        let mut name = if is_live { format!("ingress:{}:{host}", ingress.name) } else { section(&ingress.name, server) };
+        let mut name =
+            if is_live { format!("ingress:{}:{host}", ingress.name) } else { section(&ingress.name, server) };
         if !suffix.is_empty() {
             name = format!("{name}{}{suffix}", if is_live { ':' } else { '-' });
         }

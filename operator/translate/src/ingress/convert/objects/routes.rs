@@ -58,7 +58,12 @@ impl Objects<'_> {
     }
 
     /// Adds the routes of a host. Without `http`, the rules are for requests with and without TLS.
-    pub(in crate::ingress::convert) fn add_routes(&mut self, server: &Server<'_>, rules: &[Rule<'_>], http: Option<&[Rule<'_>]>) {
+    pub(in crate::ingress::convert) fn add_routes(
+        &mut self,
+        server: &Server<'_>,
+        rules: &[Rule<'_>],
+        http: Option<&[Rule<'_>]>,
+    ) {
         let has_https = server.serves_https(self.options) && server.passthrough_of.is_none();
         match (http, has_https) {
             (None, true) => self.split(server, &["http", "https"], "", rules),
@@ -92,7 +97,9 @@ impl Objects<'_> {
                 }
                 Verdict::Kept
             }
-            None => Verdict::Unsupported("TLS connections are closed: give the Ingress a host whose path `/` is served".into()),
+            None => Verdict::Unsupported(
+                "TLS connections are closed: give the Ingress a host whose path `/` is served".into(),
+            ),
         };
         report.add(&asking.key, &format!("{PREFIX}ssl-passthrough"), verdict);
     }
@@ -102,7 +109,9 @@ impl Objects<'_> {
         let mut routes: Vec<Vec<&Rule<'_>>> = Vec::new();
         for rule in rules {
             let fits = |route: &&mut Vec<&Rule<'_>>| {
-                route.len() < MAX_RULES && route[0].source.key == rule.source.key && route[0].action.policies == rule.action.policies
+                route.len() < MAX_RULES
+                    && route[0].source.key == rule.source.key
+                    && route[0].action.policies == rule.action.policies
             };
             match routes.iter_mut().find(fits) {
                 Some(route) => route.push(rule),
@@ -110,7 +119,9 @@ impl Objects<'_> {
             }
         }
         // The route with backends gets the name without a number. Rules with the same matches stay in their order.
-        routes.sort_by_key(|route| (route[0].source.key.clone(), route.iter().all(|it| it.action.backends.is_empty())));
+        routes.sort_by_key(|route| {
+            (route[0].source.key.clone(), route.iter().all(|it| it.action.backends.is_empty()))
+        });
         routes.iter().for_each(|route| self.add_route(server, listeners, suffix, route));
     }
 
@@ -123,7 +134,8 @@ impl Objects<'_> {
             required.extend((kind == "AccessPolicy").then(|| reference(kind, &name)));
         }
         // In ingress-nginx, a wildcard stands for one label.
-        let domain = server.host.strip_prefix('*').filter(|_| server.alias_of.is_none() && !self.options.is_portable);
+        let domain =
+            server.host.strip_prefix('*').filter(|_| server.alias_of.is_none() && !self.options.is_portable);
         let host = domain.map(|domain| {
             json!({ "type": "RegularExpression", "name": "Host", "value": format!(r"[\w-]+{}", paths::quoted(domain)) })
         });
@@ -132,18 +144,25 @@ impl Objects<'_> {
             let mut filters = required.clone();
             filters.extend(action.filters.iter().map(|filter| match filter {
                 Filter::Standard(filter) => filter.clone(),
-                Filter::Own(suffix, spec) => {
-                    reference("HTTPFilter", &self.share(&source.key, "HTTPFilter", suffix, spec.clone(), None))
-                }
+                Filter::Own(suffix, spec) => reference(
+                    "HTTPFilter",
+                    &self.share(&source.key, "HTTPFilter", suffix, spec.clone(), None),
+                ),
             }));
             let path = paths.last().map_or("/", |path| path_parts(path).1);
-            comments.extend(action.obstacles.iter().map(|why| format!("Rule {} ({path}) responds with 500. {why}", objects.len())));
+            comments.extend(
+                action
+                    .obstacles
+                    .iter()
+                    .map(|why| format!("Rule {} ({path}) responds with 500. {why}", objects.len())),
+            );
             objects.push(rule(paths, action, filters, host.as_ref()));
         }
         if rules.iter().any(|rule| rule.action.session.is_some()) {
             comments.push("sessionPersistence needs the experimental channel of the Gateway API.".into());
         }
-        let parents: Vec<Value> = listeners.iter().map(|name| self.parent(server, name, &key.namespace)).collect();
+        let parents: Vec<Value> =
+            listeners.iter().map(|name| self.parent(server, name, &key.namespace)).collect();
         let mut spec = json!({ "parentRefs": parents, "rules": objects });
         if !server.host.is_empty() {
             spec["hostnames"] = json!([server.host]);
@@ -161,9 +180,18 @@ impl Objects<'_> {
     }
 
     /// Returns the name of a filter or a policy of an Ingress, and adds it unless it exists. A policy gets the route as a target.
-    fn share(&mut self, ingress: &ObjectKey, kind: &'static str, suffix: &str, spec: Value, route: Option<&str>) -> String {
+    fn share(
+        &mut self,
+        ingress: &ObjectKey,
+        kind: &'static str,
+        suffix: &str,
+        spec: Value,
+        route: Option<&str>,
+    ) -> String {
         let id = (ingress.clone(), kind, spec.to_string());
-        let has_room = |index: &usize| self.all[*index].value["spec"]["targetRefs"].as_array().map_or(0, Vec::len) < MAX_TARGETS;
+        let has_room = |index: &usize| {
+            self.all[*index].value["spec"]["targetRefs"].as_array().map_or(0, Vec::len) < MAX_TARGETS
+        };
         let index = self.shared.get(&id).copied().filter(has_room).unwrap_or_else(|| {
             let key = self.free_name(kind, &ingress.namespace, &own_name(self.options, ingress, suffix));
             self.push(Some(ingress), kind, &key, spec)
@@ -184,7 +212,8 @@ impl Objects<'_> {
 fn policies(policies: &Policies) -> impl Iterator<Item = (&'static str, &'static str, Value)> + '_ {
     let access = policies.access.iter().map(|spec| ("AccessPolicy", "access", spec.clone()));
     let limits = policies.limits.iter().map(|spec| ("RateLimitPolicy", "limits", spec.clone()));
-    let traffic = (!policies.traffic.is_empty()).then(|| ("TrafficPolicy", "traffic", policies.traffic.clone().into()));
+    let traffic =
+        (!policies.traffic.is_empty()).then(|| ("TrafficPolicy", "traffic", policies.traffic.clone().into()));
     access.chain(limits).chain(traffic)
 }
 
@@ -224,7 +253,9 @@ fn rule(paths: &[PathMatch], action: &Action, filters: Vec<Value>, host: Option<
         matches.push(condition);
     }
     let mut rule = json!({});
-    for (name, items) in [("matches", matches), ("filters", filters), ("backendRefs", action.backends.clone())] {
+    for (name, items) in
+        [("matches", matches), ("filters", filters), ("backendRefs", action.backends.clone())]
+    {
         if !items.is_empty() {
             rule[name] = items.into();
         }

@@ -11,7 +11,9 @@ impl Objects<'_> {
     /// Adds a listener and a route for each entry `PORT: NAMESPACE/SERVICE:PORT`, in the namespace of the Service.
     pub(super) fn add_streams(&mut self, cluster: &dyn Cluster, report: &mut Report) {
         let options = self.options;
-        for (key, protocol, kind) in [(&options.tcp_services, "TCP", "TCPRoute"), (&options.udp_services, "UDP", "UDPRoute")] {
+        for (key, protocol, kind) in
+            [(&options.tcp_services, "TCP", "TCPRoute"), (&options.udp_services, "UDP", "UDPRoute")]
+        {
             let Some(key) = key else { continue };
             for (port, text) in cluster.config_map(key).unwrap_or_default() {
                 let verdict = match entry(&port, text.trim(), cluster) {
@@ -40,14 +42,19 @@ fn entry(port: &str, text: &str, cluster: &dyn Cluster) -> Result<(u16, ObjectKe
     let service = parts.next().and_then(|service| service.split_once('/'));
     let ((namespace, name), target) = service.zip(parts.next()).ok_or("write `NAMESPACE/SERVICE:PORT`")?;
     if parts.any(|part| !part.is_empty()) {
-        return Err("remove `PROXY`, and configure the PROXY protocol for the Gateway and the Service instead".into());
+        return Err(
+            "remove `PROXY`, and configure the PROXY protocol for the Gateway and the Service instead".into(),
+        );
     }
     let service = ObjectKey::new(namespace, name);
     let named = || {
-        let found = cluster.service(&service)?.ports?.into_iter().find(|it| it.name.as_deref() == Some(target))?;
+        let found =
+            cluster.service(&service)?.ports?.into_iter().find(|it| it.name.as_deref() == Some(target))?;
         u16::try_from(found.port).ok()
     };
     let target = target.parse().ok().or_else(named);
-    let target = target.ok_or_else(|| format!("add Service {service} with that port to the input, or use the port's number"))?;
+    let target = target.ok_or_else(|| {
+        format!("add Service {service} with that port to the input, or use the port's number")
+    })?;
     Ok((port, service, target))
 }

@@ -107,7 +107,8 @@ pub(super) fn read(text: &str, level: Level) -> Result<Snippet, String> {
     if text.len() > MAX_SNIPPET_BYTES {
         return Err(format!("it is longer than {} KiB: shorten it", MAX_SNIPPET_BYTES >> 10));
     }
-    let directives = parse::directives(text).map_err(|why| format!("it is not valid, because {why}: correct it"))?;
+    let directives =
+        parse::directives(text).map_err(|why| format!("it is not valid, because {why}: correct it"))?;
     Snippet::new(&directives, level)
 }
 
@@ -117,7 +118,9 @@ impl Step {
         let (pattern, target) = (pattern.to_owned(), target.to_owned());
         match flag {
             "permanent" => Some(Self::Redirect { pattern, target, status: 301 }),
-            _ if flag == "redirect" || is_url(&target) => Some(Self::Redirect { pattern, target, status: 302 }),
+            _ if flag == "redirect" || is_url(&target) => {
+                Some(Self::Redirect { pattern, target, status: 302 })
+            }
             "break" => Some(Self::Rewrite { pattern, target }),
             _ => None,
         }
@@ -139,12 +142,16 @@ impl Snippet {
         let name = directive.name.as_str();
         let arguments: Vec<&str> = directive.arguments.iter().map(String::as_str).collect();
         let unknown = || {
-            let start = [name].into_iter().chain(arguments.iter().copied().take(2)).collect::<Vec<_>>().join(" ");
+            let start =
+                [name].into_iter().chain(arguments.iter().copied().take(2)).collect::<Vec<_>>().join(" ");
             let start: String = start.chars().take(60).collect();
-            format!("`{start}` is not converted: replace the snippet with filters and policies, or remove that directive")
+            format!(
+                "`{start}` is not converted: replace the snippet with filters and policies, or remove that directive"
+            )
         };
         if let Some(block) = &directive.block {
-            let (modifier, path) = location(name, &arguments).filter(|_| level != Level::Block).ok_or_else(unknown)?;
+            let (modifier, path) =
+                location(name, &arguments).filter(|_| level != Level::Block).ok_or_else(unknown)?;
             let snippet = Self::new(block, Level::Block)?;
             self.blocks.push(Block { modifier: modifier.into(), path: path.into(), snippet });
             return Ok(());
@@ -156,25 +163,34 @@ impl Snippet {
         };
         match (name, arguments.as_slice()) {
             _ if TUNING.contains(&name) || (level == Level::Server && OVERRIDDEN.contains(&name)) => {}
-            ("allow" | "deny", ["all"]) => self.addresses.extend(everywhere().map(|all| (all, name == "allow"))),
+            ("allow" | "deny", ["all"]) => {
+                self.addresses.extend(everywhere().map(|all| (all, name == "allow")))
+            }
             ("allow" | "deny", [text]) => self.addresses.push((network(text)?, name == "allow")),
             ("add_header", [name, value]) => self.added_headers.push(header(name, value, &SUCCESSES)),
             ("add_header", [name, value, "always"]) => self.added_headers.push(header(name, value, &[])),
             ("proxy_hide_header", [name]) => self.set_headers.insert(0, header(name, "", &[])),
             ("proxy_set_header", [name, value]) => self.request_headers.push(header(name, value, &[])),
             ("more_set_headers" | "more_clear_headers", [_, ..]) => {
-                self.set_headers.extend(more_headers(&arguments, name == "more_clear_headers").ok_or_else(unknown)?);
+                self.set_headers
+                    .extend(more_headers(&arguments, name == "more_clear_headers").ok_or_else(unknown)?);
             }
             ("default_type", [media_type]) => self.content_type = Some((*media_type).into()),
-            ("return", [url]) if is_url(url) => self.steps.push(Step::Return { status: 302, text: (*url).into() }),
+            ("return", [url]) if is_url(url) => {
+                self.steps.push(Step::Return { status: 302, text: (*url).into() })
+            }
             ("return", [status, text @ ..]) if text.len() < 2 => {
-                let status = status.parse::<u16>().ok().filter(|it| (200..600).contains(it)).ok_or_else(unknown)?;
+                let status =
+                    status.parse::<u16>().ok().filter(|it| (200..600).contains(it)).ok_or_else(unknown)?;
                 self.steps.push(Step::Return { status, text: text.concat() });
             }
             ("rewrite", [pattern, target, flag @ ..]) if flag.len() < 2 => {
                 // Only in the location of an Ingress does a changed path go to a backend.
-                let is_known = |step: &Step| level == Level::Location || !matches!(step, Step::Rewrite { .. });
-                self.steps.push(Step::rewrite(pattern, target, &flag.concat()).filter(is_known).ok_or_else(unknown)?);
+                let is_known =
+                    |step: &Step| level == Level::Location || !matches!(step, Step::Rewrite { .. });
+                self.steps.push(
+                    Step::rewrite(pattern, target, &flag.concat()).filter(is_known).ok_or_else(unknown)?,
+                );
             }
             _ => return Err(unknown()),
         }
