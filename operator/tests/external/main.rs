@@ -1,4 +1,4 @@
-//! Tests of `postern` that need other programs: bash, curl, git and nginx. They run only when named: `cargo t --test external`.
+//! Tests of `postern` that need other programs, such as curl, git and nginx. They run only when named: `cargo t --test external`.
 
 mod examples;
 mod ingress_nginx;

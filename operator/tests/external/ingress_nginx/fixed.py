@@ -1,0 +1,221 @@
+"""Cases for what single random requests cannot show: timeouts, limits, sessions, and TLS and gRPC towards clients and pods.
+
+A case has a script, which sends requests and returns what it saw, and the result that nginx has to give. Postern has to give the same.
+"""
+
+import socket
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+
+from client import Request
+from cluster import EDGE, Cluster, Ingress, Path
+from features import BASE_SETTINGS
+from generate import filled
+
+
+@dataclass
+class Case:
+    name: str
+    annotations: dict
+    script: Callable
+    expected: object
+    service: str = "app"
+    port: int = 80
+    # Whether its requests are also compared one by one. Limits and balancing need not treat the same request alike.
+    is_exact: bool = False
+
+    @property
+    def host(self):
+        return f"{self.name}.test"
+
+    def ingress(self):
+        paths = [Path(self.host, "/", "Prefix", self.service, self.port)]
+        return Ingress(self.name, self.name, filled(self.annotations, self.name), paths, [self.host])
+
+
+def statuses(*variants):
+    """Returns a script that sends a request for each variant, which has fields of the request."""
+    return lambda client, host: [client.send(Request(host, **variant)).status for variant in variants]
+
+
+def delayed(seconds):
+    return {"headers": (("X-Delay", seconds),)}
+
+
+def seen(*names, **fields):
+    """Returns a script that tells the status, and these facts of the request that the pod got."""
+
+    def script(client, host):
+        exchange = client.send(Request(host, **fields))
+        client.complete()
+        return [exchange.status] + [call.facts[name] for call in exchange.calls for name in names]
+
+    return script
+
+
+def at_once(count, **fields):
+    def script(client, host):
+        with ThreadPoolExecutor(count) as pool:
+            return sorted(pool.map(lambda _: client.send(Request(host, **fields)).status, range(count)))
+
+    return script
+
+
+def rate_per_second(client, host):
+    """A slow machine admits more, so the bounds follow the time that it took."""
+    start = time.monotonic()
+    got = [client.send(Request(host)).status for _ in range(30)]
+    return set(got), 6 <= got.count(200) <= 7 + time.monotonic() - start
+
+
+def session(client, host):
+    cookie = client.send(Request(host)).headers.get("set-cookie", [""])[0]
+    pods = {client.send(Request(host, headers=(("Cookie", cookie.split(";")[0]),))).body for _ in range(12)}
+    attributes = [it.lower() if not it.startswith("Expires") else "expires" for it in cookie.split("; ")[1:]]
+    return cookie.partition("=")[0], sorted(attributes), len(pods), len({client.send(Request(host)).body for _ in range(40)})
+
+
+def hashing(variant):
+    """Returns a script that tells to how many pods one key goes at most, and whether different keys go to different pods."""
+
+    def script(client, host):
+        pods = [{client.send(Request(host, **variant(key))).body for _ in range(3)} for key in range(1, 21)]
+        return max(map(len, pods)), len(set().union(*pods)) > 1
+
+    return script
+
+
+def failing_pod(client, host):
+    pod = client.running.cluster.services[f"{host.removesuffix('.test')}/many"][0]
+    return {client.send(Request(host, headers=(("X-Failing", pod),))).status for _ in range(12)}
+
+
+def passed_through(client, host):
+    return [(it.status, it.certificate) for it in (client.send(Request(host, scheme=scheme)) for scheme in ("https", "http"))]
+
+
+def admitted(client, host):
+    """Tells which of three clients reach the pod: one with a certificate of the CA, one with another, and one with none."""
+    return [client.send(Request(host, certificate=name)).status == 200 for name in ("client", "stranger", "")]
+
+
+def streams(client, _):
+    replies = []
+    for kind, port in ((socket.SOCK_STREAM, 9000), (socket.SOCK_DGRAM, 9053)):
+        with socket.socket(type=kind) as stream:
+            stream.settimeout(10)
+            stream.connect((client.address, port))
+            stream.send(b"GET / HTTP/1.0\r\n\r\n")
+            replies.append(stream.recv(4096).split()[0].decode())
+    return replies
+
+
+MEBIBYTE = 1 << 20
+GRPC = {
+    "method": "POST",
+    "target": "/shop.Cart/Add",
+    "size": 5,
+    "is_http2": True,
+    "headers": (("Content-Type", "application/grpc"),),
+}
+VERIFIED = {"backend-protocol": "HTTPS", "proxy-ssl-verify": "on", "proxy-ssl-server-name": "on", "proxy-ssl-name": "pod.test"}
+CLIENTS = {"auth-tls-secret": "NS/ca"}
+COOKIE = {"name": "route", "path": "/", "max-age": "600", "expires": "600", "samesite": "Strict", "secure": "true"}
+CASES = [
+    Case(
+        "body",
+        {},
+        statuses({"method": "POST", "size": MEBIBYTE}, {"method": "POST", "size": MEBIBYTE + 1}),
+        [200, 413],
+        is_exact=True,
+    ),
+    Case("large-body", {"proxy-body-size": "2m"}, statuses({"method": "POST", "size": MEBIBYTE + 1}), [200], is_exact=True),
+    Case(
+        "timeouts",
+        {f"proxy-{it}-timeout": "2" for it in ("connect", "send", "read")},
+        statuses(delayed(0.2), delayed(5)),
+        [200, 504],
+    ),
+    # ingress-nginx ignores a timeout with a unit.
+    Case("timeout-unit", {"proxy-read-timeout": "1s"}, statuses(delayed(2)), [200]),
+    Case(
+        "per-minute",
+        {"limit-rpm": "1", "limit-burst-multiplier": "2"},
+        statuses(*[{}] * 5, {"source": "127.0.3.1"}),
+        [200] * 3 + [503] * 2 + [200],
+    ),
+    Case("per-second", {"limit-rps": "1"}, rate_per_second, ({200, 503}, True)),
+    *(
+        Case(
+            f"limit-{it}",
+            {"limit-rpm": "1", f"limit-{it}": "127.0.2.0/24"},
+            statuses(*[{}] * 8, *[{"source": "127.0.3.1"}] * 7),
+            [200] * 14 + [503],
+        )
+        for it in ("allowlist", "whitelist")
+    ),
+    Case("connections", {"limit-connections": "2"}, at_once(4, **delayed(2)), [200, 200, 503, 503]),
+    Case(
+        "retries",
+        {"proxy-next-upstream": "error http_503", "proxy-next-upstream-tries": "3", "proxy-next-upstream-timeout": "30"},
+        failing_pod,
+        {200},
+        "many",
+    ),
+    Case("no-retries", {"proxy-next-upstream": "off"}, failing_pod, {200, 503}, "many"),
+    Case("affinity", {"affinity": "cookie"}, session, ("INGRESSCOOKIE", ["httponly", "path=/", "secure"], 1, 3), "many"),
+    Case(
+        "cookie",
+        {"affinity": "cookie", "affinity-mode": "persistent"}
+        | {f"session-cookie-{name}": value for name, value in COOKIE.items()},
+        session,
+        ("route", ["expires", "httponly", "max-age=600", "path=/", "samesite=strict", "secure"], 1, 3),
+        "many",
+    ),
+    Case(
+        "cookie-domain", {"affinity": "cookie", "session-cookie-domain": "cookie-domain.test"}, statuses({}), [200], is_exact=True
+    ),
+    Case("hash-target", {"upstream-hash-by": "$request_uri"}, hashing(lambda key: {"target": f"/{key}"}), (1, True), "many"),
+    Case(
+        "hash-address", {"upstream-hash-by": "$remote_addr"}, hashing(lambda key: {"source": f"127.0.2.{key}"}), (1, True), "many"
+    ),
+    Case(
+        "hash-header", {"upstream-hash-by": "$http_x_key"}, hashing(lambda key: {"headers": (("X-Key", key),)}), (1, True), "many"
+    ),
+    Case("http", {"backend-protocol": "HTTP"}, seen("scheme"), [200, "http"], is_exact=True),
+    Case("https", {"backend-protocol": "HTTPS"}, seen("scheme"), [200, "https"], port=443),
+    Case("grpc", {"backend-protocol": "GRPC"}, seen("scheme", "version", **GRPC), [200, "http", "HTTP/2"], port=50051),
+    Case("grpcs", {"backend-protocol": "GRPCS"}, seen("scheme", "version", **GRPC), [200, "https", "HTTP/2"], port=443),
+    Case(
+        "verified",
+        VERIFIED | {"proxy-ssl-secret": "NS/ca", "proxy-ssl-verify-depth": "2"},
+        seen("sni"),
+        [200, "pod.test"],
+        port=443,
+    ),
+    Case("wrong-name", VERIFIED | {"proxy-ssl-secret": "NS/ca", "proxy-ssl-name": "other.test"}, seen("sni"), [502], port=443),
+    Case("mutual", VERIFIED | {"proxy-ssl-secret": "NS/client"}, seen("client"), [200, "CN=client"], port=443),
+    Case(
+        "clients",
+        CLIENTS | {"auth-tls-verify-client": "on", "auth-tls-verify-depth": "1"},
+        admitted,
+        [True, False, False],
+        is_exact=True,
+    ),
+    Case("optional", CLIENTS | {"auth-tls-verify-client": "optional"}, admitted, [True, False, True], is_exact=True),
+    Case("passed-on", CLIENTS | {"auth-tls-pass-certificate-to-upstream": "true"}, admitted, [True, False, False], is_exact=True),
+    Case("name", CLIENTS | {"auth-tls-match-cn": "CN=client"}, admitted, [True, False, False], is_exact=True),
+    Case("other-name", CLIENTS | {"auth-tls-match-cn": "CN=admin"}, admitted, [False, False, False], is_exact=True),
+]
+PASSTHROUGH = Case("passthrough", {"ssl-passthrough": "true"}, passed_through, [(200, "pod"), (308, "")], port=443)
+STREAMS = Case(EDGE, {}, streams, ["HTTP/1.1", "pod"])
+
+
+def clusters():
+    """Yields clusters with their cases. With passthrough, the model of ingress-nginx does not know the addresses of HTTPS clients."""
+    yield Cluster("fixed", [case.ingress() for case in CASES], BASE_SETTINGS), CASES
+    services = {"tcp": {"9000": f"{EDGE}/app:80"}, "udp": {"9053": f"{EDGE}/app:53"}}
+    cases = [PASSTHROUGH, STREAMS]
+    yield Cluster("fixed-streams", [case.ingress() for case in cases], BASE_SETTINGS, streams=services), cases

@@ -1,0 +1,175 @@
+"""Sends the same requests to nginx, to the conversion of the Ingresses, and to the Ingresses served as they are. `run` starts it.
+
+Fails on a difference that no verdict has announced, on a request that Postern serves though nginx does not, and on an annotation
+that is reported as kept without having been compared.
+"""
+
+import argparse
+import contextlib
+import sys
+import tempfile
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import compare
+import fixed
+import generate
+from client import Client
+from cluster import PREFIX
+from processes import PROXIES, Network, Running
+
+
+class Comparison:
+    def __init__(self, arguments, folder):
+        self.arguments, self.folder, self.network = arguments, folder, Network(folder)
+        self.proxies = ["nginx", *(arguments.proxy or ["converted", "live"])] if not arguments.nginx_alone else ["nginx"]
+        self.counts, self.statuses, self.failures, self.examples = Counter(), Counter(), Counter(), {}
+        # The annotations that the conversion has kept, and those that had directives in a location of nginx which was compared.
+        self.kept, self.compared = set(), set()
+
+    def fail(self, kind, example):
+        self.failures[kind] += 1
+        self.examples.setdefault(kind, example)
+
+    @contextlib.contextmanager
+    def started(self, cluster):
+        folder = self.folder / cluster.name
+        folder.mkdir(exist_ok=True)
+        self.network.names = cluster.addresses()
+        with Running(cluster, folder, self.arguments.postern, self.proxies) as running:
+            running.start()
+            self.kept |= {
+                it["subject"].rpartition("/")[2] for it in running.verdicts if it["verdict"] == "kept" and PREFIX in it["subject"]
+            }
+            yield running, {proxy: Client(running, proxy) for proxy in self.proxies}
+
+    def random(self, cluster, sets):
+        requests = [request for requests in sets for request in requests]
+        with self.started(cluster) as (running, clients), ThreadPoolExecutor(4) as pool:
+            exchanges = {proxy: list(pool.map(client.send, requests)) for proxy, client in clients.items()}
+            settle(running, clients)
+            self.counts["sets"] += len(sets)
+            self.counts["Ingresses"] += len(cluster.ingresses)
+            for number, request in enumerate(requests):
+                self.judge(running, request, {proxy: made[number] for proxy, made in exchanges.items()})
+
+    def judge(self, running, request, exchanges):
+        theirs = exchanges.pop("nginx")
+        self.counts["requests"] += 1
+        self.counts["requests that nginx serves"] += theirs.is_served
+        self.statuses[theirs.status] += 1
+        place = f"{running.cluster.name}, {theirs.ingress or theirs.server}: {request}"
+        if not theirs.status:
+            self.fail("nginx does not respond", f"{place}\n{theirs.body}")
+        verdicts = compare.announcements(running, theirs)
+        for proxy, ours in exchanges.items():
+            found = compare.differences(theirs, ours)
+            left = compare.unannounced(found, verdicts, theirs, ours)
+            self.counts[f"{proxy}: {'not announced' if left else 'announced' if found else 'the same'}"] += 1
+            if not found and theirs.ingress:
+                self.note_compared(running, theirs)
+            for aspect, (before, after) in left.items():
+                kind = f"{proxy}: {aspect}" + f" {before} -> {after}" * (aspect == "status")
+                annotations = running.controller.annotations.get(theirs.ingress)
+                lines = [place, f"nginx:   {before}", f"Postern: {after}", f"annotations: {annotations and annotations.values}"]
+                self.fail(kind, "\n".join(lines + [f"{it['verdict']}: {it['subject']}: {it['message']}" for it in verdicts]))
+
+    def note_compared(self, running, theirs):
+        for key in (theirs.ingress, f"{theirs.ingress}-canary"):
+            if annotations := running.controller.annotations.get(key):
+                self.compared |= annotations.read
+
+    def fixed(self, cluster, cases):
+        with self.started(cluster) as (running, clients):
+            for case in cases:
+                self.counts["fixed cases"] += 1
+                # An Ingress cannot describe a TCP service.
+                proxies = [proxy for proxy in clients if proxy != "live" or case is not fixed.STREAMS]
+                own = {proxy: Client(running, proxy) for proxy in proxies}
+                with ThreadPoolExecutor() as pool:
+                    results = dict(zip(own, pool.map(case.script, own.values(), [case.host] * len(own)), strict=True))
+                settle(running, own)
+                self.judge_case(running, case, own, results)
+
+    def judge_case(self, running, case, clients, results):
+        key = case.ingress().key
+        is_unsupported = any(it["verdict"] == "unsupported" and it["ingress"] == key for it in running.verdicts)
+        for proxy, result in results.items():
+            is_served = any(it.is_served for it in clients[proxy].exchanges.values())
+            if result == case.expected:
+                self.compared |= running.controller.annotations[key].read if proxy != "nginx" else set()
+            elif proxy != "nginx" and is_unsupported and not is_served:
+                self.counts[f"{proxy}: fixed cases that fail closed as announced"] += 1
+            else:
+                self.fail(f"{proxy}: the case {case.name}", f"expected: {case.expected}\ngot:      {result}")
+        if case.is_exact:
+            for exchanges in zip(*(client.exchanges.values() for client in clients.values()), strict=True):
+                self.judge(running, f"the case {case.name}", dict(zip(clients, exchanges, strict=True)))
+
+    def check_coverage(self):
+        if missing := (self.kept | set(self.arguments.keepable)) - self.compared:
+            self.fail("annotations that can be kept, and were not compared", ", ".join(sorted(missing)))
+
+    def report(self):
+        for kind, count in sorted(self.failures.items()):
+            print(f"FAILED {count} times: {kind}\n    " + self.examples[kind].replace("\n", "\n    "))
+        for name, count in sorted(self.counts.items()):
+            print(f"{count:8} {name}")
+        print(f"{len(self.compared):8} annotations compared")
+        print("statuses of nginx:", ", ".join(f"{status}: {count}" for status, count in sorted(self.statuses.items())))
+
+
+def settle(running, clients):
+    """Waits until the pods get no more requests, since those of mirrors may follow the response, and reads the logs."""
+    sizes = [-2, -1]
+    while sizes[-1] != sizes[-2]:
+        time.sleep(0.1)
+        sizes.append((running.folder / "backends.log").stat().st_size)
+    for client in clients.values():
+        client.complete()
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="run", description=__doc__)
+    parser.add_argument("postern")
+    parser.add_argument("--sets", type=int, default=20, help="how many random sets of Ingresses to try")
+    parser.add_argument("--seed", type=int, default=0)
+    parser.add_argument(
+        "--only", default="", metavar="NAME", help="run only this cluster, or all of `fixed-`, `single-` or `random-`"
+    )
+    parser.add_argument("--proxy", action="append", choices=list(PROXIES)[1:], help="compare only this one with nginx")
+    parser.add_argument("--nginx-alone", action="store_true", help="try the model of ingress-nginx without Postern")
+    parser.add_argument(
+        "--keep", type=Path, metavar="FOLDER", help="leave the manifests, configurations and logs in this new folder"
+    )
+    parser.add_argument(
+        "--keepable", nargs="*", default=[], metavar="ANNOTATION", help="more annotations that have to be compared"
+    )
+    arguments = parser.parse_args()
+    with tempfile.TemporaryDirectory() as temporary:
+        if arguments.keep:
+            arguments.keep.mkdir()
+        comparison = Comparison(arguments, (arguments.keep or Path(temporary)).resolve())
+        work = [(comparison.fixed, it) for it in fixed.clusters()]
+        work += [(comparison.random, it) for it in generate.single_clusters(arguments.seed)]
+        work += [(comparison.random, it) for it in generate.random_clusters(arguments.seed, arguments.sets)]
+        only = arguments.only
+        work = [
+            it
+            for it in work
+            if not only or it[1][0].name == only or (only.endswith("-") and f"{it[1][0].name}-".startswith(only))
+        ]
+        if not work:
+            parser.error(f"there is no cluster {only}")
+        for method, (cluster, details) in work:
+            method(cluster, details)
+        if not only:
+            comparison.check_coverage()
+        comparison.report()
+    return 1 if comparison.failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
