@@ -141,7 +141,7 @@ pub fn object(text: &str) -> Result<ObjectKey, &'static str> {
 }
 
 /// Reads `NAMESPACE/NAME:PORT`.
-fn service_port(text: &str) -> Result<(ObjectKey, u16), &'static str> {
+pub fn service_port(text: &str) -> Result<(ObjectKey, u16), &'static str> {
     let parts = text.rsplit_once(':').and_then(|(name, port)| object(name).ok().zip(port.parse().ok()));
     parts
         .filter(|(_, port)| *port != 0)

@@ -1,13 +1,13 @@
 //! Where the commands that explain have their objects from: files, or a cluster.
 
-use clap::ArgGroup;
+use clap::{Arg, ArgGroup};
 use kube::core::discovery::ApiResource;
 use postern_translate::manifest::{Placed, Placement};
 
 use super::live::access::{Access, Connection, KUBECONFIG_HINT};
 use super::source::Files;
 use super::{Input, live};
-use crate::output::failure::Failure;
+use crate::output::failure::{Failure, Message};
 
 /// The options that say what to explain.
 #[derive(clap::Args)]
@@ -49,6 +49,10 @@ impl Origin {
 
     /// Reads manifests, or the objects of these kinds from a cluster. See [`super::sources`] and [`live::manifests::read`].
     pub fn sources(&self, kinds: &[(ApiResource, &str)]) -> Result<(Vec<Placed>, bool), Failure> {
+        if self.files.options.ingresses.ingress {
+            let message = Message::new("--ingress does not apply to a conversion");
+            return Err(Failure::Usage(message.hint("remove it, and the options that begin with --ingress-")));
+        }
         match self.connect()? {
             Some(connection) => {
                 let (sources, is_incomplete) =
@@ -99,4 +103,9 @@ impl Origin {
     pub fn shows(&self, namespace: &str) -> bool {
         self.namespace.as_deref().is_none_or(|only| namespace == only)
     }
+}
+
+/// Hides the options with which Ingresses are served, for the commands that read [`Origin::sources`].
+pub fn hide_ingress_options(arg: Arg) -> Arg {
+    if arg.get_long().is_some_and(|name| name.starts_with("ingress")) { arg.hide(true) } else { arg }
 }

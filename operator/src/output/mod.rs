@@ -2,6 +2,7 @@
 //! terminals.
 
 pub mod columns;
+pub mod conversion;
 mod escape;
 pub mod failure;
 pub mod progress;

@@ -1,0 +1,139 @@
+//! `postern from-ingress`: objects of the Gateway API and of Postern that respond as Ingresses do with ingress-nginx.
+
+mod classes;
+mod read;
+mod report;
+
+use postern_config::ObjectKey;
+use postern_translate::ingress::{Cluster, Conversion, Options, Target, config_map_findings};
+
+use self::classes::Classes;
+use self::read::Input;
+use crate::input::origin::{Origin, hide_ingress_options};
+use crate::output::failure::{Failure, Message, Verdict};
+use crate::output::{self, Format};
+use crate::settings;
+
+const HELP: &str = "\
+The manifests go to standard output. A report on each annotation goes to standard error: kept, not needed, changed or not \
+supported. The exit code is 1 if some requests would be handled differently than by ingress-nginx.
+
+Examples:
+  postern from-ingress -f ingress.yaml > gateway.yaml
+  postern from-ingress --cluster -n shop --class internal > gateway.yaml
+  postern from-ingress --cluster --config-map ingress-nginx/controller --gateway edge/web --create-gateway -o json";
+
+const CONTROLLER: &str = "Settings of ingress-nginx";
+
+/// Convert Ingresses of ingress-nginx to Gateways, routes and policies
+#[derive(clap::Args)]
+#[command(after_help = HELP, mut_args(hide_ingress_options))]
+pub struct Args {
+    #[command(flatten)]
+    origin: Origin,
+    /// IngressClass to convert. Repeat it for more: each gets Gateways of its own. Ingresses without a class belong to the first
+    #[arg(long, value_name = "NAME", default_value = "nginx")]
+    class: Vec<String>,
+    /// Attach all hosts to this Gateway, with a ListenerSet in each namespace. Without it, each namespace gets a Gateway
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = settings::object)]
+    gateway: Option<ObjectKey>,
+    /// Also print the Gateway that --gateway names
+    #[arg(long, requires = "gateway")]
+    create_gateway: bool,
+    /// Prefer standard matches and filters, even where they handle some requests differently
+    #[arg(long)]
+    portable: bool,
+    /// Leave out what ingress-nginx does without being asked: the body limit of 1 MiB, HSTS, and headers such as X-Real-IP
+    #[arg(long)]
+    no_defaults: bool,
+    /// Output format. text and yaml print manifests, and json prints the objects, the verdicts and a summary
+    #[arg(short, long, value_enum, default_value_t)]
+    output: Format,
+    /// ConfigMap of the controller (its --configmap). It has to be in the input
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = settings::object, help_heading = CONTROLLER)]
+    config_map: Option<ObjectKey>,
+    /// Secret with the certificate for hosts that name none (its --default-ssl-certificate)
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = settings::object, help_heading = CONTROLLER)]
+    default_certificate: Option<ObjectKey>,
+    /// Service for error pages and for requests that no Ingress matches (its --default-backend-service)
+    #[arg(long, value_name = "NAMESPACE/NAME:PORT", value_parser = settings::service_port, help_heading = CONTROLLER)]
+    default_backend: Option<(ObjectKey, u16)>,
+    /// ConfigMap with the TCP services (its --tcp-services-configmap). It has to be in the input
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = settings::object, help_heading = CONTROLLER)]
+    tcp_services: Option<ObjectKey>,
+    /// ConfigMap with the UDP services (its --udp-services-configmap). It has to be in the input
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = settings::object, help_heading = CONTROLLER)]
+    udp_services: Option<ObjectKey>,
+}
+
+/// Prints the objects, and on standard error what becomes of the annotations. The verdict is `Findings` if some requests will not be
+/// handled as before, or if an object did not load.
+pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    let named = [&args.config_map, &args.tcp_services, &args.udp_services];
+    let input = Input::read(&args.origin, named.iter().any(|it| it.is_some()))?;
+    if let Some(missing) = named.into_iter().flatten().find(|key| input.config_map(key).is_none()) {
+        let hint = "add it with -f, or check its name and your permission to list ConfigMaps";
+        return Err(Failure::Usage(Message::new(format!("ConfigMap `{missing}` was not found")).hint(hint)));
+    }
+    let classes = Classes::new(&input.ingresses, &args.class);
+    let skipped = classes.skipped(&args.origin);
+    let options = args.options(&input);
+    let Conversion { mut objects, mut findings } = classes.convert(&options, &input);
+    objects.retain(|it| args.origin.shows(it.value["metadata"]["namespace"].as_str().unwrap_or_default()));
+    findings.retain(|finding| args.origin.shows(&finding.ingress.namespace));
+    let ingresses = classes.keys(&args.origin);
+    if ingresses.is_empty() && args.tcp_services.is_none() && args.udp_services.is_none() || objects.is_empty() {
+        return Err(Failure::Unreadable(nothing(args, &input, &skipped)));
+    }
+    if let Some(key) = &args.config_map {
+        findings.extend(config_map_findings(key, &options.config_map));
+    }
+    let summary = report::Summary::new(&ingresses, &findings, &skipped);
+    for (class, count) in &skipped {
+        let count = if *count == 1 { "1 Ingress".into() } else { format!("{count} Ingresses") };
+        let message = format!("skipped {count} of class `{class}`: to convert them, add `--class {class}`");
+        output::stderr(&output::as_warning(message));
+    }
+    if args.output == Format::Json {
+        output::print(args.output, || report::json(&objects, &findings, &summary), String::new)?;
+    } else {
+        output::stdout(&report::yaml(&objects, &findings)?)?;
+        report::lines(&findings).iter().for_each(|line| output::stderr(line));
+        output::stderr(&summary.line());
+    }
+    let is_same = !input.has_errors && findings.iter().all(|finding| finding.verdict.is_same());
+    Ok(if input.is_incomplete { Verdict::Incomplete } else { Verdict::findings(!is_same) })
+}
+
+impl Args {
+    fn options(&self, input: &Input) -> Options {
+        let target = match &self.gateway {
+            Some(gateway) => Target::Shared { gateway: gateway.clone(), is_created: self.create_gateway },
+            None => Target::Gateways { name: String::new() },
+        };
+        Options {
+            target,
+            config_map: self.config_map.as_ref().and_then(|key| input.config_map(key)).unwrap_or_default(),
+            default_certificate: self.default_certificate.clone(),
+            default_backend: self.default_backend.clone(),
+            tcp_services: self.tcp_services.clone(),
+            udp_services: self.udp_services.clone(),
+            is_portable: self.portable,
+            has_defaults: !self.no_defaults,
+        }
+    }
+}
+
+/// Says why there is nothing to convert.
+fn nothing(args: &Args, input: &Input, skipped: &classes::Skipped) -> Message {
+    let classes = args.class.join("` or `");
+    let message = Message::new(format!("nothing to convert: the input has no Ingress of class `{classes}` with a path"));
+    if input.has_errors {
+        message.hint("correct the errors above")
+    } else if skipped.is_empty() {
+        message.hint("check the input, and --namespace")
+    } else {
+        let flags = Vec::from_iter(skipped.keys().map(|class| format!("--class {class}")));
+        message.hint(format!("select the other classes with `{}`", flags.join(" ")))
+    }
+}

@@ -1,0 +1,77 @@
+//! Reads the Ingresses, with the Services and ConfigMaps that they refer to.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::core::v1::{ConfigMap, Service, ServiceSpec};
+use k8s_openapi::api::networking::v1::Ingress;
+use kube::core::discovery::ApiResource;
+use postern_config::ObjectKey;
+use postern_translate::ingress::Cluster;
+use postern_translate::kinds::ObjectSet;
+use postern_translate::manifest::{self, ManifestError, Placed};
+
+use crate::input;
+use crate::input::origin::Origin;
+use crate::output;
+use crate::output::failure::Failure;
+
+/// The ends of the annotations that name a ConfigMap.
+const NAMING_CONFIG_MAPS: [&str; 2] = ["/auth-proxy-set-headers", "/custom-headers"];
+
+/// The objects of files or of a cluster.
+pub struct Input {
+    /// The valid Ingresses of all classes.
+    pub ingresses: Vec<Ingress>,
+    objects: ObjectSet,
+    /// Whether an invalid object was left out.
+    pub has_errors: bool,
+    /// Whether a file or a kind could not be read.
+    pub is_incomplete: bool,
+}
+
+impl Input {
+    /// Reads the objects, and reports problems with them on standard error. The ConfigMaps of a cluster are listed only if an option
+    /// or an annotation names one.
+    ///
+    /// Fails if a path of the command line cannot be read, or if the API server does not answer.
+    pub fn read(origin: &Origin, names_config_map: bool) -> Result<Self, Failure> {
+        let kinds = [
+            (ApiResource::erase::<Ingress>(&()), "other Ingresses are not converted"),
+            (ApiResource::erase::<Service>(&()), "named ports of other Services cannot be resolved"),
+        ];
+        let (mut sources, mut is_incomplete) = origin.sources(&kinds)?;
+        let (ingresses, errors) = ingresses(&sources);
+        let annotations = ingresses.iter().flat_map(|it| it.metadata.annotations.iter().flatten());
+        let mut names = annotations.map(|(name, _)| name);
+        let is_named = names.any(|name| NAMING_CONFIG_MAPS.iter().any(|end| name.ends_with(end)));
+        if origin.files().is_empty() && (names_config_map || is_named) {
+            let kind = (ApiResource::erase::<ConfigMap>(&()), "other ConfigMaps are not found");
+            let (more, is_failing) = origin.sources(&[kind])?;
+            sources.extend(more);
+            is_incomplete |= is_failing;
+        }
+        let mut loaded = manifest::load(&sources);
+        loaded.ignored.retain(|ignored| ignored.kind != "Ingress");
+        // Both readers report a malformed Ingress.
+        let is_new = |error: &ManifestError| !loaded.errors.iter().any(|it| it.object == error.object);
+        let errors = Vec::from_iter(errors.into_iter().filter(is_new));
+        loaded.errors.extend(errors);
+        let messages = input::load_messages(&loaded, origin.files().options.show_ignored);
+        messages.iter().for_each(|line| output::stderr(line));
+        Ok(Self { ingresses, has_errors: !loaded.errors.is_empty(), objects: loaded.objects, is_incomplete })
+    }
+}
+
+fn ingresses(sources: &[Placed]) -> (Vec<Ingress>, Vec<ManifestError>) {
+    manifest::read_kind(sources, "networking.k8s.io/v1", "Ingress")
+}
+
+impl Cluster for Input {
+    fn service(&self, key: &ObjectKey) -> Option<ServiceSpec> {
+        self.objects.services.get(key)?.spec.clone()
+    }
+
+    fn config_map(&self, key: &ObjectKey) -> Option<BTreeMap<String, String>> {
+        Some(self.objects.config_maps.get(key)?.data.clone().unwrap_or_default())
+    }
+}
