@@ -51,7 +51,9 @@ impl Origin {
     pub fn sources(&self, kinds: &[(ApiResource, &str)]) -> Result<(Vec<Placed>, bool), Failure> {
         if self.files.options.ingresses.ingress {
             let message = Message::new("--ingress does not apply to a conversion");
-            return Err(Failure::Usage(message.hint("remove it, and the options that begin with --ingress-")));
+            return Err(Failure::Usage(
+                message.hint("remove it, and the options that begin with --ingress-"),
+            ));
         }
         match self.connect()? {
             Some(connection) => {

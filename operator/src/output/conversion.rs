@@ -79,7 +79,10 @@ fn words(verdict: &Verdict) -> (&'static str, String) {
 }
 
 /// Returns an object as a YAML document that begins with comments.
-pub fn document<'a>(comments: impl IntoIterator<Item = &'a String>, value: &Value) -> Result<String, Failure> {
+pub fn document<'a>(
+    comments: impl IntoIterator<Item = &'a String>,
+    value: &Value,
+) -> Result<String, Failure> {
     let comments: String = comments.into_iter().map(|text| comment(text)).collect();
     let yaml = serde_saphyr::to_string(value).map_err(|error| Failure::Failed(Message::new(error)))?;
     Ok(format!("---\n{comments}{yaml}"))

@@ -83,7 +83,8 @@ fn add(result: &mut Conversion, taken: &mut BTreeMap<String, usize>, mut object:
         Some(other) if other.value == object.value => return,
         Some(_) => {
             object.value["metadata"]["name"] = format!("{name}-{class}").into();
-            let what = "an Ingress of another class asks for other settings of this backend: merge the two policies";
+            let what =
+                "an Ingress of another class asks for other settings of this backend: merge the two policies";
             result.findings.extend(object.ingress.clone().map(|ingress| Finding {
                 ingress,
                 subject: format!("backend {name}"),

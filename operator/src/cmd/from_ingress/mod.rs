@@ -82,7 +82,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     objects.retain(|it| args.origin.shows(it.value["metadata"]["namespace"].as_str().unwrap_or_default()));
     findings.retain(|finding| args.origin.shows(&finding.ingress.namespace));
     let ingresses = classes.keys(&args.origin);
-    if ingresses.is_empty() && args.tcp_services.is_none() && args.udp_services.is_none() || objects.is_empty() {
+    if ingresses.is_empty() && args.tcp_services.is_none() && args.udp_services.is_none()
+        || objects.is_empty()
+    {
         return Err(Failure::Unreadable(nothing(args, &input, &skipped)));
     }
     if let Some(key) = &args.config_map {
@@ -127,7 +129,9 @@ impl Args {
 /// Says why there is nothing to convert.
 fn nothing(args: &Args, input: &Input, skipped: &classes::Skipped) -> Message {
     let classes = args.class.join("` or `");
-    let message = Message::new(format!("nothing to convert: the input has no Ingress of class `{classes}` with a path"));
+    let message = Message::new(format!(
+        "nothing to convert: the input has no Ingress of class `{classes}` with a path"
+    ));
     if input.has_errors {
         message.hint("correct the errors above")
     } else if skipped.is_empty() {

@@ -32,7 +32,8 @@ impl Summary {
     /// Counts the verdicts about the Ingresses that were converted.
     pub fn new(ingresses: &BTreeSet<ObjectKey>, findings: &[Finding], skipped: &Skipped) -> Self {
         let having = |is_wanted: fn(&Verdict) -> bool| {
-            let found = findings.iter().filter(|it| is_wanted(&it.verdict) && ingresses.contains(&it.ingress));
+            let found =
+                findings.iter().filter(|it| is_wanted(&it.verdict) && ingresses.contains(&it.ingress));
             BTreeSet::from_iter(found.map(|it| &it.ingress)).len()
         };
         Self {
@@ -47,7 +48,9 @@ impl Summary {
     /// Returns the last line of the report.
     pub fn line(&self) -> String {
         let Self { ingresses, whole, failing, verdicts, .. } = self;
-        format!("Ingresses converted whole: {whole} of {ingresses}; with a path that responds with 500: {failing}; {verdicts}")
+        format!(
+            "Ingresses converted whole: {whole} of {ingresses}; with a path that responds with 500: {failing}; {verdicts}"
+        )
     }
 }
 
