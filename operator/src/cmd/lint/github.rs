@@ -6,7 +6,7 @@ use super::Finding;
 use crate::input::{Input, messages};
 
 /// Returns an error for each invalid field, and a warning for each finding.
-pub(super) fn annotations(input: &Input, findings: &[Finding]) -> String {
+pub(super) fn annotations<'a>(input: &Input, findings: impl Iterator<Item = &'a Finding>) -> String {
     let errors = input.errors.iter().map(|error| {
         let hint = error.hint.iter().map(|hint| format!("\nhint: {hint}")).collect::<String>();
         command(
@@ -16,7 +16,7 @@ pub(super) fn annotations(input: &Input, findings: &[Finding]) -> String {
             &(messages::fact(error) + &hint),
         )
     });
-    let findings = findings.iter().map(|Finding { origin, object, path, fact, hint, .. }| {
+    let findings = findings.map(|Finding { origin, object, path, fact, hint, .. }| {
         let place = origin.as_deref().and_then(|origin| origin.rsplit_once(':'));
         let place = place.and_then(|(file, line)| Some((file, line.parse().ok()?)));
         command("warning", place, object, &format!("{path}: {fact}\nhint: {hint}"))

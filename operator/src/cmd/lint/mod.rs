@@ -1,6 +1,7 @@
 //! `postern lint`: what is valid in manifests or a cluster, and does nothing or something else than it seems to.
 
 mod access;
+mod backendless;
 mod certificates;
 mod expressions;
 mod external_auth;
@@ -154,8 +155,16 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     findings.extend(
         linted.foreign.iter().filter(|it| it.is_in(|name| args.origin.shows(name))).map(Finding::from),
     );
+    // A rule without a backend can be intended, so it leaves the exit code and the list of findings as they are.
+    let mut warnings = backendless::check(&linted);
+    warnings.retain(|warning| args.origin.shows(&warning.namespace));
+    for warning in &warnings {
+        output::stderr(&output::as_warning(format!("{}: {}", warning.place(), warning.fact)));
+    }
+    warnings.iter().take(1).for_each(|warning| output::hint(&warning.hint));
     let text = || match args.output {
-        Output::Github => github::annotations(&linted.input, &findings),
+        Output::Github => github::annotations(&linted.input, findings.iter().chain(&warnings)),
+        _ if findings.is_empty() && !warnings.is_empty() => "no findings, but see the warnings\n".into(),
         _ => text(&findings),
     };
     args.finish(&linted.input, &findings, text, !findings.is_empty())
@@ -182,6 +191,14 @@ impl Args {
             Some(unexamined) => unexamined.outcome(input),
             None => Ok(input.verdict(input.has_errors || has_findings)),
         }
+    }
+}
+
+impl Finding {
+    /// Returns the file, the object and the field.
+    fn place(&self) -> String {
+        let origin = self.origin.as_ref().map_or(String::new(), |origin| format!("{origin}: "));
+        format!("{origin}{}: {}", self.object, self.path)
     }
 }
 
@@ -231,13 +248,8 @@ fn text(findings: &[Finding]) -> String {
     if findings.is_empty() {
         return "nothing found\n".into();
     }
-    let lines = findings.iter().map(|Finding { origin, object, path, fact, hint, .. }| {
-        let origin = origin.as_ref().map_or(String::new(), |origin| format!("{origin}: "));
-        format!(
-            "{}: {fact}\n  {}: {hint}\n",
-            paint(BAD, format!("{origin}{object}: {path}")),
-            paint(TITLE, "hint")
-        )
+    let lines = findings.iter().map(|it| {
+        format!("{}: {}\n  {}: {}\n", paint(BAD, it.place()), it.fact, paint(TITLE, "hint"), it.hint)
     });
     lines.collect()
 }

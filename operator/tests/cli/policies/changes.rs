@@ -129,7 +129,9 @@ fn test_judges_by_the_prediction_and_asserts_settings() {
 
 #[test]
 fn lint_finds_policies_that_do_less_than_they_seem_to() {
-    assert!(seen("lint -f policies.yaml", "").contains("nothing found"));
+    // The fixture has one rule without a backend, for its error pages.
+    let plain = seen("lint -f policies.yaml", "");
+    assert!(plain.contains("exit code: 0") && plain.matches("warning: ").count() == 1, "{plain}");
     let parameters =
         "  infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: web}}\n";
     let input = [

@@ -1,7 +1,5 @@
 //! Policies in a cluster, with all permissions and with few.
 
-use postern_support::transcript::run;
-
 use super::{edited, json, seen};
 use crate::cluster::Cluster;
 
@@ -46,7 +44,7 @@ fn what_may_not_be_read_is_said_and_breaks_no_rule() {
     assert!(seen.contains("errorResponses") && !seen.contains("loadBalancing"), "{seen}");
     let route = json(&format!("route {options} http://a.test/api"), "");
     assert_eq!(route["backends"][0]["backend"], "shop/cart:8080", "{route:#}");
-    assert_eq!(String::from_utf8_lossy(&run(&format!("lint {options}"), "").stdout), "nothing found\n");
+    assert_eq!(json(&format!("lint {options}"), ""), serde_json::json!([]));
 }
 
 #[test]

@@ -1,0 +1,44 @@
+//! Rules that have no backend and no filter that responds, so that their requests get 500.
+
+use std::collections::BTreeMap;
+
+use postern_config::{Config, Filter, Route, RouteRule, RuleAction};
+use postern_translate::ingress_of;
+
+use super::{Finding, Linted};
+
+/// Finds such rules. They are valid, no condition reports them, and some are meant to close a path.
+pub(super) fn check(linted: &Linted) -> Vec<Finding> {
+    let fact = "it has no backendRefs and no filter that responds, so its requests get 500";
+    let hint = "add a backend, a redirect or a direct response. If `from-ingress` wrote the rule, the comment on its route says what \
+                is missing";
+    let mut findings = BTreeMap::new();
+    for config in linted.input.translation.plans.values().map(|plan| &plan.config) {
+        let routes = config.routes.iter().filter(|(name, _)| ingress_of(&name.key).is_none());
+        for (name, route) in routes.filter(|(_, route)| is_reached(config, route)) {
+            for rule in route.rules.iter().filter(|rule| has_no_response(rule)) {
+                let (kind, path) = (name.kind.as_str(), format!("spec.rules[{}]", rule.index));
+                let finding = linted.finding(kind, &name.key, path, fact, hint);
+                findings.insert((kind, name.key.clone(), rule.index), finding);
+            }
+        }
+    }
+    findings.into_values().collect()
+}
+
+/// Returns whether one of a route's listeners passes requests on, instead of responding to them with a filter of its own.
+fn is_reached(config: &Config, route: &Route) -> bool {
+    let mut listeners = route.attachments.iter().filter_map(|it| config.listeners.get(&it.listener));
+    listeners.any(|listener| !listener.filters.iter().any(responds))
+}
+
+fn has_no_response(rule: &RouteRule) -> bool {
+    let RuleAction::Forward { filters, backends, .. } = &rule.action else { return false };
+    let is_for_preflights = filters.iter().any(|filter| matches!(filter, Filter::Cors(_)))
+        && rule.matches.iter().all(|it| it.method.as_deref() == Some("OPTIONS"));
+    backends.is_empty() && !filters.iter().any(responds) && !is_for_preflights
+}
+
+fn responds(filter: &Filter) -> bool {
+    matches!(filter, Filter::RequestRedirect(_) | Filter::RegexRedirect(_) | Filter::DirectResponse(_))
+}
