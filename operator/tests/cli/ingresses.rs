@@ -83,7 +83,9 @@ fn lint_reports_what_is_not_served_at_the_line_of_its_ingress() {
 
 #[test]
 fn diff_compares_ingresses_with_their_conversion() {
-    let conversion = String::from_utf8(run(&format!("from-ingress -f {FIXTURE}"), "").stdout).expect("UTF-8");
+    // Served Ingresses have HTTPS with the Gateway's certificate, so the conversion needs a default one.
+    let conversion = run(&format!("from-ingress -f {FIXTURE} --default-certificate shop/default"), "").stdout;
+    let conversion = String::from_utf8(conversion).expect("UTF-8");
     let service = changed(FIXTURE, &[]).rsplit("---").next().expect("a last document").to_owned();
     let converted = format!("{conversion}\n---{service}");
     let line = format!("diff {ON} {FIXTURE} -");
@@ -141,6 +143,6 @@ fn ingresses_of_a_cluster_are_explained_before_postern_serves_them() {
     );
     let route = ask(&format!("route {flags} --gateway default/ingress GET http://admin.shop.test/"), "");
     assert_has(&route, &["winner: shop/ingress:admin", "3Mi"]);
-    let status = ask(&format!("status {flags} ingresses gateway/ingress"), "");
+    let status = ask(&format!("status {flags} ingress/admin gateway/ingress"), "");
     assert_has(&status, &["exit code: 0", "shop/admin"]);
 }

@@ -8,6 +8,7 @@ mod echo;
 mod explain;
 mod first_steps;
 mod foreign;
+mod from_ingress;
 mod ingresses;
 mod installations;
 mod live;

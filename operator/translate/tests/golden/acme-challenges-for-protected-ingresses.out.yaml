@@ -245,7 +245,7 @@ ingresses:
   a/clients:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-tls-secret` is not supported and ignoring it could expose the backend: configure client certificate validation in spec.tls.frontend of the Gateway"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-tls-secret` is not supported and ignoring it could expose the backend: turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`"
   a/cm-acme-http-solver-beside:
     addresses: "127.0.0.1"
     warnings: []
@@ -255,15 +255,15 @@ ingresses:
   a/denylist:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/denylist-source-range` is not supported and ignoring it could expose the backend: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/denylist-source-range` is not supported and ignoring it could expose the backend: turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`"
   a/ipv4:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/whitelist-source-range` is not supported and ignoring it could expose the backend: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/whitelist-source-range` is not supported and ignoring it could expose the backend: turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`"
   a/login:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-url` is not supported and ignoring it could expose the backend: add an ExternalAuth filter (experimental channel) to the rules"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-url` is not supported and ignoring it could expose the backend: turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`"
   a/refused:
     addresses: "127.0.0.1"
     warnings:

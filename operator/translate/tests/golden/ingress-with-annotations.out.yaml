@@ -84,7 +84,7 @@ ingresses:
   a/protected:
     addresses: "127.0.0.1"
     warnings:
-    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-url` is not supported and ignoring it could expose the backend: add an ExternalAuth filter (experimental channel) to the rules"
+    - "UnsupportedValue: All paths return 500, because the annotation `nginx.ingress.kubernetes.io/auth-url` is not supported and ignoring it could expose the backend: turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`"
   a/tuned:
     addresses: "127.0.0.1"
     warnings:

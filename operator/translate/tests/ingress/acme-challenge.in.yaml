@@ -1,4 +1,4 @@
-# The solver of cert-manager is served, and is not redirected to HTTPS. Only ranges that admit everybody are not needed.
+# The solver of cert-manager is served, and is not redirected to HTTPS. Only ranges that admit everybody need no policy.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

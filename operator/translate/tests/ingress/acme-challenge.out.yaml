@@ -1,6 +1,7 @@
-# shop/allowlist: nginx.ingress.kubernetes.io/allowlist-source-range: not needed: it allows every address
-# shop/cm-acme-http-solver-token: nginx.ingress.kubernetes.io/whitelist-source-range: not needed: it allows every address
-# shop/ipv4: nginx.ingress.kubernetes.io/allowlist-source-range: not supported: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy
+# shop/allowlist: nginx.ingress.kubernetes.io/allowlist-source-range: kept
+# shop/cm-acme-http-solver-token: nginx.ingress.kubernetes.io/whitelist-source-range: kept
+# shop/ipv4: nginx.ingress.kubernetes.io/allowlist-source-range: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -28,6 +29,35 @@ spec:
     tls:
       certificateRefs:
       - name: not-issued-yet
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: web-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: ipv4-access
+  namespace: shop
+spec:
+  addresses:
+    allow:
+    - 0.0.0.0/0
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: ipv4.ipv4.example
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -61,7 +91,16 @@ spec:
   - name: nginx
     sectionName: http.ipv4.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: web
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: ipv4-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /
@@ -139,10 +178,11 @@ spec:
     sectionName: http.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: web-https
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix

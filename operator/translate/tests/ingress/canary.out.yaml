@@ -8,6 +8,7 @@
 # shop/web-canary: nginx.ingress.kubernetes.io/canary-by-header: kept
 # shop/web-canary: nginx.ingress.kubernetes.io/canary-weight: kept
 # shop/web-canary: nginx.ingress.kubernetes.io/rewrite-target: not needed: ingress-nginx ignores it on a canary
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -28,6 +29,22 @@ spec:
     name: http.shop.example
     port: 80
     protocol: HTTP
+---
+# Check that namespace shop may use Service next/beta-next.
+apiVersion: gateway.networking.k8s.io/v1
+kind: ReferenceGrant
+metadata:
+  name: beta-next-for-shop
+  namespace: next
+spec:
+  from:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    namespace: shop
+  to:
+  - group: ""
+    kind: Service
+    name: beta-next
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -210,18 +227,3 @@ spec:
     - path:
         type: PathPrefix
         value: /
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: ReferenceGrant
-metadata:
-  name: beta-next-for-shop
-  namespace: next
-spec:
-  from:
-  - group: gateway.networking.k8s.io
-    kind: HTTPRoute
-    namespace: shop
-  to:
-  - group: ""
-    kind: Service
-    name: beta-next

@@ -1,5 +1,5 @@
 # shop/codes: nginx.ingress.kubernetes.io/use-regex: kept
-# shop/web: host shop.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -50,12 +50,12 @@ spec:
       port: 80
     matches:
     - path:
-        type: Exact
-        value: /shop
+        type: RegularExpression
+        value: (?i)/shop(?:[^/]|$).*
   - backendRefs:
     - name: items
       port: 80
     matches:
     - path:
-        type: PathPrefix
-        value: /shop
+        type: RegularExpression
+        value: (?i)/shop/.*

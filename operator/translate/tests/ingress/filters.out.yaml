@@ -1,13 +1,14 @@
 # shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: kept
-# shop/moved: nginx.ingress.kubernetes.io/upstream-vhost: kept
-# shop/open: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend
+# shop/moved: nginx.ingress.kubernetes.io/upstream-vhost: not needed: it has no effect in ingress-nginx, with this value and the other annotations
+# shop/open: nginx.ingress.kubernetes.io/enable-cors: kept
 # shop/partner: nginx.ingress.kubernetes.io/cors-allow-methods: kept
 # shop/partner: nginx.ingress.kubernetes.io/cors-allow-origin: kept
 # shop/partner: nginx.ingress.kubernetes.io/cors-max-age: kept
-# shop/partner: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend; origins that are neither http:// nor https:// are refused; a wildcard in an origin now also matches nested subdomains
+# shop/partner: nginx.ingress.kubernetes.io/enable-cors: kept
 # shop/partner: nginx.ingress.kubernetes.io/upstream-vhost: kept
-# shop/sale: nginx.ingress.kubernetes.io/temporal-redirect: changed: the redirect now keeps the query string of the request
+# shop/sale: nginx.ingress.kubernetes.io/temporal-redirect: kept
 # shop/sale: nginx.ingress.kubernetes.io/temporal-redirect-code: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -33,6 +34,116 @@ spec:
     port: 80
     protocol: HTTP
 ---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: moved-redirect
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://new.example%{url.target}
+    pattern: ^
+    statusCode: 301
+    template: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: open-preflight
+  namespace: shop
+spec:
+  directResponse:
+    statusCode: 204
+  type: DirectResponse
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: partner-preflight
+  namespace: shop
+spec:
+  directResponse:
+    statusCode: 204
+  type: DirectResponse
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: sale-redirect
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://new.example:8443/sale
+    pattern: ^
+    statusCode: 307
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata:
+  name: open-traffic
+  namespace: shop
+spec:
+  responseHeaders:
+    computed:
+    - name: Access-Control-Allow-Origin
+      value: "*"
+    - name: Access-Control-Allow-Methods
+      value: GET, PUT, POST, DELETE, PATCH, OPTIONS
+    - name: Access-Control-Allow-Headers
+      value: >-
+        DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization
+    - name: Access-Control-Max-Age
+      value: "1728000"
+    - name: Access-Control-Allow-Credentials
+      value: "true"
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: open.open.example
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata:
+  name: partner-traffic
+  namespace: shop
+spec:
+  responseHeaders:
+    computed:
+    - name: Access-Control-Allow-Origin
+      value: "%{http.request.header.origin}"
+      when:
+        attribute: http.request.header.origin
+        pattern: (?i)(?:https://partner\.example|https://[a-z0-9-]+\.partner\.example|app://x)
+    - name: Access-Control-Allow-Methods
+      value: GET, get, put
+      when:
+        attribute: http.request.header.origin
+        pattern: (?i)(?:https://partner\.example|https://[a-z0-9-]+\.partner\.example|app://x)
+    - name: Access-Control-Allow-Headers
+      value: >-
+        DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization
+      when:
+        attribute: http.request.header.origin
+        pattern: (?i)(?:https://partner\.example|https://[a-z0-9-]+\.partner\.example|app://x)
+    - name: Access-Control-Max-Age
+      value: "600"
+      when:
+        attribute: http.request.header.origin
+        pattern: (?i)(?:https://partner\.example|https://[a-z0-9-]+\.partner\.example|app://x)
+    - name: Access-Control-Allow-Credentials
+      value: "true"
+      when:
+        attribute: http.request.header.origin
+        pattern: (?i)(?:https://partner\.example|https://[a-z0-9-]+\.partner\.example|app://x)
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: partner.partner.example
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -46,11 +157,11 @@ spec:
     sectionName: http.old.example
   rules:
   - filters:
-    - requestRedirect:
-        hostname: new.example
-        scheme: https
-        statusCode: 301
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: moved-redirect
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix
@@ -68,33 +179,20 @@ spec:
   - name: nginx
     sectionName: http.open.example
   rules:
+  - filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: open-preflight
+      type: ExtensionRef
+    matches:
+    - method: OPTIONS
+      path:
+        type: PathPrefix
+        value: /
   - backendRefs:
     - name: web
       port: 80
-    filters:
-    - cors:
-        allowHeaders:
-        - DNT
-        - Keep-Alive
-        - User-Agent
-        - X-Requested-With
-        - If-Modified-Since
-        - Cache-Control
-        - Content-Type
-        - Range
-        - Authorization
-        allowMethods:
-        - GET
-        - PUT
-        - POST
-        - DELETE
-        - PATCH
-        - OPTIONS
-        allowOrigins:
-        - "*"
-        exposeHeaders: []
-        maxAge: 1728000
-      type: CORS
     matches:
     - path:
         type: PathPrefix
@@ -112,31 +210,25 @@ spec:
   - name: nginx
     sectionName: http.partner.example
   rules:
+  - filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: partner-preflight
+      type: ExtensionRef
+    matches:
+    - headers:
+      - name: Origin
+        type: RegularExpression
+        value: (?i)(?:https://partner\.example|https://[a-z0-9-]+\.partner\.example|app://x)
+      method: OPTIONS
+      path:
+        type: PathPrefix
+        value: /
   - backendRefs:
     - name: web
       port: 80
     filters:
-    - cors:
-        allowCredentials: true
-        allowHeaders:
-        - DNT
-        - Keep-Alive
-        - User-Agent
-        - X-Requested-With
-        - If-Modified-Since
-        - Cache-Control
-        - Content-Type
-        - Range
-        - Authorization
-        allowMethods:
-        - GET
-        - PUT
-        allowOrigins:
-        - https://partner.example
-        - https://*.partner.example
-        exposeHeaders: []
-        maxAge: 600
-      type: CORS
     - type: URLRewrite
       urlRewrite:
         hostname: internal.example
@@ -158,15 +250,11 @@ spec:
     sectionName: http.sale.example
   rules:
   - filters:
-    - requestRedirect:
-        hostname: new.example
-        path:
-          replaceFullPath: /sale
-          type: ReplaceFullPath
-        port: 8443
-        scheme: https
-        statusCode: 307
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: sale-redirect
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix

@@ -1,5 +1,6 @@
 # shop/codes: nginx.ingress.kubernetes.io/use-regex: kept
 # shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -23,6 +24,20 @@ spec:
     name: http.shop.example
     port: 80
     protocol: HTTP
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: moved-redirect
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://new.example%{url.target}
+    pattern: ^
+    statusCode: 301
+    template: true
+  type: RegexRedirect
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -95,21 +110,21 @@ spec:
     sectionName: http.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        hostname: new.example
-        scheme: https
-        statusCode: 301
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: moved-redirect
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix
         value: /old
   - filters:
-    - requestRedirect:
-        hostname: new.example
-        scheme: https
-        statusCode: 301
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: moved-redirect
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix

@@ -1,5 +1,5 @@
-# shop/partners: host shop.example: not supported: all of its paths return 500, because an unsupported annotation of Ingress shop/partners applies to the whole host
-# shop/partners: nginx.ingress.kubernetes.io/auth-tls-secret: not supported: configure client certificate validation in spec.tls.frontend of the Gateway
+# shop/partners: nginx.ingress.kubernetes.io/auth-tls-secret: changed: an invalid certificate ends the handshake instead of getting 400, requests without TLS are not served, and backends do not get the `ssl-client-*` headers
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -39,6 +39,75 @@ spec:
     tls:
       certificateRefs:
       - name: shop
+      options:
+        postern.dev/client-ca-secret: shop/partners
+        postern.dev/client-certificate: Required
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: partners-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: blog-access
+  namespace: blog
+spec:
+  authentication:
+    anyOf:
+    - clientCertificate:
+        secretRef:
+          name: partners
+          namespace: shop
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: blog.shop.example
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: orders-access
+  namespace: shop
+spec:
+  authentication:
+    anyOf:
+    - clientCertificate:
+        secretRef:
+          name: partners
+          namespace: shop
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: orders.shop.example
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: partners-access
+  namespace: shop
+spec:
+  authentication:
+    anyOf:
+    - clientCertificate:
+        secretRef:
+          name: partners
+          namespace: shop
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: partners.shop.example
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -53,7 +122,16 @@ spec:
     namespace: shop
     sectionName: https.shop.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: blog
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: blog-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /blog
@@ -70,7 +148,16 @@ spec:
   - name: nginx
     sectionName: https.shop.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: orders
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: orders-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /orders
@@ -87,7 +174,16 @@ spec:
   - name: nginx
     sectionName: https.shop.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: partners
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: partners-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /partners
@@ -105,7 +201,8 @@ spec:
     sectionName: http.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: partners-https
+      type: ExtensionRef

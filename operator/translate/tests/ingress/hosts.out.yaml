@@ -1,5 +1,6 @@
-# shop/shop: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
+# shop/shop: nginx.ingress.kubernetes.io/app-root: kept
 # shop/shop: nginx.ingress.kubernetes.io/server-alias: changed: ~^shop-[0-9]+\.example$ is not served: use plain hostnames, not regular expressions
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -31,6 +32,35 @@ spec:
       certificateRefs:
       - name: shop
 ---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: shop-app-root
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: "%{url.scheme}://%{http.request.header.host}/welcome"
+    pattern: ^
+    statusCode: 302
+    template: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: shop-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -44,12 +74,11 @@ spec:
     sectionName: https.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        path:
-          replaceFullPath: /welcome
-          type: ReplaceFullPath
-        statusCode: 302
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: shop-app-root
+      type: ExtensionRef
     matches:
     - path:
         type: Exact
@@ -75,10 +104,21 @@ spec:
     sectionName: http.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: shop-app-root
+      type: ExtensionRef
+    matches:
+    - path:
+        type: Exact
+        value: /
+  - filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: shop-https
+      type: ExtensionRef
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -93,12 +133,11 @@ spec:
     sectionName: https.www.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        path:
-          replaceFullPath: /welcome
-          type: ReplaceFullPath
-        statusCode: 302
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: shop-app-root
+      type: ExtensionRef
     matches:
     - path:
         type: Exact
@@ -124,7 +163,18 @@ spec:
     sectionName: http.www.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: shop-app-root
+      type: ExtensionRef
+    matches:
+    - path:
+        type: Exact
+        value: /
+  - filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: shop-https
+      type: ExtensionRef

@@ -1,14 +1,17 @@
-# shop/all: cert-manager.io/cluster-issuer: changed: cert-manager reads it on the Gateway: copy it there
-# shop/default: host default.example: changed: it is no longer served over HTTPS, because it relied on the default certificate of ingress-nginx: add a secretName for it in spec.tls
+# shop/all: cert-manager.io/cluster-issuer: kept
+# shop/default: host default.example: changed: it is no longer served over HTTPS, because it relied on the default certificate of ingress-nginx: pass that with --default-certificate, or add a secretName for the host in spec.tls
 # shop/none: nginx.ingress.kubernetes.io/ssl-redirect: kept
 # shop/some-plain: nginx.ingress.kubernetes.io/ssl-redirect: kept
-# shop/tenants: host *.tenants.example: changed: the wildcard now also matches nested subdomains
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
   name: nginx
   namespace: shop
 spec:
+  allowedListeners:
+    namespaces:
+      from: Same
   gatewayClassName: postern
   listeners:
   - hostname: "*.tenants.example"
@@ -22,17 +25,6 @@ spec:
     tls:
       certificateRefs:
       - name: tenants
-  - hostname: all.example
-    name: http.all.example
-    port: 80
-    protocol: HTTP
-  - hostname: all.example
-    name: https.all.example
-    port: 443
-    protocol: HTTPS
-    tls:
-      certificateRefs:
-      - name: all
   - hostname: default.example
     name: http.default.example
     port: 80
@@ -71,6 +63,66 @@ spec:
       certificateRefs:
       - name: some
 ---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: tenants-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: all-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: first-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: some-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -87,7 +139,11 @@ spec:
     - name: tenants
       port: 80
     matches:
-    - path:
+    - headers:
+      - name: Host
+        type: RegularExpression
+        value: "[\\w-]+\\.tenants\\.example"
+      path:
         type: PathPrefix
         value: /
 ---
@@ -104,10 +160,16 @@ spec:
     sectionName: http-any.tenants.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: tenants-https
+      type: ExtensionRef
+    matches:
+    - headers:
+      - name: Host
+        type: RegularExpression
+        value: "[\\w-]+\\.tenants\\.example"
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -118,7 +180,8 @@ spec:
   hostnames:
   - all.example
   parentRefs:
-  - name: nginx
+  - kind: ListenerSet
+    name: nginx-2
     sectionName: https.all.example
   rules:
   - backendRefs:
@@ -138,14 +201,16 @@ spec:
   hostnames:
   - all.example
   parentRefs:
-  - name: nginx
+  - kind: ListenerSet
+    name: nginx-2
     sectionName: http.all.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: all-https
+      type: ExtensionRef
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -200,10 +265,11 @@ spec:
     sectionName: http.first.tenants.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: first-https
+      type: ExtensionRef
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -280,10 +346,11 @@ spec:
     sectionName: http.some.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: some-https
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix
@@ -308,3 +375,27 @@ spec:
     - path:
         type: PathPrefix
         value: /hook
+---
+# cert-manager reads these annotations once its support for ListenerSets is on.
+apiVersion: gateway.networking.k8s.io/v1
+kind: ListenerSet
+metadata:
+  annotations:
+    cert-manager.io/cluster-issuer: letsencrypt
+  name: nginx-2
+  namespace: shop
+spec:
+  listeners:
+  - hostname: all.example
+    name: http.all.example
+    port: 80
+    protocol: HTTP
+  - hostname: all.example
+    name: https.all.example
+    port: 443
+    protocol: HTTPS
+    tls:
+      certificateRefs:
+      - name: all
+  parentRef:
+    name: nginx

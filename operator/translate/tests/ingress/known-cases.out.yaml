@@ -1,23 +1,21 @@
-# shop/auth: nginx.ingress.kubernetes.io/auth-url: not supported: add an ExternalAuth filter (experimental channel) to the rules
-# shop/capture: host capture.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
+# shop/auth: nginx.ingress.kubernetes.io/auth-url: kept
 # shop/capture: nginx.ingress.kubernetes.io/rewrite-target: kept
 # shop/capture: nginx.ingress.kubernetes.io/use-regex: kept
 # shop/cookie-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/cookie-canary: nginx.ingress.kubernetes.io/canary-by-cookie: kept
-# shop/cors: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend
+# shop/cors: nginx.ingress.kubernetes.io/enable-cors: kept
 # shop/header-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/header-canary: nginx.ingress.kubernetes.io/canary-by-header: kept
-# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: changed: the redirect now keeps the query string of the request
-# shop/regex: host regex.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
+# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: kept
 # shop/regex: nginx.ingress.kubernetes.io/use-regex: kept
-# shop/rewrite: host rewrite.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/rewrite: nginx.ingress.kubernetes.io/rewrite-target: kept
-# shop/root: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
-# shop/snippet: nginx.ingress.kubernetes.io/configuration-snippet: not supported: replace the nginx snippet with route filters
-# shop/sources: nginx.ingress.kubernetes.io/whitelist-source-range: not supported: restrict client addresses with loadBalancerSourceRanges on the Gateway's Service, or with a NetworkPolicy
-# shop/sticky: nginx.ingress.kubernetes.io/affinity: changed: session affinity is lost: add sessionPersistence (experimental channel) to the rules
+# shop/root: nginx.ingress.kubernetes.io/app-root: kept
+# shop/snippet: nginx.ingress.kubernetes.io/configuration-snippet: kept
+# shop/sources: nginx.ingress.kubernetes.io/whitelist-source-range: kept
+# shop/sticky: nginx.ingress.kubernetes.io/affinity: kept
 # shop/weight-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/weight-canary: nginx.ingress.kubernetes.io/canary-weight: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -98,6 +96,153 @@ spec:
     port: 80
     protocol: HTTP
 ---
+# XBackend needs the experimental channel of the Gateway API.
+apiVersion: gateway.networking.x-k8s.io/v1alpha1
+kind: XBackend
+metadata:
+  name: auth-auth.example-80
+  namespace: shop
+spec:
+  externalHostname:
+    hostname: auth.example
+  port:
+    number: 80
+  type: ExternalHostname
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: capture-rewrite
+  namespace: shop
+spec:
+  regexRewrite:
+    pattern: (?i)^/api(/|$)(.*).*
+    substitution: /\2
+  type: RegexRewrite
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: cors-preflight
+  namespace: shop
+spec:
+  directResponse:
+    statusCode: 204
+  type: DirectResponse
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: moved-redirect
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://other.example/there
+    pattern: ^
+    statusCode: 301
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: root-app-root
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: "%{url.scheme}://%{http.request.header.host}/app"
+    pattern: ^
+    statusCode: 302
+    template: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: tls-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: auth-access
+  namespace: shop
+spec:
+  external:
+    backendRef:
+      group: gateway.networking.x-k8s.io
+      kind: XBackend
+      name: auth-auth.example-80
+    forwardAuth:
+      authRequest:
+        host: auth.example
+      path: /check
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: auth.auth.example
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: snippet-access
+  namespace: shop
+spec:
+  addresses:
+    allow: []
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: snippet.snippet.example
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: sources-access
+  namespace: shop
+spec:
+  addresses:
+    allow:
+    - 10.0.0.0/8
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: sources.sources.example
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata:
+  name: cors-traffic
+  namespace: shop
+spec:
+  responseHeaders:
+    computed:
+    - name: Access-Control-Allow-Origin
+      value: "*"
+    - name: Access-Control-Allow-Methods
+      value: GET, PUT, POST, DELETE, PATCH, OPTIONS
+    - name: Access-Control-Allow-Headers
+      value: >-
+        DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization
+    - name: Access-Control-Max-Age
+      value: "1728000"
+    - name: Access-Control-Allow-Credentials
+      value: "true"
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: cors.cors.example
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -110,7 +255,16 @@ spec:
   - name: nginx
     sectionName: http.auth.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: web
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: auth-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /
@@ -131,15 +285,15 @@ spec:
     - name: web
       port: 80
     filters:
-    - type: URLRewrite
-      urlRewrite:
-        path:
-          replacePrefixMatch: /
-          type: ReplacePrefixMatch
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: capture-rewrite
+      type: ExtensionRef
     matches:
     - path:
-        type: PathPrefix
-        value: /api
+        type: RegularExpression
+        value: (?i)/api(/|$)(.*)
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -195,33 +349,20 @@ spec:
   - name: nginx
     sectionName: http.cors.example
   rules:
+  - filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: cors-preflight
+      type: ExtensionRef
+    matches:
+    - method: OPTIONS
+      path:
+        type: PathPrefix
+        value: /
   - backendRefs:
     - name: web
       port: 80
-    filters:
-    - cors:
-        allowHeaders:
-        - DNT
-        - Keep-Alive
-        - User-Agent
-        - X-Requested-With
-        - If-Modified-Since
-        - Cache-Control
-        - Content-Type
-        - Range
-        - Authorization
-        allowMethods:
-        - GET
-        - PUT
-        - POST
-        - DELETE
-        - PATCH
-        - OPTIONS
-        allowOrigins:
-        - "*"
-        exposeHeaders: []
-        maxAge: 1728000
-      type: CORS
     matches:
     - path:
         type: PathPrefix
@@ -282,14 +423,11 @@ spec:
     sectionName: http.moved.example
   rules:
   - filters:
-    - requestRedirect:
-        hostname: other.example
-        path:
-          replaceFullPath: /there
-          type: ReplaceFullPath
-        scheme: https
-        statusCode: 301
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: moved-redirect
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix
@@ -339,8 +477,8 @@ spec:
       port: 80
     matches:
     - path:
-        type: PathPrefix
-        value: /1Header
+        type: RegularExpression
+        value: (?i)/1Header.*
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -385,8 +523,8 @@ spec:
           type: ReplaceFullPath
     matches:
     - path:
-        type: PathPrefix
-        value: /IP
+        type: RegularExpression
+        value: (?i)/IP.*
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -401,12 +539,11 @@ spec:
     sectionName: http.root.example
   rules:
   - filters:
-    - requestRedirect:
-        path:
-          replaceFullPath: /app
-          type: ReplaceFullPath
-        statusCode: 302
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: root-app-root
+      type: ExtensionRef
     matches:
     - path:
         type: Exact
@@ -431,13 +568,6 @@ spec:
   - name: nginx
     sectionName: http.slash.example
   rules:
-  - backendRefs:
-    - name: web
-      port: 80
-    matches:
-    - path:
-        type: Exact
-        value: /docs/
   - filters:
     - requestRedirect:
         path:
@@ -449,6 +579,13 @@ spec:
     - path:
         type: Exact
         value: /docs
+  - backendRefs:
+    - name: web
+      port: 80
+    matches:
+    - path:
+        type: Exact
+        value: /docs/
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -462,7 +599,16 @@ spec:
   - name: nginx
     sectionName: http.snippet.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: web
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: snippet-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /
@@ -479,11 +625,21 @@ spec:
   - name: nginx
     sectionName: http.sources.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: web
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: sources-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /
 ---
+# sessionPersistence needs the experimental channel of the Gateway API.
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -503,6 +659,11 @@ spec:
     - path:
         type: PathPrefix
         value: /
+    sessionPersistence:
+      cookie:
+        name: INGRESSCOOKIE
+        path: /
+      type: Cookie
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -537,10 +698,11 @@ spec:
     sectionName: http.tls.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: tls-https
+      type: ExtensionRef
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

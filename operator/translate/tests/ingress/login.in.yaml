@@ -1,5 +1,4 @@
-# A login with oauth2-proxy, whose own paths stay open while everything behind the login answers 500. The backend speaks TLS, which an
-# HTTPRoute alone cannot say.
+# A login with oauth2-proxy, whose own paths on the same host stay open. The backend speaks TLS.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

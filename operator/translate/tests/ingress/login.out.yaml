@@ -1,7 +1,8 @@
-# shop/dashboard: nginx.ingress.kubernetes.io/auth-signin: not supported: add an ExternalAuth filter (experimental channel) to the rules
-# shop/dashboard: nginx.ingress.kubernetes.io/auth-url: not supported: add an ExternalAuth filter (experimental channel) to the rules
-# shop/dashboard: nginx.ingress.kubernetes.io/backend-protocol: not supported: remove it, and create a BackendTLSPolicy for the Service
+# shop/dashboard: nginx.ingress.kubernetes.io/auth-signin: kept
+# shop/dashboard: nginx.ingress.kubernetes.io/auth-url: kept
+# shop/dashboard: nginx.ingress.kubernetes.io/backend-protocol: kept
 # shop/dashboard: nginx.ingress.kubernetes.io/force-ssl-redirect: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -42,6 +43,78 @@ spec:
       certificateRefs:
       - name: dashboard
 ---
+# Check that namespace shop may use Service auth/oauth2-proxy.
+apiVersion: gateway.networking.k8s.io/v1
+kind: ReferenceGrant
+metadata:
+  name: oauth2-proxy-for-shop
+  namespace: auth
+spec:
+  from:
+  - group: postern.dev
+    kind: AccessPolicy
+    namespace: shop
+  to:
+  - group: ""
+    kind: Service
+    name: oauth2-proxy
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata:
+  name: dashboard-443
+  namespace: shop
+spec:
+  targetRefs:
+  - group: ""
+    kind: Service
+    name: dashboard
+    sectionName: "443"
+  tls:
+    verify: None
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: login-https
+  namespace: auth
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: dashboard-access
+  namespace: shop
+spec:
+  external:
+    backendRef:
+      name: oauth2-proxy
+      namespace: auth
+      port: 4180
+    forwardAuth:
+      authRequest:
+        headers:
+        - name: X-Forwarded-Host
+          value: "%{server.address}"
+        - name: X-Forwarded-Proto
+          value: https
+        host: "%{server.address}"
+      path: /oauth2/auth
+      signIn:
+        url: https://%{server.address}/oauth2/start?rd=%{url.target|escape}
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: dashboard.dashboard.example
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -75,7 +148,16 @@ spec:
   - name: nginx
     sectionName: https.dashboard.example
   rules:
-  - matches:
+  - backendRefs:
+    - name: dashboard
+      port: 443
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: dashboard-access
+      type: ExtensionRef
+    matches:
     - path:
         type: PathPrefix
         value: /
@@ -94,7 +176,8 @@ spec:
     sectionName: http.dashboard.example
   rules:
   - filters:
-    - requestRedirect:
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: login-https
+      type: ExtensionRef

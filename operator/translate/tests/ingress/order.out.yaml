@@ -1,7 +1,8 @@
-# shop/blue: nginx.ingress.kubernetes.io/server-alias: kept
+# shop/blue: nginx.ingress.kubernetes.io/server-alias: not needed: it has no effect in ingress-nginx, with this value and the other annotations
 # shop/green: nginx.ingress.kubernetes.io/server-alias: kept
-# shop/new-start: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
-# shop/old-start: nginx.ingress.kubernetes.io/app-root: changed: the redirect now keeps the query string of the request
+# shop/new-start: nginx.ingress.kubernetes.io/app-root: kept
+# shop/old-start: nginx.ingress.kubernetes.io/app-root: not needed: it has no effect in ingress-nginx, with this value and the other annotations
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -30,6 +31,20 @@ spec:
     name: http.www.example
     port: 80
     protocol: HTTP
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: new-start-app-root
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: "%{url.scheme}://%{http.request.header.host}/new"
+    pattern: ^
+    statusCode: 302
+    template: true
+  type: RegexRedirect
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -104,12 +119,11 @@ spec:
     sectionName: http.shop.example
   rules:
   - filters:
-    - requestRedirect:
-        path:
-          replaceFullPath: /new
-          type: ReplaceFullPath
-        statusCode: 302
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: new-start-app-root
+      type: ExtensionRef
     matches:
     - path:
         type: Exact

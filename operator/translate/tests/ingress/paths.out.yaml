@@ -1,4 +1,4 @@
-# shop/web: host *.shop.example: changed: the wildcard now also matches nested subdomains
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -32,7 +32,11 @@ spec:
     - name: tenants
       port: 80
     matches:
-    - path:
+    - headers:
+      - name: Host
+        type: RegularExpression
+        value: "[\\w-]+\\.shop\\.example"
+      path:
         type: PathPrefix
         value: /
 ---
@@ -68,13 +72,6 @@ spec:
   - name: nginx
     sectionName: http.shop.example
   rules:
-  - backendRefs:
-    - name: legacy
-      port: 80
-    matches:
-    - path:
-        type: PathPrefix
-        value: /legacy/
   - filters:
     - requestRedirect:
         path:
@@ -86,6 +83,13 @@ spec:
     - path:
         type: Exact
         value: /legacy
+  - backendRefs:
+    - name: legacy
+      port: 80
+    matches:
+    - path:
+        type: PathPrefix
+        value: /legacy/
   - backendRefs:
     - name: cart
       port: 8081

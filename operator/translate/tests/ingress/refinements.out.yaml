@@ -6,10 +6,11 @@
 # shop/cors: nginx.ingress.kubernetes.io/cors-allow-credentials: kept
 # shop/cors: nginx.ingress.kubernetes.io/cors-allow-headers: kept
 # shop/cors: nginx.ingress.kubernetes.io/cors-expose-headers: kept
-# shop/cors: nginx.ingress.kubernetes.io/enable-cors: changed: OPTIONS requests that are not CORS preflights now reach the backend
-# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: changed: the redirect now keeps the query string of the request
+# shop/cors: nginx.ingress.kubernetes.io/enable-cors: kept
+# shop/moved: nginx.ingress.kubernetes.io/permanent-redirect: kept
 # shop/moved: nginx.ingress.kubernetes.io/permanent-redirect-code: kept
 # shop/slash: nginx.ingress.kubernetes.io/preserve-trailing-slash: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -41,6 +42,52 @@ spec:
     tls:
       certificateRefs:
       - name: web
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: cors-preflight
+  namespace: shop
+spec:
+  directResponse:
+    statusCode: 204
+  type: DirectResponse
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: moved-redirect
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://new.example/
+    pattern: ^
+    statusCode: 308
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata:
+  name: cors-traffic
+  namespace: shop
+spec:
+  responseHeaders:
+    computed:
+    - name: Access-Control-Allow-Origin
+      value: "*"
+    - name: Access-Control-Allow-Methods
+      value: GET, PUT, POST, DELETE, PATCH, OPTIONS
+    - name: Access-Control-Allow-Headers
+      value: X-In
+    - name: Access-Control-Expose-Headers
+      value: X-Out
+    - name: Access-Control-Max-Age
+      value: "1728000"
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: cors.cors.example
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -89,26 +136,20 @@ spec:
   - name: nginx
     sectionName: http.cors.example
   rules:
+  - filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: cors-preflight
+      type: ExtensionRef
+    matches:
+    - method: OPTIONS
+      path:
+        type: PathPrefix
+        value: /
   - backendRefs:
     - name: new
       port: 80
-    filters:
-    - cors:
-        allowHeaders:
-        - X-In
-        allowMethods:
-        - GET
-        - PUT
-        - POST
-        - DELETE
-        - PATCH
-        - OPTIONS
-        allowOrigins:
-        - "*"
-        exposeHeaders:
-        - X-Out
-        maxAge: 1728000
-      type: CORS
     matches:
     - headers:
       - name: X-Try
@@ -124,23 +165,6 @@ spec:
     - name: new
       port: 80
       weight: 5
-    filters:
-    - cors:
-        allowHeaders:
-        - X-In
-        allowMethods:
-        - GET
-        - PUT
-        - POST
-        - DELETE
-        - PATCH
-        - OPTIONS
-        allowOrigins:
-        - "*"
-        exposeHeaders:
-        - X-Out
-        maxAge: 1728000
-      type: CORS
     matches:
     - path:
         type: PathPrefix
@@ -159,14 +183,11 @@ spec:
     sectionName: http.moved.example
   rules:
   - filters:
-    - requestRedirect:
-        hostname: new.example
-        path:
-          replaceFullPath: /
-          type: ReplaceFullPath
-        scheme: https
-        statusCode: 308
-      type: RequestRedirect
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: moved-redirect
+      type: ExtensionRef
     matches:
     - path:
         type: PathPrefix

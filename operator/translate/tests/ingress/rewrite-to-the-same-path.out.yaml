@@ -1,5 +1,5 @@
-# shop/app: host shop.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/app: nginx.ingress.kubernetes.io/rewrite-target: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -36,5 +36,5 @@ spec:
           type: ReplaceFullPath
     matches:
     - path:
-        type: PathPrefix
-        value: /app
+        type: RegularExpression
+        value: (?i)/app.*

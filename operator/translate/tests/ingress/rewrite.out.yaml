@@ -1,11 +1,8 @@
 # shop/api: nginx.ingress.kubernetes.io/rewrite-target: kept
-# shop/api: rewrite-target of shop.example/(en|fr)/(.*): not supported: make the backend accept the original path, or write the path as `/PREFIX(/|$)(.*)` and the target as `/OTHER/$2`
-# shop/codes: host codes.example: changed: a request such as http://codes.example/code/all matched `/code/[A-Z0-9]{3}` before, and now matches `/code/all`
-# shop/codes: host codes.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/codes: nginx.ingress.kubernetes.io/use-regex: kept
 # shop/codes: path of codes.example/(?!admin): not supported: change the regular expression: look-around, including look-ahead and look-behind, is not supported: until then, all paths under `/` return 500
-# shop/single-page: host shop.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
 # shop/single-page: nginx.ingress.kubernetes.io/rewrite-target: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -23,6 +20,29 @@ spec:
     port: 80
     protocol: HTTP
 ---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: api-rewrite
+  namespace: shop
+spec:
+  regexRewrite:
+    pattern: (?i)^/api(/|$)(.*).*
+    substitution: /\2
+  type: RegexRewrite
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: api-rewrite-2
+  namespace: shop
+spec:
+  regexRewrite:
+    pattern: (?i)^/(en|fr)/(.*).*
+    substitution: /\2
+  type: RegexRewrite
+---
+# Rule 1 ((?i)/.*(?x:    )) responds with 500. path of codes.example/(?!admin): change the regular expression: look-around, including look-ahead and look-behind, is not supported: until then, all paths under `/` return 500
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -44,15 +64,15 @@ spec:
         value: (?i)/code/[A-Z0-9]{3}.*
   - matches:
     - path:
-        type: PathPrefix
-        value: /
+        type: RegularExpression
+        value: "(?i)/.*(?x:    )"
   - backendRefs:
     - name: all
       port: 80
     matches:
     - path:
-        type: PathPrefix
-        value: /code/all
+        type: RegularExpression
+        value: (?i)/code/all.*
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -70,19 +90,28 @@ spec:
     - name: api
       port: 80
     filters:
-    - type: URLRewrite
-      urlRewrite:
-        path:
-          replacePrefixMatch: /
-          type: ReplacePrefixMatch
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: api-rewrite
+      type: ExtensionRef
     matches:
     - path:
-        type: PathPrefix
-        value: /api
-  - matches:
+        type: RegularExpression
+        value: (?i)/api(/|$)(.*)(?:)
+  - backendRefs:
+    - name: pages
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: api-rewrite-2
+      type: ExtensionRef
+    matches:
     - path:
         type: RegularExpression
-        value: (?i)/(en|fr)/(.*).*
+        value: (?i)/(en|fr)/(.*)
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -107,5 +136,5 @@ spec:
           type: ReplaceFullPath
     matches:
     - path:
-        type: PathPrefix
-        value: /app
+        type: RegularExpression
+        value: (?i)/app.*

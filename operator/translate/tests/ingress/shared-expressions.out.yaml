@@ -1,6 +1,5 @@
 # shop/codes: nginx.ingress.kubernetes.io/use-regex: kept
-# shop/headers: host api.example: changed: a request such as http://api.example/Header matched `/[A-Z]{3}` before, and now matches `/Header`
-# shop/headers: host api.example: changed: ingress-nginx matched its paths as case-insensitive string prefixes; now they are case-sensitive and match whole path segments
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -51,5 +50,5 @@ spec:
       port: 80
     matches:
     - path:
-        type: PathPrefix
-        value: /Header
+        type: RegularExpression
+        value: (?i)/Header.*

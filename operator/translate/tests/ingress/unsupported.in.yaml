@@ -1,4 +1,4 @@
-# What an annotation protects answers 500, beside paths that nothing protects, one of which is of another namespace.
+# A path with a misspelled guard answers 500, beside paths that nothing protects, one of which is of another namespace.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

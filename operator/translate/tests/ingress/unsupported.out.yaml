@@ -1,9 +1,10 @@
-# shop/admin: nginx.ingress.kubernetes.io/auth-url: not supported: add an ExternalAuth filter (experimental channel) to the rules
-# shop/admin: nginx.ingress.kubernetes.io/enable-modsecurity: kept
+# shop/admin: nginx.ingress.kubernetes.io/auth-url: kept
+# shop/admin: nginx.ingress.kubernetes.io/enable-modsecurity: not needed: its value asks for nothing
 # shop/admin: nginx.ingress.kubernetes.io/proxy-buffer-size: not needed: it only tunes nginx and does not affect responses
-# shop/admin: nginx.ingress.kubernetes.io/proxy-read-timeout: changed: the value is not carried over, and backends may pause for 60 s: set timeouts.backendRequest for the whole response (0s for no limit), or dataPlane.timeouts.backendIdle of PosternParameters
-# shop/admin: nginx.ingress.kubernetes.io/whitelist-source-rnage: not supported: this is not a known ingress-nginx annotation: correct or remove it
+# shop/admin: nginx.ingress.kubernetes.io/proxy-read-timeout: kept
+# shop/admin: nginx.ingress.kubernetes.io/whitelist-source-rnage: not supported: ingress-nginx ignores this name, but it looks like a misspelled protection (did you mean `whitelist-source-range`?): correct or remove it
 # shop/web: backend of shop.example/named: not supported: add Service unknown to the input: the Ingress refers to its port by name, and an HTTPRoute needs the number
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -48,6 +49,7 @@ spec:
         type: PathPrefix
         value: /other
 ---
+# Rule 0 (/admin) responds with 500. nginx.ingress.kubernetes.io/whitelist-source-rnage: ingress-nginx ignores this name, but it looks like a misspelled protection (did you mean `whitelist-source-range`?): correct or remove it
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -65,6 +67,7 @@ spec:
         type: PathPrefix
         value: /admin
 ---
+# Rule 0 (/named) responds with 500. backend of shop.example/named: add Service unknown to the input: the Ingress refers to its port by name, and an HTTPRoute needs the number
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:

@@ -1,6 +1,7 @@
 # shop/anything: nginx.ingress.kubernetes.io/permanent-redirect: not needed: ingress-nginx ignores it on an Ingress without rules
 # shop/anything: nginx.ingress.kubernetes.io/rewrite-target: not needed: ingress-nginx ignores it on an Ingress without rules
 # shop/anything: nginx.ingress.kubernetes.io/upstream-vhost: kept
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:

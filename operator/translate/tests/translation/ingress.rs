@@ -1,9 +1,18 @@
 //! Every `tests/ingress/NAME.in.yaml` converts to `tests/ingress/NAME.out.yaml`. `UPDATE=1` rewrites those.
+//!
+//! An input can have options, in a line such as `# options: {"portable": true}`. See [`options`].
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use postern_translate::ingress::{Conversion, Verdict, convert};
+use k8s_openapi::api::core::v1::ServiceSpec;
+use k8s_openapi::api::networking::v1::Ingress;
+use postern_config::ObjectKey;
+use postern_translate::ingress::{
+    Cluster, Conversion, Options, Target, Verdict, config_map_findings, convert, fields,
+};
+use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::{Source, load, read_kind};
 use serde_json::{Value, json};
 
@@ -27,7 +36,7 @@ fn ingresses_convert_to_objects_with_a_verdict_for_each_annotation() {
 
 #[test]
 fn each_annotation_of_the_page_has_the_effect_of_its_row() {
-    let page = include_str!("../../../../docs/guides/ingress-nginx.md");
+    let page = include_str!("../../../../docs/reference/ingress-nginx.md");
     let names = |title: &str| {
         let part = page
             .split_once(title)
@@ -37,15 +46,18 @@ fn each_annotation_of_the_page_has_the_effect_of_its_row() {
             .flat_map(|row| row.split(" | ").take(1))
             .flat_map(|cell| cell.split('`').skip(1).step_by(2))
     };
-    // What is kept takes values that mean something, and has a golden output.
+    // What is converted takes values that mean something, and has a golden output.
     let goldens: String = inputs().iter().map(|it| std::fs::read_to_string(it).expect("readable")).collect();
-    let untested = names("\nKept:\n\n").filter(|name| !goldens.contains(&format!("/{name}:")));
+    let untested = names("\nThese are kept, except in the cases of the last column.\n\n")
+        .filter(|name| !goldens.contains(&format!("/{name}:")));
     assert_eq!(Vec::from_iter(untested), [""; 0]);
     let plain = ingress("web", &["a.example"]);
-    for (title, verdict) in
-        [("\nChanged:\n\n", "Changed"), ("\nNot supported:\n\n", "Unsupported"), ("\nNot needed", "Unneeded")]
-    {
-        assert!(names(title).count() > 20, "{title}");
+    for (title, verdict, count) in [
+        ("\n### Changed\n\n", "Changed", 6),
+        ("\n### Not supported\n\n", "Unsupported", 9),
+        ("\n### Not needed\n\n", "Unneeded", 21),
+    ] {
+        assert_eq!(names(title).count(), count, "{title}");
         for name in names(title) {
             let annotation =
                 format!(r#""metadata":{{"annotations":{{"nginx.ingress.kubernetes.io/{name}":"true"}},"#);
@@ -54,7 +66,7 @@ fn each_annotation_of_the_page_has_the_effect_of_its_row() {
             assert!(format!("{:?}", found.verdict).starts_with(verdict), "{found:?}");
             match found.verdict {
                 Verdict::Unsupported(_) => {
-                    assert!(!json!(objects).to_string().contains("backendRefs"), "{name}")
+                    assert!(objects.iter().all(|it| !it.value.to_string().contains("backendRefs")), "{name}")
                 }
                 _ => assert_eq!(objects, converted(plain.clone()).objects, "{name}"),
             }
@@ -63,10 +75,15 @@ fn each_annotation_of_the_page_has_the_effect_of_its_row() {
 }
 
 #[test]
-fn annotation_of_another_controller_is_a_change() {
-    let annotation = r#""metadata":{"annotations":{"nginx.org/rewrites":"/"},"#;
-    let conversion = converted(ingress("web", &["a.example"]).replace(r#""metadata":{"#, annotation));
-    assert!(text(&conversion).starts_with("# shop/web: nginx.org/rewrites: changed: "));
+fn annotation_of_another_controller_is_reported_and_its_guard_fails_closed() {
+    let with = |name: &str| {
+        let annotation = format!(r#""metadata":{{"annotations":{{"nginx.org/{name}":"/"}},"#);
+        text(&converted(ingress("web", &["a.example"]).replace(r#""metadata":{"#, &annotation)))
+    };
+    let (other, guard) = (with("rewrites"), with("basic-auth-secret"));
+    assert!(other.starts_with("# shop/web: nginx.org/rewrites: not needed: "), "{other}");
+    assert!(guard.starts_with("# shop/web: nginx.org/basic-auth-secret: not supported: "), "{guard}");
+    assert!(other.contains("backendRefs") && !guard.contains("backendRefs"), "{guard}");
 }
 
 #[test]
@@ -81,7 +98,7 @@ fn listeners_that_a_gateway_has_no_room_for_are_in_a_listener_set() {
     let ingresses = (0..40).map(|number| ingress(&format!("web-{number}"), &[&format!("{number}.example")]));
     let conversion = converted(ingresses.collect());
     check(&conversion, "many hosts");
-    let count = |kind: &str| conversion.objects.iter().filter(|object| object["kind"] == kind).count();
+    let count = |kind: &str| values(&conversion).filter(|object| object["kind"] == kind).count();
     assert_eq!(["Gateway", "ListenerSet", "HTTPRoute"].map(count), [1, 1, 80]);
 }
 
@@ -121,30 +138,34 @@ fn nobody_gets_past_a_protected_path_of_a_host_with_expressions() {
         });
         format!("---\n{ingress}\n")
     };
-    // Returns what each rule matches, and whether it has a backend.
+    // Returns what each rule matches, and whether it requires the login. Also with `portable`, a guard keeps the expressions.
     let rules = |protected: &str, annotation: (&str, &str), path: &str| -> Vec<(Vec<String>, bool)> {
         let admin = ingress("admin", ("auth-url", "https://auth.example/check"), protected);
-        let conversion = converted(admin + &ingress("web", annotation, path));
-        check(&conversion, path);
-        let routes = conversion.objects.iter().filter(|object| object["kind"] == "HTTPRoute");
-        let rules = routes.flat_map(|route| route["spec"]["rules"].as_array().cloned().unwrap_or_default());
-        let text = |wanted: &Value| wanted["path"]["value"].as_str().unwrap_or_default().to_owned();
-        let matches = |rule: &Value| rule["matches"].as_array().into_iter().flatten().map(text).collect();
-        rules.map(|rule| (matches(&rule), rule["backendRefs"].is_array())).collect()
+        let both = admin + &ingress("web", annotation, path);
+        let [exact, portable] = ["", "# options: {\"portable\": true}\n"].map(|options| {
+            let conversion = converted(format!("{options}{both}"));
+            check(&conversion, path);
+            let routes = values(&conversion).filter(|object| object["kind"] == "HTTPRoute");
+            let rules =
+                routes.flat_map(|route| route["spec"]["rules"].as_array().cloned().unwrap_or_default());
+            let text = |wanted: &Value| wanted["path"]["value"].as_str().unwrap_or_default().to_owned();
+            let matches = |rule: &Value| rule["matches"].as_array().into_iter().flatten().map(text).collect();
+            let is_guarded = |rule: &Value| rule["filters"][0]["extensionRef"]["kind"] == "AccessPolicy";
+            rules.map(|rule| (matches(&rule), is_guarded(&rule))).collect::<Vec<(Vec<String>, bool)>>()
+        });
+        assert_eq!(exact, portable);
+        exact
     };
-    let rule = |matches: &[&str], is_served: bool| -> (Vec<String>, bool) {
-        (matches.iter().map(|it| String::from(*it)).collect(), is_served)
-    };
+    let rule = |matched: &str, is_guarded: bool| (vec![matched.to_owned()], is_guarded);
     let (expressions, rewrite) = (("use-regex", "true"), ("rewrite-target", "/$2"));
-    let admin = rule(&["/shop/admin", "(?i)/shop/admin.*"], false);
+    let admin = rule("(?i)/shop/admin.*", true);
     // With ingress-nginx, `/shop/ADMIN` is protected, too, and a prefix `/shop` would take it.
-    for (path, matched) in [("/shop", "(?i)/shop.*"), ("/", "/"), ("/blog", "/blog")] {
-        assert_eq!(rules("/shop/admin", expressions, path), [admin.clone(), rule(&[matched], true)]);
+    for (path, matched) in [("/shop", "(?i)/shop.*"), ("/", "/"), ("/blog", "(?i)/blog.*")] {
+        assert_eq!(rules("/shop/admin", expressions, path), [admin.clone(), rule(matched, false)]);
     }
-    assert_eq!(rules("/shop/admin", rewrite, "/blog(/|$)(.*)"), [admin, rule(&["/blog"], true)]);
-    // An expression has no prefix to replace.
-    let users = rule(&["/shop/admin/users", "(?i)/shop/admin/users.*"], false);
-    let shop = rule(&["(?i)/shop(/|$)(.*).*"], false);
+    assert_eq!(rules("/shop/admin", rewrite, "/blog(/|$)(.*)"), [admin, rule("(?i)/blog(/|$)(.*)", false)]);
+    // The longer expression is asked first.
+    let (users, shop) = (rule("(?i)/shop/admin/users.*", true), rule("(?i)/shop(/|$)(.*)", false));
     assert_eq!(rules("/shop/admin/users", rewrite, "/shop(/|$)(.*)"), [users, shop]);
 }
 
@@ -171,15 +192,13 @@ fn check(conversion: &Conversion, case: &str) {
     assert_eq!(loaded.errors, [], "{case}");
     assert!(loaded.duplicates.is_empty(), "{case}: {:?}", loaded.duplicates);
     let items = |object: &Value, field: &str| object["spec"][field].as_array().cloned().unwrap_or_default();
-    let listeners: Vec<_> = conversion
-        .objects
-        .iter()
+    let listeners: Vec<_> = values(conversion)
         .flat_map(|object| {
             let of = |listener: Value| (object["metadata"]["name"].clone(), listener["name"].clone());
             items(object, "listeners").into_iter().map(of).collect::<Vec<_>>()
         })
         .collect();
-    for parent in conversion.objects.iter().flat_map(|object| items(object, "parentRefs")) {
+    for parent in values(conversion).flat_map(|object| items(object, "parentRefs")) {
         let listener = (parent["name"].clone(), parent["sectionName"].clone());
         assert!(listeners.contains(&listener), "{case}: {parent}");
     }
@@ -197,14 +216,60 @@ fn conversion(input: &Path) -> Conversion {
     converted(std::fs::read_to_string(input).expect("readable"))
 }
 
-fn converted(text: String) -> Conversion {
-    let sources = [Source { name: "ingresses".into(), text }];
-    let (ingresses, errors) = read_kind(&sources, "networking.k8s.io/v1", "Ingress");
-    assert_eq!(errors, []);
-    convert(&ingresses, "nginx", &load(&sources).objects.services)
+fn values(conversion: &Conversion) -> impl Iterator<Item = &Value> {
+    conversion.objects.iter().map(|object| &object.value)
 }
 
-/// Returns the findings as comments, and then the objects.
+/// The Services and ConfigMaps of an input.
+struct Known(ObjectSet);
+
+impl Cluster for Known {
+    fn service(&self, key: &ObjectKey) -> Option<ServiceSpec> {
+        self.0.services.get(key)?.spec.clone()
+    }
+
+    fn config_map(&self, key: &ObjectKey) -> Option<BTreeMap<String, String>> {
+        self.0.config_maps.get(key)?.data.clone()
+    }
+}
+
+/// Converts the Ingresses of the class `nginx`, and those without a class.
+fn converted(text: String) -> Conversion {
+    let flags = text.lines().find_map(|line| line.strip_prefix("# options: ")).unwrap_or("{}");
+    let flags: Value = serde_json::from_str(flags).expect("the options are JSON");
+    let sources = [Source { name: "ingresses".into(), text }];
+    let (ingresses, errors) = read_kind::<Ingress>(&sources, "networking.k8s.io/v1", "Ingress");
+    assert_eq!(errors, []);
+    let ours = ingresses.iter().filter(|it| fields::class(it).is_none_or(|class| class == "nginx"));
+    let known = Known(load(&sources).objects);
+    let options = options(&flags, &known);
+    let mut conversion = convert(&Vec::from_iter(ours), &options, &known);
+    if let Some(key) = key(&flags["config-map"]) {
+        conversion.findings.extend(config_map_findings(&key, &options.config_map));
+    }
+    conversion
+}
+
+/// Returns the options for flags that are named as those of `from-ingress`. The defaults of ingress-nginx would repeat in every output,
+/// so only an input with `defaults` gets them. The default backend has port 80, and a shared Gateway is created.
+fn options(flags: &Value, known: &Known) -> Options {
+    let own = Target::Gateways { name: "nginx".into() };
+    let target = key(&flags["gateway"]).map_or(own, |gateway| Target::Shared { gateway, is_created: true });
+    let mut options = Options::new(target);
+    options.config_map = key(&flags["config-map"]).and_then(|key| known.config_map(&key)).unwrap_or_default();
+    options.default_certificate = key(&flags["default-certificate"]);
+    options.default_backend = key(&flags["default-backend"]).map(|key| (key, 80));
+    (options.tcp_services, options.udp_services) = (key(&flags["tcp-services"]), key(&flags["udp-services"]));
+    (options.is_portable, options.has_defaults) = (flags["portable"] == true, flags["defaults"] == true);
+    options
+}
+
+fn key(flag: &Value) -> Option<ObjectKey> {
+    let (namespace, name) = flag.as_str()?.split_once('/')?;
+    Some(ObjectKey::new(namespace, name))
+}
+
+/// Returns the findings as comments, and then the objects with their comments.
 fn text(Conversion { objects, findings }: &Conversion) -> String {
     let findings = findings.iter().map(|finding| {
         let fate = match &finding.verdict {
@@ -215,5 +280,13 @@ fn text(Conversion { objects, findings }: &Conversion) -> String {
         };
         format!("# {}: {}: {fate}\n", finding.ingress, finding.subject)
     });
-    findings.collect::<String>() + &serde_saphyr::to_string_multiple(objects).expect("YAML")
+    let objects = objects.iter().map(|object| {
+        let comments = object.comments.iter().flat_map(|it| it.lines()).map(|line| format!("# {line}\n"));
+        format!(
+            "---\n{}{}",
+            comments.collect::<String>(),
+            serde_saphyr::to_string(&object.value).expect("YAML")
+        )
+    });
+    findings.chain(objects).collect()
 }

@@ -1,0 +1,392 @@
+# edge/tcp: TCP port 5432: kept
+# edge/tcp: TCP port 6379: not supported: the port is not opened: remove `PROXY`, and configure the PROXY protocol for the Gateway and the Service instead
+# edge/udp: UDP port 53: kept
+# shop/open: nginx.ingress.kubernetes.io/custom-http-errors: kept
+# shop/open: nginx.ingress.kubernetes.io/enable-global-auth: kept
+# shop/open: nginx.ingress.kubernetes.io/proxy-read-timeout: kept
+# edge/controller: ConfigMap key global-auth-url: kept
+# edge/controller: ConfigMap key gzip-types: kept
+# edge/controller: ConfigMap key hsts-max-age: kept
+# edge/controller: ConfigMap key proxy-read-timeout: kept
+# edge/controller: ConfigMap key use-forwarded-headers: not needed: its value asks for nothing
+# edge/controller: ConfigMap key use-gzip: kept
+# edge/controller: ConfigMap key use-proxy-protocol: changed: turn the PROXY protocol on in the PosternParameters of the Gateway
+# edge/controller: ConfigMap key worker-processes: not needed: it only tunes nginx and does not affect responses
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  name: nginx
+  namespace: shop
+spec:
+  gatewayClassName: postern
+  listeners:
+  - name: http
+    port: 80
+    protocol: HTTP
+  - name: https
+    port: 443
+    protocol: HTTPS
+    tls:
+      certificateRefs:
+      - name: default
+        namespace: edge
+  - hostname: open.example
+    name: http.open.example
+    port: 80
+    protocol: HTTP
+  - hostname: open.example
+    name: https.open.example
+    port: 443
+    protocol: HTTPS
+    tls:
+      certificateRefs:
+      - name: default
+        namespace: edge
+  - hostname: web.example
+    name: http.web.example
+    port: 80
+    protocol: HTTP
+  - hostname: web.example
+    name: https.web.example
+    port: 443
+    protocol: HTTPS
+    tls:
+      certificateRefs:
+      - name: default
+        namespace: edge
+  - name: tcp-5432
+    port: 5432
+    protocol: TCP
+  - name: udp-53
+    port: 53
+    protocol: UDP
+---
+# Check that namespace shop may use Secret edge/default.
+apiVersion: gateway.networking.k8s.io/v1
+kind: ReferenceGrant
+metadata:
+  name: default-for-shop
+  namespace: edge
+spec:
+  from:
+  - group: gateway.networking.k8s.io
+    kind: Gateway
+    namespace: shop
+  to:
+  - group: ""
+    kind: Secret
+    name: default
+---
+# Check that namespace shop may use Service edge/login.
+apiVersion: gateway.networking.k8s.io/v1
+kind: ReferenceGrant
+metadata:
+  name: login-for-shop
+  namespace: edge
+spec:
+  from:
+  - group: postern.dev
+    kind: AccessPolicy
+    namespace: shop
+  to:
+  - group: ""
+    kind: Service
+    name: login
+---
+# Check that namespace shop may use Service edge/pages.
+apiVersion: gateway.networking.k8s.io/v1
+kind: ReferenceGrant
+metadata:
+  name: pages-for-shop
+  namespace: edge
+spec:
+  from:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    namespace: shop
+  - group: postern.dev
+    kind: TrafficPolicy
+    namespace: shop
+  to:
+  - group: ""
+    kind: Service
+    name: pages
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: open-headers
+  namespace: shop
+spec:
+  setHeaders:
+    request:
+    - name: X-Real-IP
+      value: "%{client.address}"
+    - name: X-Forwarded-Scheme
+      value: "%{url.scheme}"
+    - name: X-Scheme
+      value: "%{url.scheme}"
+    - name: Proxy
+      value: ""
+  type: SetHeaders
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: web-headers
+  namespace: shop
+spec:
+  setHeaders:
+    request:
+    - name: X-Real-IP
+      value: "%{client.address}"
+    - name: X-Forwarded-Scheme
+      value: "%{url.scheme}"
+    - name: X-Scheme
+      value: "%{url.scheme}"
+    - name: Proxy
+      value: ""
+  type: SetHeaders
+---
+apiVersion: postern.dev/v1alpha1
+kind: HTTPFilter
+metadata:
+  name: web-https
+  namespace: shop
+spec:
+  regexRedirect:
+    keepQuery: false
+    location: https://%{server.address}%{url.target}
+    pattern: ^
+    statusCode: 308
+    template: true
+    trimSlash: true
+  type: RegexRedirect
+---
+apiVersion: postern.dev/v1alpha1
+kind: AccessPolicy
+metadata:
+  name: web-access
+  namespace: shop
+spec:
+  external:
+    backendRef:
+      name: login
+      namespace: edge
+      port: 80
+    forwardAuth:
+      authRequest:
+        host: login.edge.svc
+      path: /check
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: web.web.example
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata:
+  name: open-traffic
+  namespace: shop
+spec:
+  compression:
+    encodings:
+    - gzip
+    minBytes: "256"
+    types:
+    - text/css
+    - text/html
+  errorResponses:
+  - backendRef:
+      headers:
+      - name: X-Namespace
+        value: shop
+      - name: X-Ingress-Name
+        value: open
+      - name: X-Service-Name
+        value: open
+      - name: X-Service-Port
+        value: "80"
+      name: pages
+      namespace: edge
+      port: 80
+      useStatus: true
+    from: Any
+    statuses:
+    - 404
+    - 503
+  requestBody:
+    max: 1Mi
+  responseHeaders:
+    computed:
+    - name: Strict-Transport-Security
+      value: max-age=600; includeSubDomains
+      when:
+        attribute: url.scheme
+        pattern: https
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: open.open.example
+  timeouts:
+    idle: 30s
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata:
+  name: web-traffic
+  namespace: shop
+spec:
+  compression:
+    encodings:
+    - gzip
+    minBytes: "256"
+    types:
+    - text/css
+    - text/html
+  requestBody:
+    max: 1Mi
+  responseHeaders:
+    computed:
+    - name: Strict-Transport-Security
+      value: max-age=600; includeSubDomains
+      when:
+        attribute: url.scheme
+        pattern: https
+  targetRefs:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: web.web.example
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    name: web.web.example-http
+  timeouts:
+    idle: 2m
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: web
+  namespace: shop
+spec:
+  parentRefs:
+  - name: nginx
+    sectionName: http
+  - name: nginx
+    sectionName: https
+  rules:
+  - backendRefs:
+    - name: pages
+      namespace: edge
+      port: 80
+    matches:
+    - path:
+        type: PathPrefix
+        value: /
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: open.open.example
+  namespace: shop
+spec:
+  hostnames:
+  - open.example
+  parentRefs:
+  - name: nginx
+    sectionName: http.open.example
+  - name: nginx
+    sectionName: https.open.example
+  rules:
+  - backendRefs:
+    - name: open
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: open-headers
+      type: ExtensionRef
+    matches:
+    - path:
+        type: PathPrefix
+        value: /
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: web.web.example
+  namespace: shop
+spec:
+  hostnames:
+  - web.example
+  parentRefs:
+  - name: nginx
+    sectionName: https.web.example
+  rules:
+  - backendRefs:
+    - name: web
+      port: 80
+    filters:
+    - extensionRef:
+        group: postern.dev
+        kind: AccessPolicy
+        name: web-access
+      type: ExtensionRef
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: web-headers
+      type: ExtensionRef
+    matches:
+    - path:
+        type: PathPrefix
+        value: /
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: web.web.example-http
+  namespace: shop
+spec:
+  hostnames:
+  - web.example
+  parentRefs:
+  - name: nginx
+    sectionName: http.web.example
+  rules:
+  - filters:
+    - extensionRef:
+        group: postern.dev
+        kind: HTTPFilter
+        name: web-https
+      type: ExtensionRef
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: TCPRoute
+metadata:
+  name: tcp-5432
+  namespace: shop
+spec:
+  parentRefs:
+  - name: nginx
+    sectionName: tcp-5432
+  rules:
+  - backendRefs:
+    - name: db
+      port: 5432
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: UDPRoute
+metadata:
+  name: udp-53
+  namespace: shop
+spec:
+  parentRefs:
+  - name: nginx
+    sectionName: udp-53
+  rules:
+  - backendRefs:
+    - name: dns
+      port: 5353
