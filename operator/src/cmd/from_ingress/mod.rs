@@ -116,6 +116,7 @@ impl Args {
         Options {
             target,
             config_map: self.config_map.as_ref().and_then(|key| input.config_map(key)).unwrap_or_default(),
+            knows_config_map: self.config_map.is_some(),
             default_certificate: self.default_certificate.clone(),
             default_backend: self.default_backend.clone(),
             tcp_services: self.tcp_services.clone(),

@@ -29,6 +29,9 @@ pub(super) const DEFAULTS: [&str; 18] = [
     "whitelist-source-range",
 ];
 
+/// The key with which a user confirms that the Gateway takes the addresses of clients from `X-Forwarded-For`. ingress-nginx ignores it.
+pub(super) const PROXIES_TRUSTED: &str = "postern-trusts-proxies";
+
 /// The other keys that are converted, besides those that begin with `global-auth-` or `hsts`.
 const CONVERTED: [&str; 21] = [
     "add-headers",
@@ -155,7 +158,11 @@ pub(super) fn subject(key: &str) -> String {
 fn verdict(key: &str, value: &str) -> Verdict {
     let starts = |starts: &[&str]| starts.iter().any(|start| key.starts_with(start));
     let of_gateway = OF_GATEWAYS.iter().find(|(keys, _)| starts(keys));
-    if DEFAULTS.contains(&key) || CONVERTED.contains(&key) || starts(&["global-auth-", "hsts"]) {
+    if DEFAULTS.contains(&key)
+        || key == PROXIES_TRUSTED
+        || CONVERTED.contains(&key)
+        || starts(&["global-auth-", "hsts"])
+    {
         Verdict::Kept
     } else if starts(&TUNING) {
         Verdict::Unneeded("it only tunes nginx and does not affect responses".into())

@@ -141,7 +141,11 @@ impl Hosts<'_, '_> {
             let isolates = matches!(options.target, Target::Live { has_catch_all: true, .. });
             let https: Vec<Action> =
                 isolates.then(|| Action::of(behavior::not_found())).into_iter().collect();
-            let redirect = draft.to_https.filter(|_| !trusts_proxies).map(|filter| vec![Action::of(filter)]);
+            let redirect = draft.to_https.filter(|_| server.serves_https(options)).map(|filter| {
+                let forwarded =
+                    trusts_proxies.then(|| Action::of(behavior::not_found()).if_forwarded_by_https());
+                forwarded.into_iter().chain([Action::of(filter)]).collect()
+            });
             let http = redirect.unwrap_or_else(|| https.clone());
             return (!http.is_empty()).then_some(Actions { https, http });
         }

@@ -47,6 +47,8 @@ pub struct Options {
     pub target: Target,
     /// The data of the controller's ConfigMap.
     pub config_map: BTreeMap<String, String>,
+    /// Whether that ConfigMap was given. Otherwise, `config_map` is empty because nothing is known about it.
+    pub knows_config_map: bool,
     /// The Secret of the controller's `--default-ssl-certificate`.
     pub default_certificate: Option<ObjectKey>,
     /// The Service of the controller's `--default-backend-service`, with its port.
@@ -67,6 +69,7 @@ impl Options {
         Self {
             target,
             config_map: BTreeMap::new(),
+            knows_config_map: false,
             default_certificate: None,
             default_backend: None,
             tcp_services: None,
@@ -78,6 +81,12 @@ impl Options {
 
     pub(super) fn is_live(&self) -> bool {
         matches!(self.target, Target::Live { .. })
+    }
+
+    /// Returns whether an annotation may name a Secret of another namespace. A ReferenceGrant then decides, which only somebody with
+    /// rights in that namespace can create.
+    pub(super) fn shares_secrets(&self) -> bool {
+        self.is_live() || !self.knows_config_map
     }
 
     /// Returns the value of a key of the ConfigMap, unless it is empty.

@@ -34,6 +34,12 @@ impl Action {
     pub(super) fn of(filter: Filter) -> Self {
         Self { filters: vec![filter], ..Self::default() }
     }
+
+    /// Limits it to the requests that a trusted proxy in front has received by HTTPS.
+    pub(super) fn if_forwarded_by_https(mut self) -> Self {
+        self.headers.push(json!({ "name": "X-Forwarded-Proto", "value": "https" }));
+        self
+    }
 }
 
 /// The actions of a location.
@@ -85,10 +91,7 @@ impl Actions {
         let Some(to_https) = draft.to_https.clone().filter(|_| draft.response.is_none()) else {
             return Self { http: https.clone(), https };
         };
-        let forwarded = served.into_iter().filter(|_| trusts_proxies).map(|mut action| {
-            action.headers.push(json!({ "name": "X-Forwarded-Proto", "value": "https" }));
-            action
-        });
+        let forwarded = served.into_iter().filter(|_| trusts_proxies).map(Action::if_forwarded_by_https);
         let redirect = if obstacles.is_empty() { unguarded(to_https) } else { Action::of(to_https) };
         Self { https, http: preflight.into_iter().chain(forwarded).chain([redirect]).collect() }
     }

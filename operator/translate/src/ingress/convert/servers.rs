@@ -206,8 +206,9 @@ impl<'a> Server<'a> {
     pub(super) fn client_authorities(&self, options: &Options) -> Option<(ObjectKey, bool)> {
         let source = self.clients_of?;
         let mode = source.annotations.get("auth-tls-verify-client").unwrap_or("on");
-        let secret =
-            source.reference(source.annotations.get("auth-tls-secret")?, options, options.is_live()).ok()?;
+        let secret = source
+            .reference(source.annotations.get("auth-tls-secret")?, options, options.shares_secrets())
+            .ok()?;
         (mode != "off").then_some((secret, mode != "optional"))
     }
 

@@ -52,6 +52,9 @@ impl<'a> Source<'a> {
                 }
                 // The certificates that clients need are a setting of the host.
                 true if name.starts_with("auth-tls-") => None,
+                true if name == "upstream-hash-by" || name == "affinity" => Some(Verdict::Changed(
+                    "the pods of a canary are chosen with the settings of the main Ingress".into(),
+                )),
                 true => Some(Verdict::Unneeded("ingress-nginx ignores it on a canary".into())),
                 false => catalog::verdict(name, value),
             };

@@ -5,9 +5,9 @@ use serde_json::{Map, Value, json};
 
 use super::draft::Origin;
 use super::{Draft, external};
-use crate::ingress::convert::Verdict;
 use crate::ingress::convert::annotations::{everywhere, networks};
 use crate::ingress::convert::snippet::Snippet;
+use crate::ingress::convert::{Verdict, controller};
 
 /// The most `allow` and `deny` rules of a location. Each is compared with all earlier ones.
 const MAX_ADDRESS_RULES: usize = 4096;
@@ -27,6 +27,15 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
         );
         policy.extend(external::settings(draft).map(|external| ("external".into(), external)));
     }
+    if policy.contains_key("authentication")
+        && policy.get("external").is_some_and(|it| it["forwardAuth"].get("signIn").is_some())
+    {
+        let what = "clients without a valid password get 401 with a prompt, instead of the redirect to the sign-in page";
+        draft.change(
+            if draft.peek("auth-url").is_some() { "auth-signin" } else { "global-auth-signin" },
+            what,
+        );
+    }
     if draft.get("satisfy") == Some("any") && !policy.is_empty() {
         // A client that the list does not allow can still log in, so only the allowed networks matter.
         let before_all = rules.iter().take_while(|(_, is_allowed)| *is_allowed).count();
@@ -37,6 +46,7 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
             );
         }
         if before_all > 0 {
+            check_client_address(draft);
             policy.insert("trustedAddresses".into(), texts(&rules[..before_all], true).into());
         }
     } else {
@@ -102,6 +112,7 @@ fn addresses(draft: &mut Draft<'_>, rules: &[(IpNet, bool)]) -> Option<Value> {
     if kept.iter().all(|(_, is_allowed)| *is_allowed) {
         return None;
     }
+    check_client_address(draft);
     // With a list of allowed networks, all others are denied. Without one, they are allowed.
     kept.retain(|(network, is_allowed)| *is_allowed || network.prefix_len() > 0);
     let (allow, deny) = (texts(&kept, true), texts(&kept, false));
@@ -111,6 +122,21 @@ fn addresses(draft: &mut Draft<'_>, rules: &[(IpNet, bool)]) -> Option<Value> {
     }
     addresses.extend((!deny.is_empty()).then(|| ("deny".into(), deny.into())));
     Some(addresses.into())
+}
+
+/// Refuses an address list if ingress-nginx takes the client's address from a header. Without further settings, Postern would compare
+/// the address of the load balancer instead, and could admit everybody.
+fn check_client_address(draft: &mut Draft<'_>) {
+    let options = draft.options;
+    let key = ["use-forwarded-headers", "enable-real-ip"].into_iter().find(|key| options.is_on(key, false));
+    if let Some(key) = key.filter(|_| !options.is_on(controller::PROXIES_TRUSTED, false)) {
+        let fix = format!(
+            "the ConfigMap has `{key}`: set `dataPlane.trustedProxies` and `dataPlane.clientAddress` in the PosternParameters of the \
+             Gateway, and confirm that by adding `{}: \"true\"` to the ConfigMap",
+            controller::PROXIES_TRUSTED
+        );
+        draft.judge_part("addresses", Verdict::Unsupported(fix));
+    }
 }
 
 fn texts(rules: &[(IpNet, bool)], wanted: bool) -> Vec<String> {
@@ -130,7 +156,7 @@ fn basic(draft: &mut Draft<'_>) -> Option<Value> {
         draft.refuse("auth-type", "add the annotation auth-secret");
         return None;
     };
-    let secret = draft.or_refuse(draft.origin("auth-secret"), draft.secret(draft.location.source, secret))?;
+    let secret = draft.secret(draft.origin("auth-secret"), secret)?;
     let mut reference = draft.refer("AccessPolicy", "Secret", &secret);
     match draft.get("auth-secret-type").unwrap_or("auth-file") {
         "auth-file" => reference["key"] = "auth".into(),
@@ -183,8 +209,8 @@ pub(super) fn client_certificates(draft: &mut Draft<'_>) {
             "backends get the certificate in `Client-Cert` once you turn that on in the PosternParameters";
         judge(draft, "auth-tls-pass-certificate-to-upstream", Verdict::Changed(what.into()));
     }
-    let secret = draft.secret(source, get("auth-tls-secret").unwrap_or_default());
-    let secret = draft.or_refuse(Origin { source, name: "auth-tls-secret" }, secret);
+    let secret =
+        draft.secret(Origin { source, name: "auth-tls-secret" }, get("auth-tls-secret").unwrap_or_default());
     if let Some(secret) = secret.filter(|_| mode != "optional") {
         let method = json!({ "secretRef": { "name": secret.name, "namespace": secret.namespace } });
         draft

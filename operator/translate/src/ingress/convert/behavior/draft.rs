@@ -206,10 +206,20 @@ impl<'a> Draft<'a> {
         self.or_refuse(Origin { source, name }, snippet.as_ref().map_err(String::clone))
     }
 
-    /// Returns the Secret that `[NAMESPACE/]NAME` refers to. Fails with what to do. Where Ingresses are served as they are, a
-    /// ReferenceGrant decides about other namespaces.
-    pub(super) fn secret(&self, source: &Source<'_>, text: &str) -> Result<ObjectKey, String> {
-        source.reference(text, self.options, self.options.is_live())
+    /// Returns the Secret that `[NAMESPACE/]NAME` in an annotation refers to, or refuses the annotation.
+    pub(super) fn secret(&mut self, origin: Origin<'_>, text: &str) -> Option<ObjectKey> {
+        let options = self.options;
+        let secret =
+            self.or_refuse(origin, origin.source.reference(text, options, options.shares_secrets()))?;
+        if secret.namespace != origin.source.key.namespace && !options.is_live() && !options.knows_config_map
+        {
+            let what = format!(
+                "the output has a ReferenceGrant for Secret {secret}, which ingress-nginx reads only with \
+                 `allow-cross-namespace-resources`: pass --config-map to check that"
+            );
+            self.judge_at(origin, Verdict::Changed(what));
+        }
+        Some(secret)
     }
 
     /// Returns the data of the ConfigMap that an annotation refers to. Fails with what to do.

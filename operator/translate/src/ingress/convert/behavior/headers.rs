@@ -13,12 +13,13 @@ use crate::ingress::convert::snippet::{Header, Snippet};
 /// The values of `upstream-vhost` that leave the host as it is.
 pub(in crate::ingress::convert) const OWN_HOST: [&str; 3] = ["$best_http_host", "$host", "$http_host"];
 
-/// The headers that ingress-nginx sends to backends and Postern does not, with their templates.
-const FORWARDED: [(&str, &str); 4] = [
+/// The headers in which ingress-nginx and Postern differ, with their templates. An empty one removes the header.
+const FORWARDED: [(&str, &str); 5] = [
     ("X-Real-IP", "%{client.address}"),
     ("X-Forwarded-Scheme", "%{url.scheme}"),
     ("X-Scheme", "%{url.scheme}"),
     ("Proxy", ""),
+    ("Forwarded", ""),
 ];
 
 /// The other headers that ingress-nginx sends. A snippet that sets one of them adds a second line.

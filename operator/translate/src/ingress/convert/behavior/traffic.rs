@@ -135,6 +135,9 @@ fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
     backend["headers"] = names.iter().filter_map(|(name, it)| Some(entry(name, &draft.value(it)?))).collect();
     let mut rules = Vec::new();
     if !codes.is_empty() {
+        let what = "the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the \
+                    client, and the response keeps the backend's headers";
+        draft.change("custom-http-errors", what);
         let from = if draft.is_on("disable-proxy-intercept-errors", false) { "Gateway" } else { "Any" };
         rules.extend(
             codes.chunks(32).map(|it| json!({ "statuses": it, "from": from, "backendRef": backend })),

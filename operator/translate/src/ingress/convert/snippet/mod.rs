@@ -163,6 +163,8 @@ impl Snippet {
         };
         match (name, arguments.as_slice()) {
             _ if TUNING.contains(&name) || (level == Level::Server && OVERRIDDEN.contains(&name)) => {}
+            // Postern does the same.
+            ("proxy_ssl_verify" | "server_tokens", ["off"]) if level == Level::Server => {}
             ("allow" | "deny", ["all"]) => {
                 self.addresses.extend(everywhere().map(|all| (all, name == "allow")))
             }
