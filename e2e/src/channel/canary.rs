@@ -37,11 +37,15 @@ impl Canary {
         let mut parts: BTreeSet<Vec<u8>> =
             self.values.iter().map(|value| value.clone().into_bytes()).collect();
         let windows = |bytes: &[u8]| Vec::from_iter(bytes.windows(PART).map(<[u8]>::to_vec));
-        for (pem, theirs) in [(&self.chain, &other.chain), (&self.key, &other.key)] {
+        // A certificate and a key both name their algorithm. Whether that looks the same in Base64 depends on the length of the random
+        // serial number, so each is compared with all that the other Gateway has.
+        let theirs = format!("{}{}", other.chain, other.key);
+        for pem in [&self.chain, &self.key] {
             let all = pem.lines().flat_map(|line| windows(line.as_bytes()));
             parts.extend(all.filter(|part| !contains(theirs.as_bytes(), part)));
         }
-        for (der, theirs) in self.ders.iter().zip(&other.ders) {
+        let theirs = &other.ders.concat();
+        for der in &self.ders {
             let own: Vec<_> = windows(der).into_iter().filter(|part| !contains(theirs, part)).collect();
             parts.extend(
                 own.iter()
@@ -92,4 +96,30 @@ fn decoded(sent: &[u8]) -> Vec<u8> {
 
 fn contains(bytes: &[u8], part: &[u8]) -> bool {
     bytes.windows(part.len()).any(|window| window == part)
+}
+
+#[cfg(test)]
+mod tests {
+    use rcgen::{CertificateParams, KeyPair};
+
+    use super::*;
+
+    fn canary(hostname: &str, serial_bytes: usize) -> Canary {
+        let key = KeyPair::generate().expect("a key");
+        let mut params = CertificateParams::new([hostname.to_owned()]).expect("a hostname");
+        params.serial_number = Some(vec![hostname.as_bytes()[0]; serial_bytes].into());
+        let cert = params.self_signed(&key).expect("a certificate");
+        let ders = [cert.der().to_vec(), key.serialize_der()];
+        Canary { chain: cert.pem(), key: key.serialize_pem(), values: Vec::new(), ders }
+    }
+
+    #[test]
+    fn only_parts_of_the_other_are_found_whatever_the_lengths_of_the_serial_numbers() {
+        for (one, two) in [(20, 20), (20, 19), (19, 20), (20, 18), (18, 20)] {
+            let (own, other) = (canary("one.example", one), canary("two.example", two));
+            let sent = |it: &Canary| serde_json::to_vec(&[&it.chain, &it.key]).expect("JSON");
+            assert_eq!(other.parts_in(&own, &sent(&own)), 0, "{one} and {two} bytes");
+            assert!(other.parts_in(&own, &sent(&other)) > 100);
+        }
+    }
 }
