@@ -50,6 +50,7 @@ class Exchange:
     """All that came of a request. The status is 0 if there was no response."""
 
     probe: str
+    request: Request
     status: int = 0
     headers: dict = field(default_factory=dict)
     body: str = ""
@@ -89,7 +90,7 @@ class Client:
         self.running, self.address, self.exchanges = running, PROXIES[proxy], {}
 
     def send(self, request):
-        exchange = Exchange(str(next(NUMBERS)))
+        exchange = Exchange(str(next(NUMBERS)), request)
         self.exchanges[exchange.probe] = exchange
         headers = [("X-Probe", exchange.probe), *request.headers]
         (self.send_http2 if request.is_http2 else self.send_http1)(request, headers, exchange)

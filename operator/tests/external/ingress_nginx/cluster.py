@@ -124,6 +124,14 @@ class Cluster:
                 kind = "kubernetes.io/tls" if "tls.crt" in data else "Opaque"
                 made.append(manifest("v1", "Secret", f"{namespace}/{name}", type=kind, data=encoded))
             made += [manifest("v1", "ConfigMap", f"{namespace}/{name}", data=data) for name, data in HEADERS.items()]
+            # The verdict about `proxy-ssl-verify` asks for these copies.
+            authority = certificates.secrets()["ca"]
+            made += [manifest("v1", "ConfigMap", f"{namespace}/{name}", data=authority) for name in ("ca", "client")]
+        # Where Ingresses are served as they are, even the Service of `global-auth-url` needs a grant.
+        tenants = [{"group": "networking.k8s.io", "kind": "Ingress", "namespace": it} for it in self.namespaces if it != EDGE]
+        for start in range(0, len(tenants), 16):
+            grant = {"from": tenants[start : start + 16], "to": [{"group": "", "kind": "Service", "name": "auth"}]}
+            made.append(manifest("gateway.networking.k8s.io/v1", "ReferenceGrant", f"{EDGE}/auth-{start}", spec=grant))
         maps = {"controller": self.settings} | self.streams
         return made + [manifest("v1", "ConfigMap", f"{EDGE}/{name}", data=data) for name, data in maps.items()]
 

@@ -1,26 +1,65 @@
 """Finds the differences between what came of a request at nginx and at Postern.
 
-Everything counts, including every header, except for what this file names with its reason.
+Everything counts, including every header, except for what this file names. docs/reference/ingress-nginx.md lists the same under
+"Differences for all Ingresses", with the reasons.
 """
 
 import re
 
+from cluster import EDGE
+
 # They describe one connection or the time.
 OF_CONNECTIONS = {"connection", "content-length", "date", "keep-alive", "server", "transfer-encoding", "x-probe"}
+# They have the target of the request, which Postern normalizes before anything reads it.
+SPELLED_TARGETS = {"location", "x-auth-request-redirect", "x-original-uri", "x-original-url", "x-uri"}
 
 
-def differences(theirs, ours):
+def differences(request, theirs, ours):
     """Returns nginx's and Postern's value of each aspect that differs."""
     if theirs.is_unmatched and ours.status == 404 and not ours.calls and not is_answered_by_choice(theirs):
         # A path that no Ingress has gets 404 at once, without the headers and guards of the host's first Ingress.
         return {}
+    if theirs.server == "_" and not theirs.ingress and not theirs.is_served and not ours.status and request.scheme == "https":
+        # There is no listener for a host that no Ingress names, so the handshake fails.
+        return {}
+    path = request.target.partition("?")[0]
+    if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
+        # nginx reads %2F as a slash. Postern does not, and refuses the request if that would choose another rule.
+        return {}
     before, after = aspects(theirs), aspects(ours)
+    for name in [it for it in before | after if is_general(it, before.get(it), after.get(it), theirs, path)]:
+        before.pop(name, None)
+        after.pop(name, None)
     if theirs.status != ours.status or before.get("backend service") != after.get("backend service"):
         # All other differences follow from these.
         before, after = (
             {name: it.get(name) for name in ("status", "backend service", "response location")} for it in (before, after)
         )
     return {name: (before.get(name), after.get(name)) for name in sorted(before | after) if before.get(name) != after.get(name)}
+
+
+def is_general(aspect, before, after, theirs, path):
+    """Returns whether a difference is one of those that hold for all Ingresses."""
+    role, _, rest = aspect.partition(" ")
+    match rest:
+        case "header via":
+            return before is None
+        case "header x-request-id":
+            return before == ["generated"] and after is None
+        case "header x-original-forwarded-for":
+            return after is None
+        case "header x-user" if role == "auth":
+            # A header that the service may set is removed before the service is asked.
+            return after is None
+        case "calls" if role == "auth":
+            # The service is also asked about the path with single slashes.
+            return "//" in path and (before, after) == (1, 2)
+        case "target" if "%2F" in path:
+            # A rewrite in nginx decodes it.
+            return bool(before and after) and before.replace("%2F", "/") == after.replace("%2F", "/")
+    # nginx sends the redirect to the sign-in page from a location of its own, which adds no headers.
+    is_signing_in = theirs.status == 302 and not theirs.is_served and any(call.role == "auth" for call in theirs.calls)
+    return role == "response" and is_signing_in and before is None and rest not in ("location", "set-cookie")
 
 
 def is_answered_by_choice(exchange):
@@ -51,6 +90,13 @@ def masked(name, values):
     """Hides what is random or follows the clock, and the order of cookies and of their attributes."""
     if name == "x-request-id":
         return [re.sub(r"^[0-9a-f]{32}$", "generated", value) for value in values]
+    if name == "www-authenticate":
+        return [value.removesuffix(', charset="UTF-8"') for value in values]
+    if name == "cache-control":
+        # Postern keeps shared caches from storing the cookies of a login.
+        return [value for value in values if value != 'private="set-cookie"'] or None
+    if name in SPELLED_TARGETS:
+        return [re.sub(r"^(\w+://[^/]*)?(/.*)", lambda it: (it[1] or "") + normal(it[2]), value) for value in values]
     if name == "set-cookie":
         values = [re.sub(r"^(INGRESSCOOKIE|route)=[^;]*|(Expires)=[^;]*", r"\1\2=", value) for value in values]
         return sorted([pair, *sorted(it.lower() for it in attributes)] for pair, *attributes in (it.split("; ") for it in values))
@@ -75,15 +121,15 @@ def normal(target):
     return "/" + "/".join(segments + [""] * (parts[-1:] in ([""], ["."], [".."]))) + mark + query
 
 
-def announcements(running, theirs):
+def announcements(running, request, theirs):
     """Returns the verdicts `changed` and `unsupported` about the Ingress or the host that nginx has given a request to."""
-    server = re.sub(r"^~\^.*?\)\\", "*", theirs.server).replace("\\", "").removesuffix("$")
+    server = re.sub(r"^~\^.*?\)\\", "*", theirs.server or request.host).replace("\\", "").removesuffix("$")
     hosts = {"" if server == "_" else running.controller.www_redirects().get(server, server)}
     neighbors = {it.key for it in running.cluster.ingresses if hosts & set(it.hosts)}
 
     def is_about(verdict):
         is_of_host = verdict["subject"].startswith("host ") or bool(re.search(OF_HOSTS, verdict["subject"]))
-        is_responsible = verdict["ingress"] == theirs.ingress
+        is_responsible = verdict["ingress"] in (theirs.ingress, f"{EDGE}/controller")
         return is_responsible or (verdict["ingress"] in neighbors and (is_of_host or not theirs.ingress))
 
     return [it for it in running.verdicts if it["verdict"] in ("changed", "unsupported") and is_about(it)]
@@ -95,10 +141,10 @@ OF_HOSTS = r"server-snippet|auth-tls-|ssl-passthrough|app-root|canary"
 ANNOUNCED = {
     r"affinity|session-cookie-": r"response set-cookie",
     r"cors": r"response (access-control-|vary)",
-    r"custom-http-errors|default-backend": r"errors header ",
+    r"use-forwarded-headers": r"(backend|auth|mirror) header x-(forwarded-|real-ip|scheme|original-url)|response location",
     r"mirror-": r"mirror ",
     r"proxy-cookie-": r"response set-cookie",
-    r"proxy-redirect-|-redirect$|app-root": r"response location",
+    r"proxy-redirect-|-redirect$|app-root|use-port-in-redirects": r"response location",
     r"auth-tls-": r"(backend|auth) header ssl-client-",
     r"x-forwarded-prefix": r"backend header x-forwarded-prefix",
 }
@@ -109,7 +155,8 @@ def unannounced(found, verdicts, theirs, ours):
     if ours.is_served and not theirs.is_served:
         # No verdict excuses this.
         return {"SERVED, though nginx refuses": (theirs.status, ours.status)}
-    is_closed = ours.status == 500 and not ours.calls
+    is_to_https = ours.status in (301, 308) and ours.headers["location"][0].startswith("https://")
+    is_closed = not ours.calls and (ours.status == 500 or is_to_https)
     if is_closed and any(it["verdict"] == "unsupported" for it in verdicts):
         return {}
     subjects = [it["subject"] for it in verdicts if it["verdict"] == "changed"]
@@ -117,4 +164,10 @@ def unannounced(found, verdicts, theirs, ours):
     if not theirs.is_served and not ours.status and any("auth-tls-" in it for it in subjects):
         # Postern ends the handshake where nginx responds with 400.
         excused.append("")
+    is_page = any(call.role == "errors" for call in theirs.calls) or (theirs.status >= 400 and not theirs.body.startswith("pod "))
+    if is_page and any(re.search("custom-http-errors|default-backend", it) for it in subjects):
+        # The Service with the pages gets another request, so it may give another response.
+        excused.append("errors |response |body|status")
+    if found.get("status") == (302, 401) and any(it.endswith("auth-signin") for it in subjects):
+        excused.append("status|response location")
     return {name: values for name, values in found.items() if not any(re.match(aspect, name) for aspect in excused)}

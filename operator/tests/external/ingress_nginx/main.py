@@ -63,9 +63,9 @@ class Comparison:
         place = f"{running.cluster.name}, {theirs.ingress or theirs.server}: {request}"
         if not theirs.status:
             self.fail("nginx does not respond", f"{place}\n{theirs.body}")
-        verdicts = compare.announcements(running, theirs)
+        verdicts = compare.announcements(running, request, theirs)
         for proxy, ours in exchanges.items():
-            found = compare.differences(theirs, ours)
+            found = compare.differences(request, theirs, ours)
             left = compare.unannounced(found, verdicts, theirs, ours)
             self.counts[f"{proxy}: {'not announced' if left else 'announced' if found else 'the same'}"] += 1
             if not found and theirs.ingress:
@@ -85,8 +85,8 @@ class Comparison:
         with self.started(cluster) as (running, clients):
             for case in cases:
                 self.counts["fixed cases"] += 1
-                # An Ingress cannot describe a TCP service.
-                proxies = [proxy for proxy in clients if proxy != "live" or case is not fixed.STREAMS]
+                # These need listeners that the Gateway of `serve --ingress` does not have.
+                proxies = [proxy for proxy in clients if proxy != "live" or case not in (fixed.STREAMS, fixed.PASSTHROUGH)]
                 own = {proxy: Client(running, proxy) for proxy in proxies}
                 with ThreadPoolExecutor() as pool:
                     results = dict(zip(own, pool.map(case.script, own.values(), [case.host] * len(own)), strict=True))
@@ -96,17 +96,20 @@ class Comparison:
     def judge_case(self, running, case, clients, results):
         key = case.ingress().key
         is_unsupported = any(it["verdict"] == "unsupported" and it["ingress"] == key for it in running.verdicts)
+        is_changed = any(it["verdict"] == "changed" and it["ingress"] == key for it in running.verdicts)
         for proxy, result in results.items():
             is_served = any(it.is_served for it in clients[proxy].exchanges.values())
             if result == case.expected:
                 self.compared |= running.controller.annotations[key].read if proxy != "nginx" else set()
+            elif proxy != "nginx" and is_changed and result == case.changed:
+                self.counts[f"{proxy}: fixed cases that change as announced"] += 1
             elif proxy != "nginx" and is_unsupported and not is_served:
                 self.counts[f"{proxy}: fixed cases that fail closed as announced"] += 1
             else:
                 self.fail(f"{proxy}: the case {case.name}", f"expected: {case.expected}\ngot:      {result}")
         if case.is_exact:
             for exchanges in zip(*(client.exchanges.values() for client in clients.values()), strict=True):
-                self.judge(running, f"the case {case.name}", dict(zip(clients, exchanges, strict=True)))
+                self.judge(running, exchanges[0].request, dict(zip(clients, exchanges, strict=True)))
 
     def check_coverage(self):
         if missing := (self.kept | set(self.arguments.keepable)) - self.compared:

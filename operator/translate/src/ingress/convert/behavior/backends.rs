@@ -166,11 +166,15 @@ fn verification(draft: &mut Draft<'_>, secret: &str, tls: &mut Value) -> Option<
     if namespace != draft.namespace() {
         draft.refuse("proxy-ssl-secret", "copy the Secret to the namespace of the Service");
     }
+    let what = format!(
+        "the CA is read from a ConfigMap `{secret}`: copy `ca.crt` of the Secret into it, or requests get 503"
+    );
+    draft.change("proxy-ssl-verify", what);
     if name.is_none() {
         draft.refuse("proxy-ssl-verify", "add proxy-ssl-name with a name that the backend's certificate has");
     }
     Some(
-        json!({ "hostname": name?, "caCertificateRefs": [{ "group": "", "kind": "Secret", "name": secret }] }),
+        json!({ "hostname": name?, "caCertificateRefs": [{ "group": "", "kind": "ConfigMap", "name": secret }] }),
     )
 }
 
@@ -184,8 +188,13 @@ fn session(draft: &mut Draft<'_>, is_split: bool) -> Option<Value> {
     if draft.parsed("session-cookie-change-on-failure", boolean) == Some(false) {
         draft.change("session-cookie-change-on-failure", "a session moves when its endpoint keeps failing");
     }
-    if draft.get("session-cookie-samesite").is_some_and(|value| !value.eq_ignore_ascii_case("lax")) {
-        draft.change("session-cookie-samesite", "the session cookie has SameSite=Lax");
+    match draft.get("session-cookie-samesite") {
+        Some(value) if value.eq_ignore_ascii_case("lax") => {}
+        Some(_) => draft.change("session-cookie-samesite", "the session cookie has SameSite=Lax"),
+        None => draft.change(
+            "affinity",
+            "the session cookie has SameSite=Lax, which not all browsers assume by default",
+        ),
     }
     if draft.is_on("session-cookie-secure", false) && draft.to_https.is_none() {
         draft.change("session-cookie-secure", "the session cookie is Secure only if it was set over TLS");
