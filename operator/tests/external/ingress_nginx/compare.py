@@ -26,7 +26,16 @@ def differences(request, theirs, ours):
     if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
         # nginx reads %2F as a slash. Postern does not, and refuses the request if that would choose another rule.
         return {}
+    if theirs.status in (413, 503) and not theirs.calls and not ours.is_served and ours.status != theirs.status:
+        # nginx looks at Content-Length, and at whether the Service has a pod, before guards and redirects. Postern does so after them.
+        if 300 < ours.status < 404 or (ours.status == 500 and ours.calls):
+            return {}
     before, after = aspects(theirs), aspects(ours)
+    for role in ("auth", "errors", "mirror"):
+        if (f"{role} calls" in before) != (f"{role} calls" in after):
+            # The details of a request that only one of the two has made say no more.
+            details = [it for it in before | after if it.startswith(f"{role} ") and it != f"{role} calls"]
+            before, after = ({name: value for name, value in it.items() if name not in details} for it in (before, after))
     for name in [it for it in before | after if is_general(it, before.get(it), after.get(it), theirs, path)]:
         before.pop(name, None)
         after.pop(name, None)
@@ -52,11 +61,18 @@ def is_general(aspect, before, after, theirs, path):
             # A header that the service may set is removed before the service is asked.
             return after is None
         case "calls" if role == "auth":
-            # The service is also asked about the path with single slashes.
-            return "//" in path and (before, after) == (1, 2)
+            # The service is asked before the size and the pods are looked at, and also about the path with single slashes.
+            is_early = theirs.status in (413, 503) and not theirs.calls
+            return is_early or ("//" in path and (before, after) == (1, 2))
         case "target" if "%2F" in path:
             # A rewrite in nginx decodes it.
             return bool(before and after) and before.replace("%2F", "/") == after.replace("%2F", "/")
+    if aspect == "certificate":
+        # A host gets the certificate that any of its Ingresses names, not only the first that has a `tls` section.
+        return (before, after) == ("default", "own")
+    if theirs.is_unmatched and role == "response" and rest != "location" and not theirs.calls:
+        # The redirect of a path that no Ingress has lacks the headers of the host's first Ingress.
+        return after is None
     # nginx sends the redirect to the sign-in page from a location of its own, which adds no headers.
     is_signing_in = theirs.status == 302 and not theirs.is_served and any(call.role == "auth" for call in theirs.calls)
     return role == "response" and is_signing_in and before is None and rest not in ("location", "set-cookie")
@@ -91,10 +107,12 @@ def masked(name, values):
     if name == "x-request-id":
         return [re.sub(r"^[0-9a-f]{32}$", "generated", value) for value in values]
     if name == "www-authenticate":
-        return [value.removesuffix(', charset="UTF-8"') for value in values]
+        return [value.removesuffix(', charset="UTF-8"').replace('"Restricted"', '""') for value in values]
     if name == "cache-control":
         # Postern keeps shared caches from storing the cookies of a login.
         return [value for value in values if value != 'private="set-cookie"'] or None
+    if name == "location":
+        values = [re.sub(r"^(https://[^/:]*):443/|^(http://[^/:]*):80/", r"\1\2/", value) for value in values]
     if name in SPELLED_TARGETS:
         return [re.sub(r"^(\w+://[^/]*)?(/.*)", lambda it: (it[1] or "") + normal(it[2]), value) for value in values]
     if name == "set-cookie":
@@ -128,6 +146,8 @@ def announcements(running, request, theirs):
     neighbors = {it.key for it in running.cluster.ingresses if hosts & set(it.hosts)}
 
     def is_about(verdict):
+        if verdict["subject"].startswith("host *.") and request.host.endswith(verdict["subject"].removeprefix("host *")):
+            return True
         is_of_host = verdict["subject"].startswith("host ") or bool(re.search(OF_HOSTS, verdict["subject"]))
         is_responsible = verdict["ingress"] in (theirs.ingress, f"{EDGE}/controller")
         return is_responsible or (verdict["ingress"] in neighbors and (is_of_host or not theirs.ingress))
@@ -136,7 +156,7 @@ def announcements(running, request, theirs):
 
 
 # Annotations that act on the paths of other Ingresses, too.
-OF_HOSTS = r"server-snippet|auth-tls-|ssl-passthrough|app-root|canary"
+OF_HOSTS = r"server-snippet|server-alias|auth-tls-|ssl-passthrough|app-root|canary"
 # What a verdict `changed` can announce, by its subject. A verdict about a cookie excuses no other status.
 ANNOUNCED = {
     r"affinity|session-cookie-": r"response set-cookie",
@@ -168,6 +188,15 @@ def unannounced(found, verdicts, theirs, ours):
     if is_page and any(re.search("custom-http-errors|default-backend", it) for it in subjects):
         # The Service with the pages gets another request, so it may give another response.
         excused.append("errors |response |body|status")
+    messages = [it["message"] for it in verdicts if it["verdict"] == "changed"]
+    domains = [it.removeprefix("host *") for it in subjects if it.startswith("host *.")]
+    is_nested = any("." in ours.request.host.removesuffix(it) for it in domains if ours.request.host.endswith(it))
+    if is_nested and ours.status == 404 and not ours.calls and any(it.startswith("nested subdomains") for it in messages):
+        return {}
+    if any(it.startswith("spec.tls does not list") for it in messages):
+        excused.append("certificate")
+        if is_to_https and ours.request.scheme == "http" and any("server-alias" in it for it in subjects):
+            return {}
     if found.get("status") == (302, 401) and any(it.endswith("auth-signin") for it in subjects):
         excused.append("status|response location")
     return {name: values for name, values in found.items() if not any(re.match(aspect, name) for aspect in excused)}

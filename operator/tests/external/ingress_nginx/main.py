@@ -67,6 +67,8 @@ class Comparison:
         for proxy, ours in exchanges.items():
             found = compare.differences(request, theirs, ours)
             left = compare.unannounced(found, verdicts, theirs, ours)
+            if proxy == "live" and left.get("certificate") == ("own", "default") and running.lacks_certificate(request.host):
+                del left["certificate"]
             self.counts[f"{proxy}: {'not announced' if left else 'announced' if found else 'the same'}"] += 1
             if not found and theirs.ingress:
                 self.note_compared(running, theirs)

@@ -163,6 +163,10 @@ class Running(contextlib.ExitStack):
         (self.folder / "settings.lua").write_text("return " + template.lua(template.lua_configuration(self.controller)))
         self.nginx("proxy", template.configuration(self.controller), PROXIES["nginx"], [80, 443])
 
+    def lacks_certificate(self, host):
+        """Returns whether `serve --ingress` has warned that it does not serve the wildcard certificate for a host."""
+        return f"is not served for `*.{host.partition('.')[2]}`" in (self.folder / "live.out").read_text()
+
     def flags(self):
         """Returns what stands for the flags of the controller."""
         flags = ["--config-map", f"{EDGE}/controller", "--default-certificate", f"{EDGE}/default"]

@@ -9,7 +9,7 @@ use ipnet::IpNet;
 pub(super) const PREFIX: &str = "nginx.ingress.kubernetes.io/";
 
 /// The annotations that ingress-nginx ignores on an Ingress without rules, whose backend is for all hosts that no Ingress names.
-const OF_RULES: [&str; 12] = [
+const OF_RULES: [&str; 13] = [
     "app-root",
     "force-ssl-redirect",
     "from-to-www-redirect",
@@ -18,6 +18,7 @@ const OF_RULES: [&str; 12] = [
     "preserve-trailing-slash",
     "relative-redirects",
     "rewrite-target",
+    "server-snippet",
     "ssl-redirect",
     "temporal-redirect",
     "temporal-redirect-code",

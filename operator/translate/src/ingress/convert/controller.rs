@@ -101,9 +101,7 @@ const OF_GATEWAYS: [(&[&str], &str); 6] = [
 ];
 
 /// The beginnings of keys that tune nginx or the controller.
-const TUNING: [&str; 27] = [
-    "annotation-value-word-blocklist",
-    "annotations-risk-level",
+const TUNING: [&str; 25] = [
     "brotli-level",
     "client-body-buffer-size",
     "client-header-buffer-size",
@@ -164,6 +162,14 @@ fn verdict(key: &str, value: &str) -> Verdict {
         || starts(&["global-auth-", "hsts"])
     {
         Verdict::Kept
+    } else if [("annotations-risk-level", "Critical"), ("annotation-value-word-blocklist", "")]
+        .contains(&(key, value.trim()))
+    {
+        Verdict::Unneeded("its value forbids nothing".into())
+    } else if starts(&["annotations-risk-level", "annotation-value-word-blocklist"]) {
+        Verdict::Changed(
+            "Ingresses that it forbids are served: forbid their annotations with an admission policy".into(),
+        )
     } else if starts(&TUNING) {
         Verdict::Unneeded("it only tunes nginx and does not affect responses".into())
     } else if is_off(value.trim()) && (GUARDS.contains(&key) || of_gateway.is_some()) {

@@ -10,7 +10,7 @@ use super::objects::{Objects, section};
 use super::proof::{Served, differences};
 use super::report::Report;
 use super::rules::{Action, Actions, Rule};
-use super::servers::{Location, Server};
+use super::servers::{Location, MAX_ALIAS_PATHS, MAX_ALIASES, Server};
 use super::{Cluster, Options, Target, Verdict, paths};
 
 /// What is needed to convert any host.
@@ -79,12 +79,17 @@ impl Hosts<'_, '_> {
             // Of two equal matches, the second takes nothing.
             let taken: Vec<&PathMatch> =
                 rules.first.iter().chain(&rules.https).flat_map(|rule| &rule.paths).collect();
-            let paths: Vec<PathMatch> = entry
+            let mut paths: Vec<PathMatch> = entry
                 .matches
                 .iter()
                 .filter(|it| !taken.iter().any(|other| paths::is_same(other, it)))
                 .cloned()
                 .collect();
+            // The prefix `/a/` takes all below `/a`, but not that path itself.
+            if let ([], [PathMatch::PathPrefix(path)]) = (&paths[..], &entry.matches[..]) {
+                let exact = PathMatch::Exact(path.clone());
+                paths.extend((!path.ends_with('/') && !taken.contains(&&exact)).then_some(exact));
+            }
             if !paths.is_empty() {
                 let rule = |action| Rule { source: entry.location.source, paths: paths.clone(), action };
                 rules.https.extend(actions.https.into_iter().map(rule));
@@ -110,7 +115,7 @@ impl Hosts<'_, '_> {
                 && draft.report.obstacles().is_empty()
                 && !refuses
         };
-        server.snippet_of.server_snippet.iter().all(|it| it.blocks.is_empty())
+        server.snippet().iter().all(|it| it.blocks.is_empty())
             && server.locations.iter().all(|location| !has_blocks(location) && is_open(location))
     }
 
@@ -136,7 +141,9 @@ impl Hosts<'_, '_> {
         let trusts_proxies = options.is_on("use-forwarded-headers", false) || !server.serves_https(options);
         let is_vacant =
             entry.block.is_none() && location.backend.is_none() && options.default_backend.is_none();
-        if is_vacant && draft.response.is_none() && draft.redirects.is_empty() {
+        let is_cors = |filter: &Filter| matches!(filter, Filter::Standard(it) if it["type"] == "CORS");
+        let has_obstacle = entry.obstacle.is_some();
+        if is_vacant && !has_obstacle && draft.response.is_none() && draft.redirects.iter().all(is_cors) {
             // A request that no rule matches gets 404 as well.
             let isolates = matches!(options.target, Target::Live { has_catch_all: true, .. });
             let https: Vec<Action> =
@@ -163,10 +170,16 @@ impl Hosts<'_, '_> {
             }
         }
         if entry.block.is_none() {
-            first.extend(without_slash(server, location));
+            let with_headers = |mut rule: Rule<'s>| {
+                rule.action.policies.traffic = draft.policies.traffic.clone();
+                rule
+            };
+            first.extend(without_slash(server, location).map(with_headers));
             if location.path == "/" && server.passthrough_of.is_some() {
                 let backends =
                     actions.https.last().map(|action| action.backends.as_slice()).unwrap_or_default();
+                let backends =
+                    if self.is_unprotected(server) && server.clients_of.is_none() { backends } else { &[] };
                 self.objects.add_passthrough(server, location.source, backends, self.report);
             }
         }
@@ -198,7 +211,7 @@ impl Hosts<'_, '_> {
 /// Returns the rule with which nginx redirects requests that lack the slash at the end of a path, unless another location has that path.
 fn without_slash<'a>(server: &Server<'_>, location: &Location<'a>) -> Option<Rule<'a>> {
     let path = location.path.strip_suffix('/').filter(|path| !path.is_empty() && !server.has_expressions)?;
-    let mut blocks = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks);
+    let mut blocks = server.snippet().iter().flat_map(|it| &it.blocks);
     if server.locations.iter().any(|other| other.path == path)
         || blocks.any(|block| block.path == path)
         || !fields::is_normal(path)
@@ -211,7 +224,16 @@ fn without_slash<'a>(server: &Server<'_>, location: &Location<'a>) -> Option<Rul
 
 fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: bool, report: &mut Report) {
     if let Some(source) = server.alias_of {
-        report.add(&source.key, &format!("{PREFIX}server-alias"), Verdict::Kept);
+        let what = "spec.tls does not list the alias, so it does not get the host's certificate, but is redirected to HTTPS: add it";
+        let is_unlisted = server.has_tls && server.secret.is_none();
+        let verdict = if is_unlisted { Verdict::Changed(what.into()) } else { Verdict::Kept };
+        report.add(&source.key, &format!("{PREFIX}server-alias"), verdict);
+    }
+    if let Some(source) = server.has_too_many_aliases {
+        let what = format!(
+            "no alias is served: use at most {MAX_ALIASES}, with at most {MAX_ALIAS_PATHS} paths in all"
+        );
+        report.add(&source.key, &format!("{PREFIX}server-alias"), Verdict::Changed(what));
     }
     for source in server.locations.iter().map(|location| location.source) {
         let (_, patterns) = source.aliases();
@@ -231,6 +253,19 @@ fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: boo
         } else if has_catch_all && !options.is_live() {
             change("nested subdomains get 404 instead of the paths for all other hosts");
         }
+    }
+    let mut entries = server.locations.iter().flat_map(|it| it.source.spec.tls.iter().flatten());
+    let has_other_secret = entries.any(|entry| entry.secret_name.as_ref().is_some_and(|it| !it.is_empty()));
+    if server.secret.is_none()
+        && server.alias_of.is_none()
+        && has_other_secret
+        && server.serves_https(options)
+        && !server.host.is_empty()
+    {
+        change(
+            "spec.tls does not list the host, so it gets the default certificate, even if a Secret of the Ingress is valid for it: \
+             add it there",
+        );
     }
     if server.has_tls && !server.serves_https(options) {
         change(

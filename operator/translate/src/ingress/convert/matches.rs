@@ -8,7 +8,6 @@ use std::cmp::Reverse;
 
 use postern_api::ingress as fields;
 use postern_config::PathMatch;
-use postern_config::routing::check_regex;
 
 use super::paths;
 use super::servers::{Location, Server};
@@ -19,6 +18,9 @@ const PADDING: &str = "(?:)";
 
 /// The most expressions of a host that are put in order. Each is compared with all later ones, and may be longer than all of them.
 const MAX_ORDERED: usize = 2048;
+
+/// The longest value of a path match, in characters.
+const MAX_MATCH: usize = 1024;
 
 /// A location of nginx's configuration, with the requests that it takes.
 pub(super) struct Entry<'a> {
@@ -44,7 +46,7 @@ pub(super) fn entries<'a>(
     locations.sort_by_key(|it| {
         (it.place(), Reverse(it.is_exact && (!server.has_expressions || server.is_whole(it))))
     });
-    let blocks: Vec<&Block> = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks).collect();
+    let blocks: Vec<&Block> = server.snippet().iter().flat_map(|it| &it.blocks).collect();
     let nested = |location: &'a Location<'a>| location.source.snippet.iter().flat_map(|it| &it.blocks);
     let is_ordered =
         blocks.iter().any(|it| it.modifier != "=") || locations.iter().any(|it| nested(it).next().is_some());
@@ -82,6 +84,7 @@ pub(super) fn entries<'a>(
     if !simplifies {
         put_in_order(&mut entries);
     }
+    close_if_too_long(&mut entries);
     entries
 }
 
@@ -134,9 +137,12 @@ impl<'a> Entry<'a> {
             "=" if is_nested => PathMatch::RegularExpression(paths::quoted(&fields::escaped(path))),
             "=" => fields::literal(path, true),
             "~" | "~*" => {
+                // In nginx, `$` also matches before a line feed at the end.
+                let ending = path.strip_suffix('$').filter(|it| !it.ends_with('\\'));
+                let pattern = ending.map_or_else(|| path.to_owned(), |it| format!("{it}(?:%0A)?$"));
                 let expression =
-                    format!("{}.*(?:{path}).*", if block.modifier == "~*" { "(?i)" } else { "" });
-                obstacle = check_regex(&expression).err().map(|why| {
+                    format!("{}.*(?:{pattern}).*", if block.modifier == "~*" { "(?i)" } else { "" });
+                obstacle = paths::check(&expression).err().map(|why| {
                     format!("change the regular expression of `location {path}`: {why}: until then, the host returns 500")
                 });
                 PathMatch::RegularExpression(if obstacle.is_some() { "/.*".into() } else { expression })
@@ -155,7 +161,7 @@ impl<'a> Entry<'a> {
     /// A prefix with `^~` precedes all expressions, but only where no longer prefix matches.
     fn unless_covering(mut self, server: &Server<'_>) -> Self {
         let path = self.block.map_or("", |(block, _)| block.path.as_str());
-        let blocks = server.snippet_of.server_snippet.iter().flat_map(|it| &it.blocks);
+        let blocks = server.snippet().iter().flat_map(|it| &it.blocks);
         let blocks = blocks.filter(|it| ["", "^~"].contains(&it.modifier.as_str())).map(|it| &it.path);
         let locations =
             server.locations.iter().filter(|it| !it.is_exact && !server.has_expressions).map(|it| &it.path);
@@ -207,6 +213,23 @@ fn put_in_order(entries: &mut [Entry<'_>]) {
                 missing => expression.push_str(&format!("(?x:{})", " ".repeat(missing - PADDING.len() - 1))),
             }
             later.push((entry.start.clone(), expression.chars().count()));
+        }
+    }
+}
+
+/// Makes a host respond with 500 if one of its matches is too long for a route, since another rule would get those requests.
+fn close_if_too_long(entries: &mut [Entry<'_>]) {
+    let is_too_long = |matched: &PathMatch| {
+        let (PathMatch::Exact(text) | PathMatch::PathPrefix(text) | PathMatch::RegularExpression(text)) =
+            matched;
+        text.chars().count() > MAX_MATCH
+    };
+    if entries.iter().flat_map(|entry| &entry.matches).any(is_too_long) {
+        for entry in entries {
+            entry.matches = vec![PathMatch::default()];
+            entry.obstacle = Some(format!(
+                "a path of the host needs a match of more than {MAX_MATCH} characters: shorten it"
+            ));
         }
     }
 }

@@ -89,6 +89,12 @@ impl Options {
         self.is_live() || !self.knows_config_map
     }
 
+    /// Fails with what to do if annotations may not have snippets. As in ingress-nginx, a ConfigMap has to allow them.
+    pub(super) fn permit_snippets(&self) -> Result<(), String> {
+        let fix = "the ConfigMap does not allow snippets: set `allow-snippet-annotations` there, or remove the snippet";
+        if self.is_on("allow-snippet-annotations", !self.knows_config_map) { Ok(()) } else { Err(fix.into()) }
+    }
+
     /// Returns the value of a key of the ConfigMap, unless it is empty.
     pub(super) fn setting(&self, key: &str) -> Option<&str> {
         self.config_map.get(key).map(|value| value.trim()).filter(|value| !value.is_empty())

@@ -16,8 +16,21 @@ pub(super) fn matched(path: &str) -> Result<PathMatch, String> {
 pub(super) fn expression(path: &str) -> Result<PathMatch, String> {
     let start = if has_alternatives(path) { format!(".*(?:^{path})") } else { path.into() };
     let expression = format!("(?i){start}{}", if start.ends_with("(.*)") { "" } else { ".*" });
-    check_regex(&expression).map_err(|why| format!("change the regular expression: {why}"))?;
+    check(&expression).map_err(|why| format!("change the regular expression: {why}"))?;
     Ok(PathMatch::RegularExpression(expression))
+}
+
+/// Fails with the reason if an expression of nginx cannot be used for paths. nginx matches the decoded path, and Postern the encoded one.
+pub(super) fn check(expression: &str) -> Result<(), String> {
+    if expression.contains(|char: char| !char.is_ascii_graphic())
+        || [r"\s", r"\x"].iter().any(|it| expression.contains(it))
+    {
+        return Err("it has a space or another character that clients encode".into());
+    }
+    if ["&&", "~~"].iter().any(|it| expression.contains(it)) {
+        return Err("`&&` and `~~` have another meaning in Postern's expressions".into());
+    }
+    check_regex(expression).map_err(|why| why.to_string())
 }
 
 /// Returns the pattern that matches a request's path from its start to the end of what an expression takes, with the same groups.

@@ -9,7 +9,12 @@ use postern_api::ingress::host;
 use postern_config::ObjectKey;
 
 use super::Options;
+use super::snippet::Snippet;
 use super::source::Source;
+
+/// The most aliases of a host, and the most paths of all of them together. Each alias gets a copy of all routes.
+pub(super) const MAX_ALIASES: usize = 64;
+pub(super) const MAX_ALIAS_PATHS: usize = 4096;
 
 /// A host with its paths.
 #[derive(Clone)]
@@ -29,6 +34,12 @@ pub(super) struct Server<'a> {
     pub(super) has_expressions: bool,
     /// The first Ingress with a `server-snippet`, or else the first one, which has that of the ConfigMap.
     pub(super) snippet_of: &'a Source<'a>,
+    /// Whether the `server-snippet` of that Ingress is for this host.
+    has_own_snippet: bool,
+    /// An Ingress that asks for another `server-snippet` or `auth-tls-secret`, and may be the older one.
+    pub(super) rival: Option<&'a Source<'a>>,
+    /// The Ingress whose aliases are not served, because they are too many.
+    pub(super) has_too_many_aliases: Option<&'a Source<'a>>,
     /// The first Ingress that asks its clients for certificates.
     pub(super) clients_of: Option<&'a Source<'a>>,
     /// The first Ingress that asks to pass its TLS connections through.
@@ -49,6 +60,8 @@ pub(super) struct Location<'a> {
     pub(super) backend: Option<&'a IngressServiceBackend>,
     /// The canary that gets some of its requests.
     pub(super) canary: Option<Canary<'a>>,
+    /// Another Ingress with the same path, which may be the older one.
+    pub(super) rival: Option<&'a Source<'a>>,
     /// Whether it is there for want of another one for `/`.
     pub(super) is_default: bool,
 }
@@ -94,7 +107,8 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
     for source in all.iter().filter(|source| source.annotations.get("auth-tls-secret").is_some()) {
         for host in source.rules().map(host) {
             if let Some(server) = servers.get_mut(&host) {
-                server.clients_of.get_or_insert(source);
+                let first = *server.clients_of.get_or_insert(source);
+                server.note_rival(first, source, "auth-tls-secret");
             }
         }
     }
@@ -135,6 +149,9 @@ impl<'a> Server<'a> {
             start: None,
             has_expressions: false,
             snippet_of: first,
+            has_own_snippet: false,
+            rival: None,
+            has_too_many_aliases: None,
             clients_of: None,
             passthrough_of: None,
             alias_of: None,
@@ -144,13 +161,28 @@ impl<'a> Server<'a> {
 
     /// Adds what an Ingress asks of the whole host, unless an older one has.
     fn add_settings(&mut self, source: &'a Source<'a>) {
-        let has_snippet = |source: &Source<'_>| source.annotations.get("server-snippet").is_some();
-        if has_snippet(source) && !has_snippet(self.snippet_of) {
-            self.snippet_of = source;
+        if source.annotations.get("server-snippet").is_some() {
+            if self.has_own_snippet {
+                self.note_rival(self.snippet_of, source, "server-snippet");
+            } else {
+                (self.snippet_of, self.has_own_snippet) = (source, true);
+            }
         }
         if source.annotations.is_on("ssl-passthrough", false) {
             self.passthrough_of.get_or_insert(source);
         }
+    }
+
+    /// Remembers an Ingress that has lost an annotation of the whole host only because of its name.
+    fn note_rival(&mut self, winner: &Source<'a>, loser: &'a Source<'a>, name: &str) {
+        if loser.is_rival_of(winner) && loser.annotations.get(name) != winner.annotations.get(name) {
+            self.rival = Some(loser);
+        }
+    }
+
+    /// Returns its `server-snippet` together with that of the ConfigMap, or what to do about them.
+    pub(super) fn snippet(&self) -> &'a Result<Snippet, String> {
+        if self.has_own_snippet { &self.snippet_of.server_snippet } else { &self.snippet_of.global_snippet }
     }
 
     /// Adds the certificate that an Ingress has for the host, unless an older one has another.
@@ -177,6 +209,9 @@ impl<'a> Server<'a> {
     fn add(&mut self, location: Location<'a>) {
         match self.locations.iter_mut().find(|other| other.is_like(&location)) {
             Some(other) if other.is_default => *other = location,
+            Some(other) if location.source.is_rival_of(other.source) => {
+                other.rival = other.rival.filter(|it| it.is_guarded()).or(Some(location.source));
+            }
             Some(_) => {}
             None => self.locations.push(location),
         }
@@ -226,14 +261,30 @@ impl<'a> Server<'a> {
 impl<'a> Location<'a> {
     fn new(source: &'a Source<'a>, path: &HTTPIngressPath, backend: &'a IngressServiceBackend) -> Self {
         let (path, is_exact) = fields::path(path);
-        Self { source, path: path.into(), is_exact, backend: Some(backend), canary: None, is_default: false }
+        Self {
+            source,
+            path: path.into(),
+            is_exact,
+            backend: Some(backend),
+            canary: None,
+            rival: None,
+            is_default: false,
+        }
     }
 
     /// Returns the location that a host has for all other paths, given the first Ingress that names the host. The annotations of that
     /// Ingress hold there, too, with or without a default backend.
     pub(super) fn for_all_others(source: &'a Source<'a>) -> Self {
         let backend = source.spec.default_backend.as_ref().and_then(|backend| backend.service.as_ref());
-        Self { source, path: "/".into(), is_exact: false, backend, canary: None, is_default: true }
+        Self {
+            source,
+            path: "/".into(),
+            is_exact: false,
+            backend,
+            canary: None,
+            rival: None,
+            is_default: true,
+        }
     }
 
     fn uses_regex(&self) -> bool {
@@ -279,8 +330,15 @@ fn add_aliases<'a>(servers: &mut BTreeMap<String, Server<'a>>, sources: &[&'a So
     let mut named: Vec<(String, &'a Source<'a>)> = named.into_iter().collect();
     named.sort_by_key(|(host, _)| if host.is_empty() { "_".into() } else { host.clone() });
     for (host, source) in named {
-        let Some(server) = servers.get(&host).cloned() else { continue };
-        for alias in &source.aliases().0 {
+        let mut aliases = source.aliases().0;
+        aliases.retain(|alias| !servers.contains_key(alias));
+        let Some(server) = servers.get_mut(&host).filter(|_| !aliases.is_empty()) else { continue };
+        if aliases.len() > MAX_ALIASES || aliases.len() * server.locations.len() > MAX_ALIAS_PATHS {
+            server.has_too_many_aliases = Some(source);
+            continue;
+        }
+        let server = server.clone();
+        for alias in &aliases {
             let mut other = Server {
                 host: alias.clone(),
                 secret: None,

@@ -29,6 +29,10 @@ pub(super) struct Source<'a> {
     pub(super) snippet: Result<Snippet, String>,
     /// Its `server-snippet` and that of the ConfigMap, or what to do about them.
     pub(super) server_snippet: Result<Snippet, String>,
+    /// The ConfigMap's `server-snippet` alone, for hosts that it does not name.
+    pub(super) global_snippet: Result<Snippet, String>,
+    /// Whether it has a creation timestamp, which manifests in files usually lack.
+    pub(super) has_age: bool,
     /// The verdicts that do not depend on a location, by the whole names of their annotations.
     pub(super) verdicts: Vec<(String, Verdict)>,
 }
@@ -78,18 +82,27 @@ impl<'a> Source<'a> {
         // A canary must not be served without the guard of another controller, either.
         let is_guarded = others.iter().any(|(_, _, place)| *place == Place::OtherGuard);
         let canary = canary.map(|canary| if is_guarded { Canary::default() } else { canary });
-        let read = |annotation: &str, key: &str, level| match annotations.get(annotation) {
-            Some(_) if !options.is_on("allow-snippet-annotations", true) => {
-                Err("the ConfigMap forbids snippets with `allow-snippet-annotations`: remove one of the two"
-                    .into())
-            }
-            own => {
-                snippet::read(&[own, options.setting(key)].map(Option::unwrap_or_default).join("\n"), level)
-            }
+        let read = |annotation: &str, key: &str, level| {
+            let own = annotations.get(annotation);
+            own.map_or(Ok(()), |_| options.permit_snippets())?;
+            snippet::read(&[own, options.setting(key)].map(Option::unwrap_or_default), level)
         };
+        let global_snippet = read("", "server-snippet", Level::Server);
+        let has_age = ingress.metadata.creation_timestamp.is_some();
         let snippet = read("configuration-snippet", "location-snippet", Level::Location);
         let server_snippet = read("server-snippet", "server-snippet", Level::Server);
-        Some(Self { key, spec, annotations, others, canary, snippet, server_snippet, verdicts })
+        Some(Self {
+            key,
+            spec,
+            annotations,
+            others,
+            canary,
+            snippet,
+            server_snippet,
+            global_snippet,
+            has_age,
+            verdicts,
+        })
     }
 
     /// Adds a verdict about each annotation that its locations have not judged.
@@ -104,6 +117,17 @@ impl<'a> Source<'a> {
                 report.add(&self.key, &subject, Verdict::Unneeded(why.into()));
             }
         }
+    }
+
+    /// Returns whether it is another Ingress, and nothing tells which of the two is older.
+    pub(super) fn is_rival_of(&self, other: &Self) -> bool {
+        self.key != other.key && !(self.has_age && other.has_age)
+    }
+
+    /// Returns whether one of its annotations may keep clients out.
+    pub(super) fn is_guarded(&self) -> bool {
+        self.annotations.iter().any(|(name, _)| catalog::treatment(name) == Some(catalog::Treatment::Guard))
+            || self.verdicts.iter().any(|(_, verdict)| matches!(verdict, Verdict::Unsupported(_)))
     }
 
     /// Returns the annotations of other programs that belong in a place.

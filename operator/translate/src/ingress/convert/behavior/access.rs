@@ -70,6 +70,15 @@ pub(super) fn of_block(draft: &mut Draft<'_>, [own, nest, server]: &[Option<&Sni
 fn of_annotations(draft: &mut Draft<'_>) -> Rules {
     let has_new_name = draft.location.source.annotations.get("allowlist-source-range").is_some();
     let allowing = if has_new_name { "allowlist-source-range" } else { "whitelist-source-range" };
+    for name in ["allowlist-source-range", "denylist-source-range"] {
+        let annotations = &draft.location.source.annotations;
+        if annotations.has(name) && annotations.get(name).is_none() {
+            draft.refuse(
+                name,
+                "ingress-nginx refuses all requests while the list is empty: add networks, or remove it",
+            );
+        }
+    }
     let mut rules = Rules::new();
     for (name, is_allowed) in [("denylist-source-range", false), (allowing, true)] {
         let Some(list) = draft.get(name) else { continue };

@@ -12,6 +12,7 @@ use super::urls::{self, Destination, Url};
 use super::{Draft, Filter, Need, variables};
 use crate::ingress::convert::Verdict;
 use crate::ingress::convert::annotations::boolean;
+use crate::ingress::convert::servers::Location;
 use crate::ingress::convert::source::Source;
 
 /// Adds the backends of the location, with their settings.
@@ -121,6 +122,13 @@ fn settings(draft: &mut Draft<'_>) -> (Map<String, Value>, Option<Value>) {
         if let Some(secret) = draft.get("proxy-ssl-secret") {
             validation = verification(draft, secret, &mut tls);
         }
+        let is_verified = |it: &Location<'_>| it.source.annotations.get("proxy-ssl-verify") == Some("on");
+        if validation.is_none() && draft.server.locations.iter().any(is_verified) {
+            draft.refuse(
+                "backend-protocol",
+                "another Ingress verifies the backends of the whole host: add its proxy-ssl annotations",
+            );
+        }
         if validation.is_none() {
             settings.insert("tls".into(), tls);
         }
@@ -195,6 +203,12 @@ fn session(draft: &mut Draft<'_>, is_split: bool) -> Option<Value> {
             "affinity",
             "the session cookie has SameSite=Lax, which not all browsers assume by default",
         ),
+    }
+    if draft.is_on("session-cookie-conditional-samesite-none", false) {
+        draft.change(
+            "session-cookie-conditional-samesite-none",
+            "the session cookie has SameSite=Lax for all browsers",
+        );
     }
     if draft.is_on("session-cookie-secure", false) && draft.to_https.is_none() {
         draft.change("session-cookie-secure", "the session cookie is Secure only if it was set over TLS");

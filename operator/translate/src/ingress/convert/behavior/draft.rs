@@ -201,7 +201,7 @@ impl<'a> Draft<'a> {
 
     /// Returns the `server-snippet` or the `configuration-snippet` of an Ingress, or refuses it.
     pub(super) fn snippet(&mut self, source: &'a Source<'a>, name: &'static str) -> Option<&'a Snippet> {
-        let snippet = if name == "server-snippet" { &source.server_snippet } else { &source.snippet };
+        let snippet = if name == "server-snippet" { self.server.snippet() } else { &source.snippet };
         self.judge_at(Origin { source, name }, Verdict::Kept);
         self.or_refuse(Origin { source, name }, snippet.as_ref().map_err(String::clone))
     }

@@ -1,13 +1,16 @@
 //! Converts `auth-url` and its family, and the ConfigMap's `global-auth-url`, into external authorization.
 
+use postern_api::ingress::is_normal;
 use serde_json::{Value, json};
 
 use super::headers::{self, OWN_HOST, entry};
 use super::urls::{self, Url};
 use super::{Draft, Need, backends};
-use crate::ingress::convert::Verdict;
 use crate::ingress::convert::annotations::{boolean, items};
+use crate::ingress::convert::catalog::{self, Treatment};
+use crate::ingress::convert::servers::Location;
 use crate::ingress::convert::snippet::{self, Level, Snippet};
+use crate::ingress::convert::{Verdict, paths};
 
 /// A setting by its annotation and by its key in the ConfigMap.
 type Names = [&'static str; 2];
@@ -79,7 +82,9 @@ pub(super) fn settings(draft: &mut Draft<'_>) -> Option<Value> {
         settings["signIn"] = json!({ "url": url });
     }
     if let Some((name, _)) = reader.get(draft, CACHE_KEY) {
-        draft.get("auth-cache-duration");
+        if draft.get("auth-cache-duration").is_some() {
+            draft.change("auth-cache-duration", "the responses of the service are not cached");
+        }
         draft.change(name, "the service is asked about every request, because its responses are not cached");
     }
     Some(json!({ "backendRef": backend, "forwardAuth": settings }))
@@ -99,22 +104,7 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
         return Ok((urls::backend(draft, "AccessPolicy", url)?, Vec::new()));
     }
     // nginx sends the request to itself. The Service that gets it from there is asked directly, if nothing happens on the way.
-    let path = url.target.split('?').next().unwrap_or_default();
-    let covering = server.locations.iter().filter(|it| {
-        let rest = path.strip_prefix(it.path.trim_end_matches('/'));
-        if it.is_exact {
-            it.path == path
-        } else {
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-        }
-    });
-    let direct = covering.max_by_key(|it| it.path.len()).filter(|it| {
-        let changes = ["auth-url", "backend-protocol", "rewrite-target", "upstream-vhost"];
-        let is_plain = changes.iter().all(|name| it.source.annotations.get(name).is_none());
-        is_plain
-            && it.path != draft.location.path
-            && (!draft.options.is_live() || it.source.key.namespace == draft.namespace())
-    });
+    let direct = direct_location(draft, url);
     if let Some((location, backend)) = direct.and_then(|it| Some((it, it.backend?))) {
         let known = draft.needs.len();
         let reference = backends::destination(draft, location.source, backend)?.reference;
@@ -135,6 +125,48 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
     Ok((urls::backend(draft, "AccessPolicy", &Url { host: &server.host, ..*url })?, Vec::new()))
 }
 
+/// Returns the location that a URL of the draft's own host leads to, if that is certain and the location only forwards requests.
+fn direct_location<'a>(draft: &Draft<'a>, url: &Url<'_>) -> Option<&'a Location<'a>> {
+    let (server, path) = (draft.server, url.target.split('?').next().unwrap_or_default());
+    let is_inert = |it: &Snippet| it.steps.is_empty() && it.addresses.is_empty() && it.blocks.is_empty();
+    if url.port.is_some()
+        || path.contains(['$', '%'])
+        || !is_normal(path)
+        || !server.snippet().as_ref().is_ok_and(is_inert)
+    {
+        return None;
+    }
+    let covers = |it: &Location<'_>| {
+        let rest = path.strip_prefix(it.path.trim_end_matches('/'));
+        if it.is_exact {
+            it.path == path
+        } else {
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        }
+    };
+    let found =
+        server.locations.iter().filter(|it| covers(it)).max_by_key(|it| (it.path.len(), it.is_exact))?;
+    let could_precede = |it: &Location<'_>| {
+        it.place() < found.place() && path.to_ascii_lowercase().starts_with(&paths::start(&it.path))
+    };
+    let interferes = |(name, _): (&str, &str)| {
+        let changes = [
+            "backend-protocol",
+            "permanent-redirect",
+            "rewrite-target",
+            "temporal-redirect",
+            "upstream-vhost",
+        ];
+        name != "enable-global-auth"
+            && (changes.contains(&name) || catalog::treatment(name) == Some(Treatment::Guard))
+    };
+    let is_plain = !found.source.annotations.iter().any(interferes)
+        && found.source.snippet.as_ref().is_ok_and(is_inert)
+        && !(server.has_expressions && server.locations.iter().any(could_precede));
+    let is_own = !draft.options.is_live() || found.source.key.namespace == draft.namespace();
+    (is_plain && is_own && found.path != draft.location.path).then_some(found)
+}
+
 /// Returns the headers that the settings add to the requests for the service.
 fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
     let mut wanted: Vec<(&'static str, String, String)> = Vec::new();
@@ -149,11 +181,13 @@ fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
             .extend(data.into_iter().flatten().map(|(name, value)| ("auth-proxy-set-headers", name, value)));
     }
     if let Some((name, text)) = reader.get(draft, SNIPPET) {
-        let headers = snippet::read(text, Level::Location).and_then(|mut snippet| {
-            let headers = std::mem::take(&mut snippet.request_headers);
-            let fix = "only `proxy_set_header` is converted in this snippet: remove the other directives";
-            if snippet == Snippet::default() { Ok(headers) } else { Err(fix.into()) }
-        });
+        let permitted = if reader.is_global { Ok(()) } else { draft.options.permit_snippets() };
+        let headers =
+            permitted.and_then(|()| snippet::read(&[text], Level::Location)).and_then(|mut snippet| {
+                let headers = std::mem::take(&mut snippet.request_headers);
+                let fix = "only `proxy_set_header` is converted in this snippet: remove the other directives";
+                if snippet == Snippet::default() { Ok(headers) } else { Err(fix.into()) }
+            });
         let headers = draft.or_refuse(draft.origin(name), headers).unwrap_or_default();
         wanted.extend(headers.into_iter().map(|header| (name, header.name, header.value)));
     }

@@ -46,7 +46,13 @@ pub(super) fn of_location(draft: &mut Draft<'_>) {
 
 /// Completes the draft of the location that sends the requests for all other hosts to the controller's default backend.
 pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
-    backends::apply(draft);
+    let (server, own) = of_host(draft);
+    steps::of_host(draft, server);
+    headers::of_responses(draft, &[(own, server)], false);
+    if draft.response.is_none() {
+        backends::apply(draft);
+        access::of_block(draft, &[None, None, server], false);
+    }
 }
 
 /// Completes the draft of a `location` in a snippet. One in a `configuration-snippet` is nested in the draft's location.
@@ -73,6 +79,30 @@ fn common<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>)
     let source = draft.location.source;
     for (subject, verdict) in source.verdicts.iter().filter(|(_, it)| matches!(it, Verdict::Unsupported(_))) {
         draft.report.add(&source.key, subject, verdict.clone());
+    }
+    if let Some(rival) = draft.location.rival {
+        let what = format!(
+            "Ingress {} has the same path, and without creation timestamps it is not known which one ingress-nginx uses: remove one",
+            rival.key
+        );
+        draft.judge_part(
+            "path",
+            if rival.is_guarded() { Verdict::Unsupported(what) } else { Verdict::Changed(what) },
+        );
+    }
+    of_host(draft)
+}
+
+/// Does the same for the host alone.
+fn of_host<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>) {
+    let source = draft.location.source;
+    if let Some(rival) = draft.server.rival {
+        let fix = format!(
+            "Ingress {} asks for another server-snippet or auth-tls-secret, and without creation timestamps it is not known which \
+             one ingress-nginx uses: remove one",
+            rival.key
+        );
+        draft.report.add(&source.key, &draft.server.subject(), Verdict::Unsupported(fix));
     }
     for (key, fix) in controller::obstacles(&draft.options.config_map) {
         draft.report.add(&source.key, &controller::subject(key), Verdict::Unsupported(fix));

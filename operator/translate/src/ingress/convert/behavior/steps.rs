@@ -38,6 +38,12 @@ pub(super) fn of_location<'a>(
     add(draft, &steps, pattern.as_deref(), content_type);
 }
 
+/// Adds the steps of a location that has none of its own.
+pub(super) fn of_host<'a>(draft: &mut Draft<'a>, server: Option<&'a Snippet>) {
+    let steps = of_server(draft, server);
+    add(draft, &steps, None, content_type(&[server]));
+}
+
 /// Adds the steps of a `location` in a snippet.
 pub(super) fn of_block<'a>(
     draft: &mut Draft<'a>,

@@ -147,6 +147,10 @@ fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
         let what = "while the Service has no ready pod, the default backend gets a GET for `/` with `X-Code: 503` and \
                     `X-Original-URI`, instead of the request itself";
         draft.change("default-backend", what);
+        // A rate limit responds with 503, too, and the page must not turn that into a success.
+        if ["limit-connections", "limit-rpm", "limit-rps"].iter().any(|name| draft.peek(name).is_some()) {
+            backend["useStatus"] = false.into();
+        }
         if !codes.contains(&503) {
             rules.push(json!({ "statuses": [503], "from": "Gateway", "backendRef": backend }));
         }

@@ -162,7 +162,7 @@ impl Objects<'_> {
             http["hostname"] = server.host.as_str().into();
         }
         let sources = server.locations.iter().map(|location| location.source).chain([server.source()]);
-        let with_blocks = server.snippet_of.server_snippet.iter().filter(|it| !it.blocks.is_empty());
+        let with_blocks = server.snippet().iter().filter(|it| !it.blocks.is_empty());
         let sources = sources.chain(with_blocks.map(|_| server.snippet_of));
         if let Some(allowed) =
             allowed(&sources.map(|source| source.key.namespace.as_str()).collect(), namespace)

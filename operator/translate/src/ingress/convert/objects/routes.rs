@@ -98,7 +98,8 @@ impl Objects<'_> {
                 Verdict::Kept
             }
             None => Verdict::Unsupported(
-                "TLS connections are closed: give the Ingress a host whose path `/` is served".into(),
+                "TLS connections are closed: remove it, or use a host that serves the path `/` and has no guards or limits, which \
+                 passed-through connections would bypass".into(),
             ),
         };
         report.add(&asking.key, &format!("{PREFIX}ssl-passthrough"), verdict);

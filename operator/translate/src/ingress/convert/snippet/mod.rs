@@ -102,13 +102,17 @@ pub(super) struct Block {
     pub(super) snippet: Snippet,
 }
 
-/// Reads a snippet. Fails with what to do.
-pub(super) fn read(text: &str, level: Level) -> Result<Snippet, String> {
-    if text.len() > MAX_SNIPPET_BYTES {
-        return Err(format!("it is longer than {} KiB: shorten it", MAX_SNIPPET_BYTES >> 10));
+/// Reads texts as one snippet. Each has to be complete, so that it cannot swallow a directive of the next. Fails with what to do.
+pub(super) fn read(texts: &[&str], level: Level) -> Result<Snippet, String> {
+    let mut directives = Vec::new();
+    for text in texts {
+        if text.len() > MAX_SNIPPET_BYTES {
+            return Err(format!("it is longer than {} KiB: shorten it", MAX_SNIPPET_BYTES >> 10));
+        }
+        directives.extend(
+            parse::directives(text).map_err(|why| format!("it is not valid, because {why}: correct it"))?,
+        );
     }
-    let directives =
-        parse::directives(text).map_err(|why| format!("it is not valid, because {why}: correct it"))?;
     Snippet::new(&directives, level)
 }
 
@@ -161,7 +165,13 @@ impl Snippet {
             value: value.into(),
             statuses: statuses.into(),
         };
+        // After a forgotten semicolon, the next directive would pass for arguments.
+        let is_complete =
+            (1..=2).contains(&arguments.len()) && !["allow", "deny", "return"].contains(&arguments[0]);
         match (name, arguments.as_slice()) {
+            _ if !is_complete && (TUNING.contains(&name) || OVERRIDDEN.contains(&name)) => {
+                return Err(unknown());
+            }
             _ if TUNING.contains(&name) || (level == Level::Server && OVERRIDDEN.contains(&name)) => {}
             // Postern does the same.
             ("proxy_ssl_verify" | "server_tokens", ["off"]) if level == Level::Server => {}
@@ -251,10 +261,12 @@ mod tests {
             "more_set_headers -t text/html 'A: b';",
             "deny office;",
             "return 99;",
+            "proxy_buffering off\ndeny all;",
+            "access_log deny all;",
         ] {
-            assert!(read(text, Level::Location).is_err(), "{text}");
+            assert!(read(&[text], Level::Location).is_err(), "{text}");
         }
-        assert!(read("rewrite ^/a /b break;", Level::Server).is_err());
-        assert!(read("rewrite ^/a /b break;", Level::Location).is_ok());
+        assert!(read(&["rewrite ^/a /b break;"], Level::Server).is_err());
+        assert!(read(&["rewrite ^/a /b break;"], Level::Location).is_ok());
     }
 }
