@@ -45,6 +45,7 @@ fn run(command: Command) -> Result<Verdict, Failure> {
         Command::Test(args) => cmd::test::run(&args),
         Command::Diff(args) => cmd::diff::run(&args),
         Command::FromIngress(args) => cmd::from_ingress::run(&args),
+        Command::FromEnvoyGateway(args) => cmd::from_envoy_gateway::run(&args),
         Command::Check(args) => cmd::check::run(&args),
         Command::WatchRequest(args) => cmd::watch_request::run(&args),
         Command::Operator(settings) => cmd::operator::run(settings),

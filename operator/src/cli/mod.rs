@@ -42,6 +42,7 @@ pub enum Command {
     Test(cmd::test::Args),
     Diff(cmd::diff::Args),
     FromIngress(cmd::from_ingress::Args),
+    FromEnvoyGateway(cmd::from_envoy_gateway::Args),
     Check(cmd::check::Args),
     WatchRequest(cmd::watch_request::Args),
     Operator(settings::Settings),

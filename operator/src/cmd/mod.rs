@@ -3,6 +3,7 @@
 pub mod check;
 pub mod completions;
 pub mod diff;
+pub mod from_envoy_gateway;
 pub mod from_ingress;
 pub mod init;
 pub mod lint;

@@ -1,5 +1,6 @@
 //! Settings of other implementations: how they are reported, and how those of Envoy Gateway are converted.
 
+mod envoy_gateway;
 mod findings;
 
 use postern_support::transcript::run;

@@ -1,0 +1,189 @@
+//! Converts a ClientTrafficPolicy into PosternParameters and the TLS options of listeners.
+
+use postern_translate::ingress::Verdict;
+use serde_json::{Value, json};
+
+use super::context::{Context, label, replaces};
+use super::fields::Fixed::{Changed, Unneeded, Unsupported};
+use super::fields::{Fields, Fixed, set};
+use super::traffic::{BUFFERS, KEEPALIVE};
+use crate::foreign::{Target, items};
+
+const COPIED: [(&str, &str); 7] = [
+    ("connection.connectionLimit.value", "connections"),
+    ("grpc.enableWeb", "grpcWeb"),
+    ("http1.preserveHeaderCase", "preserveHeaderCase"),
+    ("http2.maxConcurrentStreams", "streamsPerConnection"),
+    ("timeout.http.idleTimeout", "timeouts.keepAlive"),
+    ("timeout.http.streamIdleTimeout", "timeouts.backendIdle"),
+    ("timeout.tcp.idleTimeout", "timeouts.tunnelIdle"),
+];
+const OTHERS: [(&str, Fixed); 14] = [
+    (
+        "clientIPDetection.customHeader",
+        Unsupported("Postern takes the client's address only from `X-Forwarded-For`: use `xForwardedFor`"),
+    ),
+    ("connection.bufferLimit", BUFFERS),
+    ("connection.maxAcceptPerSocketEvent", Unneeded("it tunes the event loop of Envoy")),
+    ("connection.socketBufferLimit", BUFFERS),
+    (
+        "headers.earlyRequestHeaders",
+        Unsupported("change the headers with a RequestHeaderModifier in each rule"),
+    ),
+    ("http1.enableTrailers", Unneeded("Postern always passes trailers on")),
+    ("http2.initialConnectionWindowSize", BUFFERS),
+    ("http2.initialStreamWindowSize", BUFFERS),
+    ("http2.onInvalidMessage", Unneeded("an invalid request ends only its own stream")),
+    ("http3", Changed("Postern has no HTTP/3, so clients use HTTP/2")),
+    ("tcpKeepalive", KEEPALIVE),
+    (
+        "timeout.http.requestReceivedTimeout",
+        Changed("Postern limits only the pauses of a client, with `dataPlane.timeouts.clientIdle`"),
+    ),
+    ("tls.clientValidation", Unsupported("verify clients with `tls.frontend` in the Gateway")),
+    ("tls.session", Unneeded("Postern always lets clients resume sessions")),
+];
+/// The fields without which requests may get in that Envoy Gateway refuses, or with forged headers.
+const GUARDS: [&str; 4] = ["tls.clientValidation", "headers.earlyRequestHeaders", "the text", "spec"];
+/// The fields that decide which address the lists of a SecurityPolicy see.
+const ADDRESSES: [&str; 3] = ["clientIPDetection", "proxyProtocol", "enableProxyProtocol"];
+
+/// Converts a ClientTrafficPolicy.
+pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
+    let source = fields.source;
+    let attachments = context.attachments(fields);
+    let mut targets = context.index.targets(source);
+    targets.retain(|target| target.kind == "Gateway" && context.parameters.contains_key(&target.key));
+    let listeners = |target: &Target| {
+        context.index.objects.gateways.get(&target.key).map_or(0, |it| it.spec.listeners.len())
+    };
+    let is_whole = targets.iter().all(|target| target.section.is_none() || listeners(target) == 1);
+    let (mut data_plane, mut options) = (Value::Null, Vec::new());
+    if targets.is_empty() || !is_whole {
+        let fix = if is_whole {
+            "no Gateway of this policy is converted: add it to the input, or select its class with --from-class"
+        } else {
+            "Postern sets it for a whole Gateway: move it to a policy without `sectionName`, or the listener to its own Gateway"
+        };
+        let names = ADDRESSES.into_iter().chain(COPIED.map(|(name, _)| name));
+        names.chain(targets.is_empty().then_some("tls")).for_each(|name| fields.unsupported(name, fix));
+    } else {
+        data_plane = client_address(fields);
+        fields.copy("", &mut data_plane, &COPIED);
+    }
+    if !targets.is_empty() {
+        options = tls_options(fields);
+    }
+    for target in &targets {
+        let parameters = context.parameters.entry(target.key.clone()).or_default();
+        for (name, value) in data_plane.as_object().into_iter().flatten() {
+            set(parameters, &format!("dataPlane.{name}"), value.clone());
+        }
+        let has_own_policy = |name: &str| {
+            !context
+                .others(source, |other| other.overlaps(target) && other.section.as_deref() == Some(name))
+                .is_empty()
+        };
+        let all =
+            context.index.objects.gateways.get(&target.key).into_iter().flat_map(|it| &it.spec.listeners);
+        let names = Vec::from_iter(all.map(|it| it.name.clone()).filter(|name| {
+            target.section.as_ref().map_or_else(|| !has_own_policy(name), |section| section == name)
+        }));
+        let Some(gateway) = context.edit(target) else { continue };
+        gateway.sources.push(label(source));
+        for listener in gateway.value["spec"]["listeners"].as_array_mut().into_iter().flatten() {
+            if listener["tls"]["mode"] != "Passthrough"
+                && listener["tls"].is_object()
+                && names.iter().any(|it| listener["name"] == *it)
+            {
+                options
+                    .iter()
+                    .for_each(|(name, value)| listener["tls"]["options"][name] = value.as_str().into());
+            }
+        }
+    }
+    let mut headers = Value::Null;
+    let names = [
+        ("add", "responseHeaders.add"),
+        ("remove", "responseHeaders.remove"),
+        ("set", "responseHeaders.set"),
+    ];
+    fields.copy("headers.lateResponseHeaders.", &mut headers, &names);
+    for policy in Context::policies(source, "TrafficPolicy", &attachments, &headers) {
+        context.write(fields, policy);
+    }
+    fields.accept("timeout.http.requestReceivedTimeout", "0s");
+    fields.fixed("", &OTHERS);
+    let lists_addresses = context.of_kind("SecurityPolicy").iter().any(|policy| {
+        items(&policy.value["spec"]["authorization"]["rules"])
+            .iter()
+            .any(|rule| !rule["principal"]["clientCIDRs"].is_null())
+    });
+    if GUARDS.iter().any(|name| fields.has(name) || fields.has_hole(name))
+        || lists_addresses && ADDRESSES.iter().any(|name| fields.has_hole(name))
+    {
+        return context.close(fields, &attachments, false);
+    }
+    for target in targets.iter().filter(|target| target.key.namespace == source.key.namespace) {
+        context.edit(target).into_iter().for_each(|gateway| replaces(&mut gateway.value, source));
+    }
+}
+
+fn client_address(fields: &mut Fields<'_>) -> Value {
+    let mut settings = Value::Null;
+    fields.copy("clientIPDetection.xForwardedFor.", &mut settings, &[("trustedCIDRs", "trustedProxies")]);
+    let hops = fields.take("clientIPDetection.xForwardedFor.numTrustedHops");
+    if !settings.is_null() {
+        set(&mut settings, "clientAddress.from", "TrustedProxies");
+    } else if !hops.is_null() && hops != 0 {
+        set(&mut settings, "clientAddress", json!({ "from": "Hops", "hops": hops }));
+        let effect = "`X-Forwarded-Proto` and other headers of proxies are replaced until you list the proxies in `dataPlane.trustedProxies`";
+        fields.changed("clientIPDetection.xForwardedFor.numTrustedHops", effect);
+    }
+    if fields.flag("enableProxyProtocol") || fields.has("proxyProtocol") {
+        let is_listed = !settings["trustedProxies"].is_null();
+        if is_listed {
+            set(&mut settings, "proxyProtocol.optional", fields.flag("proxyProtocol.optional"));
+        }
+        for name in ["proxyProtocol", "enableProxyProtocol"] {
+            if is_listed {
+                fields.changed(name, "only the networks in `dataPlane.trustedProxies` may send the header: add your load balancer's");
+            } else {
+                fields.unsupported(name, "Postern must know who may send the header: set `dataPlane.trustedProxies` and `dataPlane.proxyProtocol`");
+            }
+        }
+    }
+    settings
+}
+
+/// Returns the `tls.options` of the listeners.
+fn tls_options(fields: &mut Fields<'_>) -> Vec<(&'static str, String)> {
+    let mut options = Vec::new();
+    match fields.text("tls.minVersion") {
+        Some("1.3") => options.push(("postern.dev/tls-min-version", "1.3".into())),
+        Some("1.0" | "1.1") => fields.changed("tls.minVersion", "Postern needs at least TLS 1.2"),
+        Some("1.2" | "Auto") | None => {}
+        Some(_) => fields.unsupported("tls.minVersion", "use \"1.2\" or \"1.3\""),
+    }
+    if !fields.accept("tls.maxVersion", "1.3") && !fields.accept("tls.maxVersion", "Auto") {
+        fields.changed("tls.maxVersion", "Postern always offers TLS 1.3");
+    }
+    let lists = [
+        ("alpnProtocols", "postern.dev/alpn", ","),
+        ("ciphers", "postern.dev/tls-cipher-suites", ":"),
+        ("ecdhCurves", "postern.dev/tls-groups", ","),
+    ];
+    for (name, option, separator) in lists {
+        let value = fields.texts(&format!("tls.{name}")).join(separator);
+        if !["", "h2,http/1.1"].contains(&value.as_str()) {
+            options.push((option, value));
+        }
+    }
+    if fields.has("tls.ciphers") {
+        fields.judge(
+            "tls.ciphers",
+            Verdict::Changed("suites other than ECDHE with AES-GCM or ChaCha20 are left out".into()),
+        );
+    }
+    options
+}

@@ -1,0 +1,300 @@
+//! The state of a conversion: the input, the objects that were written so far, and the verdicts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::ObjectKey;
+use postern_translate::api::{GROUP, OWN_GROUP};
+use postern_translate::ingress::Verdict;
+use postern_translate::manifest::{self, Foreign, TARGET_FIELDS};
+use serde_json::{Value, json};
+
+use super::fields::{Fields, nonempty, set};
+use crate::foreign::targets::Index;
+use crate::foreign::{REPLACES, Target, text};
+
+/// What becomes of a field.
+pub struct Finding {
+    /// The object of the input, as `KIND NAMESPACE/NAME`.
+    pub object: String,
+    /// Its namespace.
+    pub namespace: String,
+    /// The path of the field below `spec`, or a topic.
+    pub subject: String,
+    /// What becomes of it.
+    pub verdict: Verdict,
+}
+
+/// An object of the output.
+pub struct Written {
+    /// The object.
+    pub value: Value,
+    /// The objects of the input that it stands for, named as in [`Finding::object`].
+    pub sources: Vec<String>,
+}
+
+/// The `targetRefs` and `targetSelectors` of Postern's policies, by namespace.
+pub type Attachments = BTreeMap<String, Value>;
+
+/// The state of a conversion.
+pub struct Context<'a> {
+    /// The objects that Postern reads.
+    pub index: Index<'a>,
+    /// The objects of Envoy Gateway, each with its targets.
+    pub sources: Vec<(&'a Foreign, Vec<Target>)>,
+    /// The new objects.
+    pub written: Vec<Written>,
+    /// The Gateways and routes of the input that have to change.
+    pub edited: BTreeMap<Target, Written>,
+    /// The `spec` of the PosternParameters of each Gateway that is converted.
+    pub parameters: BTreeMap<ObjectKey, Value>,
+    /// The references that take the place of those to Backends and HTTPRouteFilters, by kind and name.
+    pub references: BTreeMap<(&'static str, ObjectKey), Value>,
+    /// The verdicts.
+    pub findings: Vec<Finding>,
+    names: BTreeSet<(String, ObjectKey)>,
+}
+
+impl<'a> Context<'a> {
+    /// Starts a conversion.
+    pub fn new(index: Index<'a>, sources: impl Iterator<Item = &'a Foreign>) -> Self {
+        // Of two definitions the last one counts, as with `kubectl apply`.
+        let sources = BTreeMap::from_iter(sources.map(|it| ((&it.kind, &it.key), it)));
+        Self {
+            sources: sources.into_values().map(|it| (it, index.targets(it))).collect(),
+            index,
+            written: Vec::new(),
+            edited: BTreeMap::new(),
+            parameters: BTreeMap::new(),
+            references: BTreeMap::new(),
+            findings: Vec::new(),
+            names: BTreeSet::new(),
+        }
+    }
+
+    /// Returns the objects of Envoy Gateway of one kind.
+    pub fn of_kind(&self, kind: &str) -> Vec<&'a Foreign> {
+        self.sources.iter().map(|(source, _)| *source).filter(|source| source.kind == kind).collect()
+    }
+
+    /// Returns the other policies of the same kind that have a target for which `is_wanted` holds.
+    pub fn others(&self, policy: &Foreign, is_wanted: impl Fn(&Target) -> bool) -> Vec<&'a Foreign> {
+        let others =
+            self.sources.iter().filter(|(other, _)| other.kind == policy.kind && other.key != policy.key);
+        others.filter(|(_, targets)| targets.iter().any(&is_wanted)).map(|(other, _)| *other).collect()
+    }
+
+    /// Returns the policies of the same kind that this one replaces in Envoy Gateway, because they are at a higher level.
+    pub fn above(&self, policy: &Foreign) -> Vec<&'a Foreign> {
+        let targets = self.index.targets(policy);
+        let ancestors = Vec::from_iter(targets.iter().flat_map(|it| it.ancestors(self.index.objects)));
+        self.others(policy, |other| {
+            ancestors.iter().any(|it| it.overlaps(other))
+                || targets.iter().any(|it| it.section.is_some() && it.whole() == *other)
+        })
+    }
+
+    /// Returns the routes and rules of the input that a policy decides about, which excludes routes with a policy of their own.
+    pub fn routes(&self, policy: &Foreign) -> Vec<Target> {
+        let targets = self.index.targets(policy);
+        let mut found = Vec::new();
+        for route in self.index.objects.routes().map(|route| Target::new(route.kind.as_str(), route.key)) {
+            found.extend(targets.iter().filter(|target| target.whole() == route).cloned());
+            let ancestors = route.ancestors(self.index.objects);
+            if ancestors.iter().any(|parent| targets.iter().any(|target| target.overlaps(parent)))
+                && self.others(policy, |other| *other == route).is_empty()
+            {
+                found.push(route);
+            }
+        }
+        found
+    }
+
+    /// Reads the targets of a policy. Postern's policies reach only their own namespace, so targets in others get a policy there.
+    pub fn attachments(&self, fields: &mut Fields<'_>) -> Attachments {
+        let source = fields.source;
+        let mut references = BTreeMap::<String, Vec<Value>>::new();
+        let mut selectors = Vec::new();
+        let mut listed = Vec::from_iter(fields.has("targetRef").then(|| "targetRef".to_owned()));
+        listed.extend(fields.list("targetRefs"));
+        for path in listed {
+            fields.accept(&format!("{path}.group"), GROUP);
+            fields.accept(&format!("{path}.namespace"), source.key.namespace.as_str());
+            for name in ["kind", "name", "sectionName"] {
+                fields.text(&format!("{path}.{name}"));
+            }
+        }
+        for path in fields.list("targetSelectors") {
+            let mut selector = json!({ "group": GROUP });
+            fields.accept(&format!("{path}.group"), GROUP);
+            let names = ["kind", "matchLabels", "matchExpressions"];
+            fields.copy(&format!("{path}."), &mut selector, &names.map(|name| (name, name)));
+            selectors.push(selector);
+            if !fields.accept(&format!("{path}.namespaces.from"), "Same") {
+                let effect = "targets in other namespaces are listed by name, so add new ones by hand";
+                fields.changed(&format!("{path}.namespaces"), effect);
+            }
+        }
+        let mut named = source.clone();
+        if let Some(spec) = named.value.get_mut("spec").and_then(Value::as_object_mut) {
+            spec.retain(|name, value| name != TARGET_FIELDS[2] || value.is_object());
+        }
+        let elsewhere =
+            self.index.targets(source).into_iter().filter(|it| it.key.namespace != source.key.namespace);
+        for target in BTreeSet::from_iter(self.index.targets(&named).into_iter().chain(elsewhere)) {
+            let of_class = self.index.objects.gateways.iter();
+            let of_class = of_class.filter(|(_, it)| it.spec.gateway_class_name == target.key.name);
+            let targets = match target.kind {
+                "GatewayClass" => of_class.map(|(key, _)| Target::new("Gateway", key)).collect(),
+                _ => vec![target.clone()],
+            };
+            for Target { kind, key, section } in targets {
+                let mut reference = json!({ "group": GROUP, "kind": kind, "name": key.name });
+                set(&mut reference, "sectionName", section);
+                references.entry(key.namespace).or_default().push(reference);
+            }
+        }
+        let mut attachments = Attachments::from_iter(
+            references.into_iter().map(|(it, list)| (it, json!({ "targetRefs": list }))),
+        );
+        if !selectors.is_empty() {
+            set(
+                attachments.entry(source.key.namespace.clone()).or_default(),
+                "targetSelectors",
+                nonempty(selectors),
+            );
+        }
+        if attachments.is_empty() {
+            fields.remark(
+                "targets",
+                Verdict::Unsupported("it names no Gateway or route: correct its `targetRefs`".into()),
+            );
+        }
+        attachments
+    }
+
+    /// Returns a policy of Postern for each namespace of the targets, or none if `settings` is null.
+    pub fn policies(source: &Foreign, kind: &str, attachments: &Attachments, settings: &Value) -> Vec<Value> {
+        let Some(settings) = settings.as_object() else { return Vec::new() };
+        let policies = attachments.iter().map(|(namespace, targets)| {
+            let mut spec = targets.clone();
+            settings.iter().for_each(|(name, value)| set(&mut spec, name, value.clone()));
+            let mut policy = own(kind, &ObjectKey::new(namespace, &source.key.name), spec);
+            if *namespace == source.key.namespace {
+                replaces(&mut policy, source);
+            }
+            policy
+        });
+        policies.collect()
+    }
+
+    /// Writes policies that deny all requests to the targets, in place of a guard that cannot be converted.
+    pub fn close(&mut self, fields: &mut Fields<'_>, attachments: &Attachments, is_replaceable: bool) {
+        let source = fields.source;
+        for (namespace, targets) in attachments {
+            let mut spec = targets.clone();
+            set(&mut spec, "addresses.allow", json!([]));
+            set(&mut spec, "replaceable", is_replaceable.then_some(true));
+            let name =
+                self.write(fields, own("AccessPolicy", &ObjectKey::new(namespace, &source.key.name), spec));
+            let fix = format!(
+                "AccessPolicy {namespace}/{name} refuses all of them with 403: replace its `addresses` with the checks that you need, or \
+                 delete it if the fields that are not supported protect nothing"
+            );
+            fields.remark("requests to its targets", Verdict::Unsupported(fix));
+        }
+    }
+
+    /// Adds an object to the output, reports what the API server would reject in it, and returns its name. The name gets a number if
+    /// another object has it.
+    pub fn write(&mut self, fields: &mut Fields<'_>, mut value: Value) -> String {
+        let name = self.reserve(&mut value);
+        if let Some(fix) = invalid(&value) {
+            fields.remark("the result", Verdict::Unsupported(fix));
+        }
+        self.written.push(Written { value, sources: vec![label(fields.source)] });
+        name
+    }
+
+    /// Gives an object a name that neither the output nor an object that the user wrote has, and returns it.
+    pub fn reserve(&mut self, value: &mut Value) -> String {
+        let (kind, metadata) = (text(&value["kind"]).to_owned(), &value["metadata"]);
+        let wanted = ObjectKey::new(text(&metadata["namespace"]), text(&metadata["name"]));
+        let (mut key, mut number) = (wanted.clone(), 1);
+        let is_users = |key: &ObjectKey| {
+            let found = self.index.objects.get(&kind, key);
+            found.is_some_and(|it| {
+                it.metadata().labels.as_ref().is_none_or(|labels| !labels.contains_key(CONVERTED))
+            })
+        };
+        while is_users(&key) || !self.names.insert((kind.clone(), key.clone())) {
+            number += 1;
+            key.name = format!("{}-{number}", wanted.name);
+        }
+        value["metadata"]["name"] = key.name.as_str().into();
+        value["metadata"]["labels"][CONVERTED] = "envoy-gateway".into();
+        key.name
+    }
+
+    /// Returns the copy of a Gateway or a route that goes into the output, if the input has the object.
+    pub fn edit(&mut self, target: &Target) -> Option<&mut Written> {
+        let object = self.index.objects.get(target.kind, &target.key)?;
+        Some(self.edited.entry(target.whole()).or_insert_with(|| {
+            let mut annotations = object.metadata().annotations.clone().unwrap_or_default();
+            annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
+            let mut value = manifest(&format!("{GROUP}/v1"), target.kind, &target.key);
+            set(&mut value, "metadata.labels", json!(object.metadata().labels));
+            set(&mut value, "metadata.annotations", (!annotations.is_empty()).then(|| json!(annotations)));
+            value["spec"] = json!(object)["spec"].take();
+            Written { value, sources: vec![target.to_string()] }
+        }))
+    }
+
+    /// Records the verdicts on an object of Envoy Gateway.
+    pub fn finish(&mut self, fields: &Fields<'_>) {
+        for (subject, verdict) in fields.report() {
+            let (object, namespace) = (label(fields.source), fields.source.key.namespace.clone());
+            self.findings.push(Finding { object, namespace, subject, verdict });
+        }
+    }
+
+    /// Records a verdict on a Gateway or a route.
+    pub fn judge(&mut self, target: &Target, subject: &str, verdict: Verdict) {
+        let (object, namespace) = (target.to_string(), target.key.namespace.clone());
+        self.findings.push(Finding { object, namespace, subject: subject.into(), verdict });
+    }
+}
+
+/// The label of the new objects. A later conversion may replace an object that has it.
+const CONVERTED: &str = "postern.dev/converted-from";
+
+/// Returns `SecurityPolicy shop/login`.
+pub fn label(source: &Foreign) -> String {
+    format!("{} {}", source.kind, source.key)
+}
+
+/// Returns an object without a `spec`.
+pub fn manifest(api_version: &str, kind: &str, key: &ObjectKey) -> Value {
+    json!({ "apiVersion": api_version, "kind": kind, "metadata": { "name": key.name, "namespace": key.namespace } })
+}
+
+/// Returns an object of one of Postern's kinds.
+pub fn own(kind: &str, key: &ObjectKey, spec: Value) -> Value {
+    let mut object = manifest(&format!("{OWN_GROUP}/v1alpha1"), kind, key);
+    object["spec"] = spec;
+    object
+}
+
+/// Notes in an object that it replaces a policy, so that `postern lint` no longer reports the policy.
+pub fn replaces(object: &mut Value, source: &Foreign) {
+    let names = &mut object["metadata"]["annotations"][REPLACES];
+    let name = format!("{}/{}", source.kind, source.key.name);
+    let mut all = BTreeSet::from_iter(text(names).split(',').filter(|it| !it.is_empty()));
+    all.insert(&name);
+    *names = Vec::from_iter(all).join(",").into();
+}
+
+/// Says why the API server would reject an object.
+pub fn invalid(object: &Value) -> Option<String> {
+    let error = manifest::validate(object).into_iter().next()?;
+    Some(format!("in the {}, `{}` {}: correct the input", text(&object["kind"]), error.path, error.message))
+}

@@ -1,0 +1,245 @@
+//! Reads the `spec` of an object of Envoy Gateway, and records a verdict for each field that is read.
+//!
+//! A field that nothing reads, or whose value has an unexpected type, is not supported. So no field is lost without a report.
+
+use std::collections::BTreeMap;
+
+use postern_translate::ingress::Verdict;
+use postern_translate::manifest::Foreign;
+use serde_json::{Map, Value};
+
+use crate::foreign::items;
+
+/// What becomes of a field whatever its value is.
+#[derive(Clone, Copy)]
+pub enum Fixed {
+    /// It is left out without an effect on requests, for this reason.
+    Unneeded(&'static str),
+    /// It is left out, with this effect.
+    Changed(&'static str),
+    /// It cannot be converted, and this can be done about it.
+    Unsupported(&'static str),
+}
+
+/// The fields of one object. A path is written as in `jwt.providers[0].issuer`.
+pub struct Fields<'a> {
+    /// The object.
+    pub source: &'a Foreign,
+    verdicts: BTreeMap<String, Verdict>,
+    /// Verdicts that are about no single field, with their subject.
+    remarks: Vec<(String, Verdict)>,
+}
+
+impl<'a> Fields<'a> {
+    /// Starts to read an object.
+    pub fn new(source: &'a Foreign) -> Self {
+        let flaws = source.flaw.iter().map(|flaw| ("the text".into(), Verdict::Unsupported(flaw.clone())));
+        Self { source, verdicts: BTreeMap::new(), remarks: flaws.collect() }
+    }
+
+    /// Returns a value without a verdict on it. It is null if the field is not set.
+    pub fn peek(&self, path: &str) -> &'a Value {
+        let pointer = format!("/spec/{}", path.replace(['.', '['], "/").replace(']', ""));
+        self.source.value.pointer(&pointer).unwrap_or(&Value::Null)
+    }
+
+    /// Returns whether a field is set.
+    pub fn has(&self, path: &str) -> bool {
+        !self.peek(path).is_null()
+    }
+
+    /// Records the verdict on a field and everything in it, if the field is set.
+    pub fn judge(&mut self, path: &str, verdict: Verdict) {
+        if self.has(path) {
+            self.verdicts.insert(path.into(), verdict);
+        }
+    }
+
+    /// Records one verdict on the whole object.
+    pub fn judge_all(&mut self, verdict: Verdict) {
+        self.verdicts.insert(String::new(), verdict);
+    }
+
+    /// Records that requests are handled differently because of a field.
+    pub fn changed(&mut self, path: &str, effect: impl Into<String>) {
+        self.judge(path, Verdict::Changed(effect.into()));
+    }
+
+    /// Records that a field cannot be converted.
+    pub fn unsupported(&mut self, path: &str, fix: impl Into<String>) {
+        self.judge(path, Verdict::Unsupported(fix.into()));
+    }
+
+    /// Records a verdict that is about no single field.
+    pub fn remark(&mut self, subject: &str, verdict: Verdict) {
+        let remark = (subject.into(), verdict);
+        if !self.remarks.contains(&remark) {
+            self.remarks.push(remark);
+        }
+    }
+
+    /// Records the verdicts on those of some fields below `prefix` that have none yet.
+    pub fn fixed(&mut self, prefix: &str, table: &[(&str, Fixed)]) {
+        for (name, fixed) in table {
+            let path = format!("{prefix}{name}");
+            let verdict = match *fixed {
+                Fixed::Unneeded(text) => Verdict::Unneeded(text.into()),
+                Fixed::Changed(text) => Verdict::Changed(text.into()),
+                Fixed::Unsupported(text) => Verdict::Unsupported(text.into()),
+            };
+            if !self.verdicts.contains_key(&path) {
+                self.judge(&path, verdict);
+            }
+        }
+    }
+
+    /// Keeps a value of any type, for a field of Postern that is validated later.
+    pub fn take(&mut self, path: &str) -> Value {
+        self.judge(path, Verdict::Kept);
+        self.peek(path).clone()
+    }
+
+    /// Keeps a string.
+    pub fn text(&mut self, path: &str) -> Option<&'a str> {
+        self.peek(path).as_str().inspect(|_| self.judge(path, Verdict::Kept))
+    }
+
+    /// Keeps a boolean, which is false if it is not set.
+    pub fn flag(&mut self, path: &str) -> bool {
+        self.peek(path).as_bool().inspect(|_| self.judge(path, Verdict::Kept)).unwrap_or_default()
+    }
+
+    /// Keeps a field if it has this value, and returns whether it has.
+    pub fn accept(&mut self, path: &str, value: impl Into<Value>) -> bool {
+        let is_equal = *self.peek(path) == value.into();
+        if is_equal {
+            self.judge(path, Verdict::Kept);
+        }
+        is_equal
+    }
+
+    /// Returns the paths of the items of a list.
+    pub fn list(&mut self, path: &str) -> Vec<String> {
+        self.accept(path, Value::Array(Vec::new()));
+        (0..items(self.peek(path)).len()).map(|index| format!("{path}[{index}]")).collect()
+    }
+
+    /// Keeps a list of strings.
+    pub fn texts(&mut self, path: &str) -> Vec<&'a str> {
+        self.list(path).iter().filter_map(|item| self.text(item)).collect()
+    }
+
+    /// Keeps fields below `prefix`, each under another path in `into`.
+    pub fn copy(&mut self, prefix: &str, into: &mut Value, pairs: &[(&str, &str)]) {
+        for (from, to) in pairs {
+            set(into, to, self.take(&format!("{prefix}{from}")));
+        }
+    }
+
+    /// Keeps a reference to an object of a core kind in the same namespace, and returns its name.
+    pub fn local(&mut self, path: &str, kind: &str) -> Value {
+        self.accept(&format!("{path}.group"), "");
+        self.accept(&format!("{path}.kind"), kind);
+        let (namespace, own) = (format!("{path}.namespace"), self.source.key.namespace.as_str());
+        if !self.accept(&namespace, own) {
+            self.unsupported(
+                &namespace,
+                format!("Postern reads the {kind} only in namespace {own}: copy it there"),
+            );
+        }
+        self.take(&format!("{path}.name"))
+    }
+
+    /// Returns whether a field that is not supported is below `path`, or anywhere if that is empty.
+    pub fn has_hole(&self, path: &str) -> bool {
+        let is_hole = |(subject, verdict): &(String, Verdict)| {
+            subject.starts_with(path) && matches!(verdict, Verdict::Unsupported(_))
+        };
+        self.report().iter().any(is_hole)
+    }
+
+    /// Returns all verdicts. A field whose parts are all kept has one verdict.
+    pub fn report(&self) -> Vec<(String, Verdict)> {
+        let mut report = self.below("", &self.source.value["spec"]);
+        report.extend(self.remarks.iter().cloned());
+        report
+    }
+
+    fn below(&self, path: &str, value: &Value) -> Vec<(String, Verdict)> {
+        let subject = if path.is_empty() { "spec" } else { path };
+        if let Some(verdict) = self.verdicts.get(path) {
+            return vec![(subject.into(), verdict.clone())];
+        }
+        let is_entered = |mark: char| {
+            let prefix = format!("{path}{mark}");
+            self.verdicts.range(prefix.clone()..).next().is_some_and(|(next, _)| next.starts_with(&prefix))
+        };
+        let parts: Vec<_> = match value {
+            Value::Null => Vec::new(),
+            Value::Object(fields) if path.is_empty() || is_entered('.') => {
+                // A key with a dot must not pass for the nested field of that path.
+                let name = |name: &String| {
+                    if name.contains(['.', '[']) || name.is_empty() {
+                        format!("{name:?}")
+                    } else {
+                        name.clone()
+                    }
+                };
+                let dot = if path.is_empty() { "" } else { "." };
+                fields
+                    .iter()
+                    .flat_map(|(key, value)| self.below(&format!("{path}{dot}{}", name(key)), value))
+                    .collect()
+            }
+            Value::Array(list) if is_entered('[') => list
+                .iter()
+                .enumerate()
+                .flat_map(|(index, item)| self.below(&format!("{path}[{index}]"), item))
+                .collect(),
+            _ => {
+                let fix = "Postern has no equivalent of this field or value".into();
+                return vec![(subject.into(), Verdict::Unsupported(fix))];
+            }
+        };
+        if path.is_empty() || parts.is_empty() || parts.iter().any(|(_, verdict)| *verdict != Verdict::Kept) {
+            parts
+        } else {
+            vec![(path.into(), Verdict::Kept)]
+        }
+    }
+}
+
+/// Sets the field of a path with dots, and creates the objects above it. Null sets nothing.
+pub fn set(object: &mut Value, path: &str, value: impl Into<Value>) {
+    let value = value.into();
+    if value.is_null() {
+        return;
+    }
+    let mut place = object;
+    for name in path.split('.') {
+        if !place.is_object() {
+            *place = Value::Object(Map::new());
+        }
+        place = &mut place[name];
+    }
+    *place = value;
+}
+
+/// Returns a list, or null if it is empty.
+pub fn nonempty<T: Into<Value>>(list: Vec<T>) -> Value {
+    if list.is_empty() { Value::Null } else { list.into() }
+}
+
+/// Returns the whole seconds of a duration such as `1h30m`, rounded up.
+pub fn seconds(duration: &Value) -> Option<u64> {
+    let mut rest = duration.as_str().filter(|text| !text.is_empty())?;
+    let mut milliseconds = 0_u64;
+    while !rest.is_empty() {
+        let (number, after) = rest.split_at(rest.find(|it: char| !it.is_ascii_digit())?);
+        let units = [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000)];
+        let (after, unit) = units.iter().find_map(|(name, unit)| Some((after.strip_prefix(name)?, *unit)))?;
+        milliseconds = milliseconds.checked_add(number.parse::<u64>().ok()?.checked_mul(unit)?)?;
+        rest = after;
+    }
+    Some(milliseconds.div_ceil(1000))
+}

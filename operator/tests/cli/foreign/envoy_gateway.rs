@@ -1,0 +1,294 @@
+//! `postern from-envoy-gateway`: what it writes, and that no guard is lost.
+
+use postern_support::run::{changed, fixtures};
+use postern_support::transcript::{run, transcript};
+use serde_json::{Value, json};
+
+use super::{SHOP, object, outcome};
+use crate::cluster::Cluster;
+
+const ON_LEGACY: &str = "targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: legacy}]";
+const ON_OLD: &str = "targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: old}]";
+const OFFICE: &str = "authorization: {rules: [{action: Allow, principal: {clientCIDRs: [192.0.2.0/24]}}]}";
+
+fn envoy(kind: &str, spec: &str) -> String {
+    object(&format!("gateway.envoyproxy.io/{kind}"), spec)
+}
+
+fn security(settings: &str) -> String {
+    format!("{SHOP}{}", envoy("SecurityPolicy", &format!("{ON_LEGACY}, {settings}")))
+}
+
+/// Returns the exit code and the JSON of a conversion.
+fn convert(input: &str) -> (i32, Value) {
+    let (code, out, err) = outcome("from-envoy-gateway -f - -o json", input);
+    (code, serde_json::from_str(&out).unwrap_or_else(|_| panic!("no JSON: {err}")))
+}
+
+/// Returns the `spec` of each object of a kind in a result.
+fn specs<'a>(result: &'a Value, kind: &str) -> Vec<&'a Value> {
+    let objects = result["objects"].as_array().expect("a list").iter();
+    objects.filter(|it| it["kind"] == kind).map(|it| &it["spec"]).collect()
+}
+
+/// Returns the input as it is after its conversion was applied.
+fn applied(input: &str) -> String {
+    format!("{input}\n{}", outcome("from-envoy-gateway -f -", input).1)
+}
+
+/// Asserts the verdict of the AccessPolicies on requests, each given as a client's address, a request and the verdict.
+fn assert_verdicts(name: &str, input: &str, cases: &[(&str, &str, &str)]) {
+    let cases = cases.iter().map(|(client, request, verdict)| {
+        json!({ "request": request, "gateway": "shop/old", "client": client, "expect": { "verdict": verdict } })
+    });
+    let file = std::env::temp_dir().join(format!("postern-{name}-{}.json", std::process::id()));
+    std::fs::write(&file, Value::from_iter(cases).to_string()).expect("a file can be written");
+    let manifests = applied(input);
+    let (code, out, err) = outcome(&format!("test -f - {}", file.display()), &manifests);
+    std::fs::remove_file(file).expect("it was written");
+    assert_eq!(code, 0, "{out}{err}{manifests}");
+}
+
+#[test]
+fn common_fields_become_objects_that_postern_accepts() {
+    let line = "from-envoy-gateway -f envoy-gateway.yaml";
+    insta::assert_snapshot!("shop", transcript(line, &run(line, "")));
+    let (code, out, err) = outcome("status -f - --quiet", &applied(&changed("envoy-gateway.yaml", &[])));
+    assert_eq!((code, out.as_str()), (0, ""), "{err}");
+}
+
+#[test]
+fn methods_of_authentication_keep_their_secrets_and_headers() {
+    let cases = [
+        (
+            "basicAuth: {users: {name: staff}, forwardUsernameHeader: X-User}",
+            json!({ "basic": { "secretRef": { "name": "staff", "key": ".htpasswd" }, "header": "X-User", "forwardCredential": true } }),
+        ),
+        (
+            "apiKeyAuth: {credentialRefs: [{name: keys}], extractFrom: [{headers: [X-Key]}], sanitize: true}",
+            json!({ "apiKey": { "secretRefs": [{ "name": "keys" }], "from": [{ "header": "X-Key" }], "forwardCredential": false } }),
+        ),
+        (
+            "jwt: {providers: [{name: a, issuer: 'https://a.test', audiences: [b], remoteJWKS: {uri: 'https://a.test/k'}, \
+             extractFrom: {cookies: [c]}}]}",
+            json!({ "jwt": { "issuer": "https://a.test", "audiences": ["b"], "keys": { "url": "https://a.test/k" },
+                "from": [{ "cookie": "c" }], "forwardCredential": true } }),
+        ),
+    ];
+    for (settings, method) in cases {
+        let (code, result) = convert(&security(settings));
+        assert_eq!(
+            (code, &specs(&result, "AccessPolicy")[0]["authentication"]["anyOf"]),
+            (0, &json!([method])),
+            "{result:#}"
+        );
+    }
+}
+
+#[test]
+fn authorization_service_in_another_namespace_gets_a_grant() {
+    let grant = "---\n{apiVersion: gateway.networking.k8s.io/v1, kind: ReferenceGrant, metadata: {name: auth, namespace: auth}, spec: \
+        {from: [{group: gateway.envoyproxy.io, kind: SecurityPolicy, namespace: shop}], to: [{group: '', kind: Service}]}}\n\
+        ---\n{apiVersion: v1, kind: Service, metadata: {name: auth, namespace: auth}, spec: {ports: [{port: 80}]}}\n";
+    let settings = "extAuth: {headersToExtAuth: [cookie], http: {backendRefs: [{name: auth, namespace: auth, port: 80}], path: /check}}";
+    let input = security(settings) + grant;
+    let (code, result) = convert(&input);
+    assert_eq!(
+        (code, &specs(&result, "AccessPolicy")[0]["external"]["http"]),
+        (0, &json!({ "allowedHeaders": ["cookie"], "path": "/check" }))
+    );
+    let (code, out, _) = outcome("status -f - --quiet", &applied(&input));
+    assert_eq!((code, out.as_str()), (0, ""));
+}
+
+#[test]
+fn rules_of_authorization_decide_as_before() {
+    let rules = "authorization: {rules: [{action: Deny, principal: {clientCIDRs: [192.0.2.66/32]}}, \
+        {action: Allow, principal: {clientCIDRs: [192.0.2.0/24]}, operation: {methods: [GET]}}, \
+        {action: Deny, principal: {clientCIDRs: [0.0.0.0/0]}}]}";
+    let (get, post) = ("GET http://legacy.test/", "POST http://legacy.test/");
+    let cases = [
+        ("192.0.2.1", get, "admitted"),
+        ("192.0.2.1", post, "refused"),
+        ("192.0.2.66", get, "refused"),
+        ("198.51.100.1", get, "refused"),
+    ];
+    assert_verdicts("rules", &security(rules), &cases);
+    assert_verdicts("default", &security("authorization: {}"), &[("192.0.2.1", get, "refused")]);
+}
+
+#[test]
+fn policy_of_a_route_replaces_that_of_its_gateway_unless_it_merges() {
+    let above = envoy("SecurityPolicy", &format!("{ON_OLD}, {OFFICE}")).replace("name: it,", "name: office,");
+    let partner = OFFICE.replace("192.0.2.0", "198.51.100.0");
+    let (legacy, orders) = ("GET http://legacy.test/", "GET http://orders.test/");
+    let cases = [
+        ("198.51.100.1", legacy, "admitted"),
+        ("192.0.2.1", legacy, "refused"),
+        ("198.51.100.1", orders, "refused"),
+    ];
+    assert_verdicts("replaces", &(security(&partner) + &above), &cases);
+    let merges = security(&format!("{partner}, mergeType: StrategicMerge")) + &above;
+    assert_verdicts("merges", &merges, &[("198.51.100.1", legacy, "refused")]);
+}
+
+#[test]
+fn guard_that_cannot_be_converted_refuses_all_requests() {
+    let settings = [
+        "newLogin: {}",
+        "basicAuth: {users: {name: staff, namespace: other}}",
+        "basicAuth: {users: {name: staff}}, apiKeyAuth: {credentialRefs: [{name: keys}], extractFrom: [{headers: [a]}]}",
+        "apiKeyAuth: {credentialRefs: [{name: keys}], extractFrom: [{params: [key]}]}",
+        "jwt: {providers: [{name: a, remoteJWKS: {uri: 'https://a.test/k'}}]}",
+        "jwt: {providers: []}",
+        "oidc: {provider: {issuer: 'https://a.test'}, clientIDRef: {name: a}, clientSecret: {name: a}}",
+        "extAuth: {grpc: {backendRefs: [{name: a, port: 80}]}, contextExtensions: [{name: role, value: admin}]}",
+        "extAuth: {http: {path: /check}}",
+        "authorization: {rules: [{action: Allow, principal: {headers: [{name: a, values: [b]}]}}]}",
+        "authorization: {rules: [{action: Allow, principal: {clientCIDRs: 10.0.0.0/8}}]}",
+        "authorization: {rules: [{action: Allow, principal: {clientCIDRs: []}}]}",
+        "authorization: {defaultAction: Allow, rules: {action: Deny}}",
+        "authorization: {defaultAction: Allow, rules: [{action: Deny, cel: 'true'}]}",
+        "authorization: {defaultAction: Allow, rules: [{action: Allow, principal: {clientCIDRs: [10.0.0.1/32]}}, \
+         {action: Deny, principal: {clientCIDRs: [10.0.0.0/8]}}]}",
+        "authorization: {defaultAction: Deny, defaultAction: Allow}",
+    ];
+    let mut inputs = Vec::from_iter(settings.map(security));
+    inputs.extend([
+        format!("{SHOP}{}", envoy("EnvoyExtensionPolicy", &format!("{ON_LEGACY}, lua: [{{inline: check}}]"))),
+        format!(
+            "{SHOP}{}",
+            envoy("EnvoyPatchPolicy", "targetRef: {kind: GatewayClass, name: eg}, jsonPatches: [{}]")
+        ),
+        format!(
+            "{SHOP}{}",
+            envoy("ClientTrafficPolicy", &format!("{ON_OLD}, tls: {{clientValidation: {{}}}}"))
+        ),
+        format!("{SHOP}{}", envoy("SecurityPolcy", &format!("{ON_LEGACY}, {OFFICE}"))),
+        // The list would see the address of the proxy in front.
+        security(OFFICE)
+            + &envoy(
+                "ClientTrafficPolicy",
+                &format!("{ON_OLD}, clientIPDetection: {{customHeader: {{name: a}}}}"),
+            ),
+    ]);
+    for input in inputs {
+        let (code, out, _) = outcome("from-envoy-gateway -f -", &input);
+        assert!(
+            code == 1 && out.contains("requests to its targets: not supported: AccessPolicy shop/it"),
+            "{input}{out}"
+        );
+        assert_verdicts("closed", &input, &[("192.0.2.1", "GET http://legacy.test/", "refused")]);
+    }
+}
+
+#[test]
+fn backend_keeps_its_tls_or_is_not_converted() {
+    let route =
+        SHOP.replace("{name: orders, port: 80}", "{group: gateway.envoyproxy.io, kind: Backend, name: it}");
+    let policy = "---\n{apiVersion: gateway.networking.k8s.io/v1, kind: BackendTLSPolicy, metadata: {name: it, namespace: shop}, spec: \
+        {targetRefs: [{group: gateway.envoyproxy.io, kind: Backend, name: it}], validation: {hostname: a.example, wellKnownCACertificates: System}}}\n";
+    let with = |spec: &str| convert(&format!("{route}{policy}{}", envoy("Backend", spec)));
+    let (code, result) = with("endpoints: [{fqdn: {hostname: b.example, port: 443}}]");
+    assert_eq!(
+        (code, &specs(&result, "XBackend")[0]["tls"]["validation"]["hostname"]),
+        (0, &json!("a.example"))
+    );
+    for spec in [
+        "endpoints: [{ip: {address: 192.0.2.1, port: 443}}]",
+        "type: DynamicResolver",
+        "endpoints: [{unix: {path: /a}}]",
+    ] {
+        let (code, result) = with(spec);
+        let written = ["XBackend", "Service", "HTTPRoute"].map(|kind| specs(&result, kind).len());
+        assert_eq!((code, written), (1, [0; 3]), "{spec}");
+    }
+}
+
+#[test]
+fn tls_settings_become_options_of_the_listeners_that_they_target() {
+    let listeners = "{name: a, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: a}]}}, \
+        {name: b, port: 444, protocol: HTTPS, tls: {certificateRefs: [{name: a}]}}";
+    let spec = "targetRef: {kind: Gateway, name: old, sectionName: b}, tls: {minVersion: '1.3', alpnProtocols: [http/1.1]}";
+    let (_, result) = convert(
+        &(SHOP.replace("{name: admin, port: 81, protocol: HTTP}", listeners)
+            + &envoy("ClientTrafficPolicy", spec)),
+    );
+    let listeners = &specs(&result, "Gateway")[0]["listeners"];
+    assert_eq!(listeners[1]["tls"]["options"], Value::Null);
+    assert_eq!(
+        listeners[2]["tls"]["options"],
+        json!({ "postern.dev/tls-min-version": "1.3", "postern.dev/alpn": "http/1.1" })
+    );
+}
+
+#[test]
+fn gateway_whose_proxy_settings_are_missing_is_not_accepted() {
+    let input = changed(
+        "envoy-gateway.yaml",
+        &[("name: proxy, namespace: envoy}\nspec:\n  logging", "name: other}\nspec:\n  logging")],
+    );
+    let (code, out, _) = outcome("status -f - --quiet", &applied(&input));
+    assert!(code == 1 && out.contains("Gateway shop/web: Accepted is False (InvalidParameters)"), "{out}");
+}
+
+#[test]
+fn internal_service_gets_no_settings_of_a_load_balancer() {
+    let input = changed(
+        "envoy-gateway.yaml",
+        &[("type: NodePort", "type: ClusterIP, loadBalancerClass: a.example/b")],
+    );
+    assert_eq!(specs(&convert(&input).1, "PosternParameters")[0]["service"], json!({ "type": "ClusterIP" }));
+}
+
+#[test]
+fn policy_with_a_syntax_error_stops_the_conversion() {
+    let (code, out, err) = outcome("from-envoy-gateway -f -", &security("basicAuth: {users: ["));
+    assert!(code == 3 && out.is_empty() && err.contains("a guard could be lost"), "{code}: {out}{err}");
+}
+
+#[test]
+fn policy_that_the_user_wrote_is_not_overwritten() {
+    let own = object("postern.dev/AccessPolicy", &format!("{ON_OLD}, addresses: {{deny: [10.0.0.0/8]}}"));
+    let input = security(OFFICE) + &own;
+    for input in [applied(&input), input] {
+        assert_eq!(convert(&input).1["objects"][0]["metadata"]["name"], "it-2");
+    }
+}
+
+#[test]
+fn text_of_the_input_cannot_leave_a_comment() {
+    let (_, out, _) = outcome("from-envoy-gateway -f -", &security(r#""a\nkind: Secret\u2028b": 1"#));
+    assert!(out.contains("a kind: Secret b: not supported") && !out.contains("\nkind: Secret"), "{out}");
+}
+
+#[test]
+fn input_without_envoy_gateway_is_an_error() {
+    let (code, out, err) = outcome("from-envoy-gateway -f shop.yaml", "");
+    assert!(code == 3 && out.is_empty() && err.contains("nothing to convert"), "{code}: {err}");
+}
+
+#[test]
+fn cluster_is_converted_and_a_kind_that_cannot_be_read_is_an_error() {
+    let objects = std::fs::read_to_string(fixtures().join("cluster.yaml")).expect("the fixture is there");
+    let target = "targetRef: {kind: Gateway, name: web}";
+    let manifests = format!(
+        "{objects}\n{}{}",
+        envoy("SecurityPolicy", &format!("{target}, {OFFICE}")),
+        envoy("BackendTrafficPolicy", &format!("{target}, retry: {{}}"))
+    );
+    let run = |cluster: Cluster| {
+        outcome(&format!("from-envoy-gateway --cluster --kubeconfig {}", cluster.kubeconfig.display()), "")
+    };
+    let (code, out, err) = run(Cluster::start("envoy", &manifests, |_| true));
+    assert!(
+        code == 0 && out.contains("kind: AccessPolicy") && out.contains("kind: TrafficPolicy"),
+        "{out}{err}"
+    );
+    let (code, out, err) =
+        run(Cluster::start("envoy-closed", &manifests, |path| !path.contains("securitypolicies")));
+    assert!(
+        code == 3 && out.is_empty() && err.contains("you lack permission to list SecurityPolicy"),
+        "{out}{err}"
+    );
+}
