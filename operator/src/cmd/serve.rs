@@ -36,7 +36,7 @@ Examples:
 #[derive(clap::Args)]
 #[command(after_help = HELP)]
 #[command(group(clap::ArgGroup::new("manifests").args(["filename", "kustomize"]).required(true).multiple(true)))]
-#[command(mut_arg("root", |it| it.hide(true)))]
+#[command(mut_arg("root", |it| it.hide(true)), mut_arg("assume_gateways", |it| it.hide(true)))]
 pub struct Args {
     #[command(flatten)]
     files: Files,
@@ -74,6 +74,10 @@ pub fn run(args: Args) -> Result<Verdict, Failure> {
     if !args.files.options.root.is_empty() {
         let hint = "build the kustomization with -k DIR, which applies its patches, too";
         return Err(Failure::Usage(Message::new("--root is for analysis, and cannot be served").hint(hint)));
+    }
+    if args.files.options.assume_gateways {
+        let message = Message::new("--assume-gateways is for analysis, and cannot be served");
+        return Err(Failure::Usage(message.hint("add the manifest of the Gateway with another -f")));
     }
     log();
     let runtime = Runtime::new().map_err(|error| failed("cannot start a runtime", error))?;

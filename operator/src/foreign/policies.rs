@@ -11,6 +11,7 @@ use super::served::{Served, list};
 use super::targets::{Index, Target};
 use super::{Finding, IGNORE, REPLACES, items, text};
 use crate::input::Input;
+use crate::input::repository::ADOPTED_FROM;
 
 /// Policies that work with any implementation, because their controller only reads Gateways.
 const INDEPENDENT: [(&str, &str); 2] = [("kuadrant.io", "DNSPolicy"), ("kuadrant.io", "TLSPolicy")];
@@ -29,20 +30,23 @@ const OTHER_KINDS: [&str; 9] = [
     "WasmPlugin",
 ];
 /// Fields of policies that keep no request out, in the spelling of any vendor.
-const TUNING: [&str; 22] = [
+const TUNING: [&str; 26] = [
     "circuitBreaker",
     "compression",
     "compressor",
     "connection",
     "dns",
+    "enableProxyProtocol",
     "healthCheck",
     "http1",
     "http2",
     "http3",
+    "httpUpgrade",
     "keepAlive",
     "loadBalancer",
     "logging",
     "mergeType",
+    "proxyProtocol",
     "responseOverride",
     "retry",
     "sessionAffinity",
@@ -52,6 +56,7 @@ const TUNING: [&str; 22] = [
     "timeoutSec",
     "timeouts",
     "tracing",
+    "useClientProtocol",
 ];
 /// Kinds that keep no request out.
 const TUNING_KINDS: [&str; 4] =
@@ -136,18 +141,33 @@ fn is_tuning(spec: &Value) -> bool {
     spec.as_object().is_some_and(|fields| {
         fields.iter().all(|(name, value)| match name.as_str() {
             "default" | "defaults" | "override" | "overrides" => is_tuning(value),
+            "clientIPDetection" => value["customHeader"]["failClosed"] != true,
+            "tls" => is_usual_tls(value),
             name => TUNING.contains(&name) || TARGET_FIELDS.contains(&name),
+        })
+    })
+}
+
+/// Returns whether TLS settings refuse no client that Postern's defaults accept.
+fn is_usual_tls(tls: &Value) -> bool {
+    tls.as_object().is_some_and(|fields| {
+        fields.iter().all(|(name, value)| match name.as_str() {
+            "minVersion" => ["Auto", "1.0", "1.1", "1.2"].contains(&text(value)),
+            "maxVersion" => *value == "1.3",
+            name => ["alpnProtocols", "session"].contains(&name),
         })
     })
 }
 
 /// Returns the Gateways that a policy selects by the labels of their pods, or that it covers because they are its vendor's.
 fn implicit_targets(Foreign { group, kind, key, value, .. }: &Foreign, objects: &ObjectSet) -> Vec<Target> {
-    let of_vendor = |vendor: &str| {
+    let of_vendor = |vendor: &str| -> Vec<Target> {
         let gateways = objects.gateways.iter().filter(|(_, gateway)| {
-            let class = &gateway.spec.gateway_class_name;
-            let found = objects.gateway_classes.get(&ObjectKey::new("", class));
-            class.contains(vendor) || found.is_some_and(|class| class.spec.controller_name.contains(vendor))
+            let name = &gateway.spec.gateway_class_name;
+            let class = objects.gateway_classes.get(&ObjectKey::new("", name));
+            let adopted = class.and_then(|it| it.metadata.annotations.as_ref()?.get(ADOPTED_FROM));
+            let names = [Some(name), class.map(|it| &it.spec.controller_name), adopted];
+            names.into_iter().flatten().any(|name| name.contains(vendor))
         });
         gateways.map(|(key, _)| Target::new("Gateway", key)).collect()
     };
@@ -164,8 +184,17 @@ fn implicit_targets(Foreign { group, kind, key, value, .. }: &Foreign, objects: 
             of_vendor("cilium")
         }
         (_, "KongClusterPlugin") if value["metadata"]["labels"]["global"] == "true" => of_vendor("kong"),
-        ("security.istio.io", "AuthorizationPolicy" | "RequestAuthentication") => {
-            let labels = &value["spec"]["selector"]["matchLabels"];
+        (_, "AuthorizationPolicy" | "EnvoyFilter" | "RequestAuthentication" | "WasmPlugin")
+            if group.ends_with("istio.io") =>
+        {
+            let spec = &value["spec"];
+            let labels = spec["selector"].get("matchLabels").unwrap_or(&spec["workloadSelector"]["labels"]);
+            // Without a selector, it covers the pods of its namespace, and from Istio's own namespace all pods.
+            if labels.is_null() && TARGET_FIELDS.iter().all(|it| spec.get(it).is_none()) {
+                let is_covered =
+                    |it: &Target| [&*it.key.namespace, "istio-system"].contains(&&*key.namespace);
+                return of_vendor("istio").into_iter().filter(is_covered).collect();
+            }
             let names = ["gateway.networking.k8s.io/gateway-name", "istio.io/gateway-name"]
                 .map(|it| text(&labels[it]));
             let names = names.into_iter().filter(|name| !name.is_empty());

@@ -94,7 +94,7 @@ impl Input {
             ),
             None => (
                 format!("the {place} has no Gateway"),
-                "add the manifest of the Gateway with another -f. If a Helm chart has it, render the chart first".into(),
+                "add the manifest of the Gateway with another -f, or --assume-gateways if a Helm chart or another repository has it".into(),
             ),
         };
         let (why, hint): (String, String) = (why, hint);

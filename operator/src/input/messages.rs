@@ -95,7 +95,8 @@ fn unset_variables(errors: &[ManifestError]) -> Vec<String> {
         };
         let fact =
             format!("{source}:{line}:{column}: the variable `{name}` has no value, so {invalid} left out");
-        with_hint(fact, Some(&format!("set it with --var {name}=VALUE, or with --var-file")))
+        let quote = if name.starts_with('<') { "'" } else { "" };
+        with_hint(fact, Some(&format!("set it with --var {quote}{name}=VALUE{quote}, or with --var-file")))
     };
     uses.into_iter().map(message).collect()
 }
@@ -108,6 +109,7 @@ fn nouns(reason: Skip) -> (&'static str, &'static str) {
         Skip::Template => ("Helm template", "Helm templates"),
         Skip::Patch => ("Kustomize patch", "Kustomize patches"),
         Skip::Variable => ("file with an unset variable", "files with unset variables"),
+        Skip::Base => ("Namespace for an overlay to rename", "Namespaces for overlays to rename"),
         Skip::Unlisted => ("file that no kustomization lists", "files that no kustomization lists"),
         Skip::Elsewhere => ("file that --root does not deploy", "files that --root does not deploy"),
     }

@@ -27,6 +27,7 @@ use postern_translate::{Translation, workload};
 pub use self::messages::{load_messages, note_messages};
 use self::options::Options;
 use self::repository::assumed::{self, Assumed};
+use self::repository::clusters::Clusters;
 use self::repository::{Reading, Texts};
 use self::source::{Files, InputFile};
 use crate::output::failure::{Failure, Message, Verdict};
@@ -57,6 +58,8 @@ pub struct Input {
     pub errors: Vec<ManifestError>,
     /// The objects that are made up, because the files have them encrypted or leave them to Helm or a controller.
     pub assumed: Assumed,
+    /// The clusters whose files are mixed in the input.
+    pub clusters: Clusters,
 }
 
 impl Input {
@@ -142,7 +145,9 @@ fn read_versions(versions: &[&Files], namespace: &str) -> Result<Vec<(Reading, b
         versions.iter().map(|files| texts(files)).collect::<Result<_, _>>()?;
     let mut readings = analyze(&texts, &versions[0].options, namespace)?;
     if let Some(reading) = readings.iter_mut().find(|it| it.loaded.is_too_large) {
-        return Err(Failure::Unreadable(Message::new(reading.loaded.errors.remove(0))));
+        let ManifestError { source, message, hint, .. } = reading.loaded.errors.remove(0);
+        let message = Message::new(format!("{source}: {message}"));
+        return Err(Failure::Unreadable(message.hint(hint.unwrap_or_default())));
     }
     Ok(readings.into_iter().zip(incomplete).collect())
 }
@@ -189,6 +194,11 @@ pub fn load_versions<const N: usize>(versions: [&Files; N]) -> Result<[Input; N]
 /// Translates the objects of files for analysis, and reports the notes on standard error.
 pub fn translate(mut loaded: Loaded, options: &Options) -> Input {
     let (errors, origins) = (std::mem::take(&mut loaded.errors), std::mem::take(&mut loaded.origins));
+    let clusters = Clusters::new(&loaded.duplicates);
+    if options.assume_gateways {
+        let warnings = repository::gateways::assume(&mut loaded.objects, &mut loaded.generated);
+        warnings.iter().for_each(|it| output::stderr(&output::as_warning(it)));
+    }
     let assumed = assumed::add(&mut loaded.objects, &loaded.generated);
     let warnings = assumed::warnings(&assumed, options.show_ignored);
     warnings.iter().for_each(|it| output::stderr(&output::as_warning(it)));
@@ -213,6 +223,7 @@ pub fn translate(mut loaded: Loaded, options: &Options) -> Input {
         foreign,
         errors,
         assumed,
+        clusters,
     }
 }
 

@@ -20,6 +20,9 @@ pub struct Options {
     /// Treat the Gateways of this GatewayClass as Postern's, although it names another controller. Can be repeated
     #[arg(long, value_name = "CLASS", help_heading = HEADING)]
     pub adopt_class: Vec<String>,
+    /// Make up the Gateways that routes name and that the input lacks, such as those of a Helm chart
+    #[arg(long, help_heading = HEADING)]
+    pub assume_gateways: bool,
     /// Replace `${NAME}` in the manifests, as Flux does. Can be repeated
     #[arg(long, value_name = "NAME=VALUE", value_parser = assignment, help_heading = HEADING)]
     var: Vec<(String, String)>,
@@ -33,6 +36,9 @@ pub struct Options {
     /// List everything that was ignored, instead of summarizing it
     #[arg(long, help_heading = HEADING)]
     pub show_ignored: bool,
+    /// Read all files, even if together they exceed the limits that protect the memory
+    #[arg(long, help_heading = HEADING)]
+    pub no_size_limit: bool,
     /// How Ingresses are read.
     #[command(flatten)]
     pub ingresses: IngressOptions,
@@ -49,6 +55,7 @@ impl Options {
     pub fn refuse_for_cluster(&self, has_files: bool) -> Result<(), Failure> {
         let option = match () {
             () if !self.adopt_class.is_empty() => "--adopt-class",
+            () if self.assume_gateways => "--assume-gateways",
             () if !has_files && !self.root.is_empty() => "--root",
             () if !has_files && self.variables().is_some() => "--var",
             () => return Ok(()),

@@ -4,6 +4,7 @@ use std::path::{Component, Path};
 use std::process::Command;
 
 use super::folder::{is_hidden, is_manifest};
+use super::options::Options;
 use super::source::{InputFile, MAX_BYTES, Total, too_large};
 use super::text;
 
@@ -16,10 +17,10 @@ pub fn split(argument: &Path) -> Option<(&str, &str)> {
 /// Reads a file, or the manifests below a folder. The path begins at the current folder, as that of other arguments does.
 ///
 /// Fails with what Git says, if there is no manifest, and for links and submodules, whose content the revision does not have.
-pub fn read(revision: &str, path: &str) -> Result<Vec<InputFile>, String> {
+pub fn read(revision: &str, path: &str, options: &Options) -> Result<Vec<InputFile>, String> {
     let cannot = |why: String| format!("cannot read `{revision}:{path}`: {why}");
     let listed = git(&["ls-tree", "-r", "-l", "-z", revision, "--", &format!("./{path}")]).map_err(cannot)?;
-    let (mut files, mut total) = (Vec::new(), Total::default());
+    let (mut files, mut total) = (Vec::new(), Total::new(options));
     let listed = String::from_utf8_lossy(&listed);
     for (about, name) in listed.split('\0').filter_map(|entry| entry.split_once('\t')) {
         let [mode, _, object, size] = Vec::from_iter(about.split_whitespace())[..] else { continue };

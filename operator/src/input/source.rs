@@ -12,8 +12,10 @@ use super::options::Options;
 use super::{kustomize, revision, test_files, text};
 use crate::output::failure::{Failure, Message};
 
-/// The most text that is read, of one file and of all together, so that no input exhausts memory.
-pub(super) const MAX_BYTES: u64 = 128 << 20;
+/// The largest file that is read.
+pub(super) const MAX_BYTES: u64 = 256 << 20;
+/// The most text that is read of all files together, so that no input exhausts memory.
+const MAX_TOTAL_BYTES: u64 = 512 << 20;
 
 /// The options that every command on files has. The command says which of `-f` and `-k` it requires.
 #[derive(Args, Clone, Debug)]
@@ -79,8 +81,8 @@ impl Files {
         let of_path = |path: &PathBuf| {
             refuse_url(path)?;
             let (is_stream, files) = match revision::split(path) {
-                Some((revision, path)) => (true, revision::read(revision, path)),
-                None => (is_stream(path), read(path)),
+                Some((revision, path)) => (true, revision::read(revision, path, &self.options)),
+                None => (is_stream(path), read(path, &self.options)),
             };
             let files = files.and_then(|files| test_files::skip(path, files)).map_err(unreadable)?;
             let is_file = match revision::split(path) {
@@ -99,7 +101,7 @@ impl Files {
             let files = vec![kustomize::build(path).map_err(Failure::Unreadable)?];
             Ok(Argument { path: path.clone(), kind: Kind::Built, is_stream: true, files })
         };
-        let mut total = Total::default();
+        let mut total = Total::new(&self.options);
         let counted = |argument: Result<Argument, Failure>| {
             let argument = argument?;
             argument.files.iter().try_for_each(|file| total.add(file)).map_err(unreadable)?;
@@ -129,20 +131,28 @@ impl Files {
     }
 }
 
-/// The bytes of the files that have been read.
-#[derive(Default)]
+/// The bytes that may still be read.
 pub(super) struct Total(u64);
 
 impl Total {
+    /// Starts to count.
+    pub(super) fn new(options: &Options) -> Self {
+        Self(if options.no_size_limit { u64::MAX } else { MAX_TOTAL_BYTES })
+    }
+
+    /// Counts bytes, and returns whether they are within the limit.
+    pub(super) fn admits(&mut self, bytes: usize) -> bool {
+        self.0.checked_sub(bytes as u64).map(|left| self.0 = left).is_some()
+    }
+
     /// Counts a file. Fails with a message if all of them exceed the limit.
     pub(super) fn add(&mut self, file: &InputFile) -> Result<(), String> {
-        self.0 += file.text.as_ref().map_or(0, |text| text.len() as u64);
-        if self.0 <= MAX_BYTES {
+        if self.admits(file.text.as_ref().map_or(0, String::len)) {
             return Ok(());
         }
-        let (path, limit) = (file.path.display(), MAX_BYTES >> 20);
+        let (path, limit) = (file.path.display(), MAX_TOTAL_BYTES >> 20);
         Err(format!(
-            "with `{path}`, the input is larger than {limit} MiB: pass only the folders that have manifests"
+            "with `{path}`, the input is larger than {limit} MiB: pass only the folders that have manifests, or add --no-size-limit"
         ))
     }
 }
@@ -164,7 +174,7 @@ pub fn refuse_url(path: &Path) -> Result<(), Failure> {
 /// Reads a path of the command line: a file, standard input, or all manifests below a folder.
 ///
 /// Fails with a message if the path itself cannot be read, or if the folder has no manifests.
-pub fn read(path: &Path) -> Result<Vec<InputFile>, String> {
+pub fn read(path: &Path, options: &Options) -> Result<Vec<InputFile>, String> {
     let unreadable = |error: io::Error| format!("cannot read `{}`: {}", path.display(), io_message(&error));
     if !path.is_dir() {
         let text =
@@ -175,7 +185,7 @@ pub fn read(path: &Path) -> Result<Vec<InputFile>, String> {
     if manifests.is_empty() && folders.is_empty() {
         return Err(format!("no .yaml, .yml or .json file in `{}`", path.display()));
     }
-    let mut total = Total::default();
+    let mut total = Total::new(options);
     let file = |path: PathBuf| {
         let file = InputFile { text: read_regular(&path).map_err(|error| io_message(&error)), path };
         total.add(&file).map(|()| file)
@@ -206,6 +216,7 @@ pub(super) fn read_at_most(from: impl Read, limit: u64) -> io::Result<String> {
     if from.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
         return Err(too_large(limit));
     }
+    bytes.shrink_to_fit();
     text::decode(bytes)
 }
 

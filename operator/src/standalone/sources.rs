@@ -50,7 +50,7 @@ fn run(files: &Files, purpose: Purpose, sender: &Sender<Result<LoadedFiles, Fail
         loop {
             watcher.wait();
             watcher.watch(&files.folders());
-            if sources.reread() {
+            if sources.reread(&files.options) {
                 break;
             }
         }
@@ -70,11 +70,13 @@ impl Sources {
     /// Reads the files again, and returns whether anything changed.
     ///
     /// A file or folder can be missing, or a folder empty, in the middle of a change: its last files are kept.
-    fn reread(&mut self) -> bool {
+    fn reread(&mut self, options: &Options) -> bool {
         let mut missing = Vec::new();
         let mut has_changed = false;
         for argument in self.arguments.iter_mut().filter(|argument| !argument.is_stream) {
-            match source::read(&argument.path).and_then(|files| test_files::skip(&argument.path, files)) {
+            match source::read(&argument.path, options)
+                .and_then(|files| test_files::skip(&argument.path, files))
+            {
                 Ok(files) if files == argument.files => {}
                 Ok(files) => {
                     argument.files = files;

@@ -1,5 +1,6 @@
 //! Tells broken manifests of our kinds from the other files of a repository, and finds routes that only other tools can render.
 
+use super::foreign::ENVOY_GATEWAY;
 use super::tree::{Content, Node};
 use crate::kinds::KINDS;
 use crate::types::{GROUP, OWN_GROUP, X_GROUP};
@@ -8,7 +9,7 @@ use crate::types::{GROUP, OWN_GROUP, X_GROUP};
 pub(super) const API_GROUPS: [&str; 3] = [GROUP, X_GROUP, OWN_GROUP];
 
 /// Returns whether the kind is one of the Gateway API or of our own, or Ingress.
-fn is_routing_kind(kind: &str) -> bool {
+pub(super) fn is_routing_kind(kind: &str) -> bool {
     let mut kinds = KINDS.iter().filter(|info| API_GROUPS.contains(&info.group) || info.is_of_ingresses());
     kinds.any(|info| info.kind.eq_ignore_ascii_case(kind))
 }
@@ -42,6 +43,29 @@ pub(super) fn names_routing_kind(text: &str) -> bool {
         line.split("kind").skip(1).any(|rest| is_routing_kind(value(rest)))
             || line.split("apiVersion").skip(1).any(|rest| is_api_version(value(rest)))
     })
+}
+
+/// Returns whether a text, valid or not, has an object of Envoy Gateway, or a policy of any vendor for a routing kind.
+pub(super) fn declares_foreign_kind(text: &str) -> bool {
+    let versions = || text.lines().filter_map(|line| line.strip_prefix("apiVersion:"));
+    let has_targets = || text.contains("targetRef") || text.contains("targetSelectors");
+    versions().any(|rest| value(rest).starts_with(ENVOY_GATEWAY))
+        || has_targets() && versions().next().is_some() && names_routing_kind(text)
+}
+
+/// Returns about how many keys and values the routes of a text have, up to a little more than `enough`, without parsing it.
+pub(super) fn values_of_routes(text: &str, enough: usize) -> usize {
+    let mut values = 0;
+    for document in text.split("\n---") {
+        let kind = document.split_once("\nkind:").map(|(_, rest)| value(rest));
+        if kind.is_some_and(|kind| kind.ends_with("Route") && is_routing_kind(kind)) {
+            values += 2 * document.lines().filter(|line| line.contains(':') && !line.contains('#')).count();
+        }
+        if values > enough {
+            break;
+        }
+    }
+    values
 }
 
 /// Returns whether a document without `kind` or `apiVersion` was meant to be one of our objects. Their names may be misspelled.

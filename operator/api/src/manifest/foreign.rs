@@ -37,7 +37,10 @@ pub struct Foreign {
 pub(super) fn keep(node: &Node, origin: &Origin, namespace: &str) -> Option<Foreign> {
     let (group, _) = node.text("apiVersion")?.split_once('/')?;
     let has_targets = node.field("spec").is_some_and(|spec| TARGET_FIELDS.iter().any(|it| spec.has(it)));
-    if !(has_targets || GROUPS.contains(&group)) || KINDS.iter().any(|info| info.group == group) {
+    let is_of_istio = matches!(node.text("kind"), Some("EnvoyFilter" | "WasmPlugin"));
+    if !(has_targets || is_of_istio || GROUPS.contains(&group))
+        || KINDS.iter().any(|info| info.group == group)
+    {
         return None;
     }
     let metadata = |field| node.field("metadata")?.text(field).filter(|text| !text.is_empty());

@@ -43,7 +43,8 @@ impl Generated {
             || neighbors.any(|it| key.name.contains(&it.name))
     }
 
-    pub(super) fn add(&mut self, kind: &'static str, key: ObjectKey) {
+    /// Records a Secret or a ConfigMap.
+    pub fn add(&mut self, kind: &'static str, key: ObjectKey) {
         self.named.insert((kind, key));
     }
 

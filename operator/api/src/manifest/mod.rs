@@ -43,7 +43,8 @@ const ACCESS_POLICY: &str = "AccessPolicy";
 /// The name of the stand-in for AccessPolicies whose own names are not known. No object can have it.
 const LOST_POLICY: &str = "(unreadable)";
 
-/// The most values that the objects of our kinds may have together, so that they and their translation fit into memory.
+/// The most values that the objects of our kinds may have together, so that they and their translation fit into memory. Those of
+/// Gateways, routes and policies count twice, because they are translated.
 const MAX_LOADED_VALUES: usize = 8_000_000;
 /// The number of values that take as much memory as an error.
 const ERROR_SIZE: usize = 16;
@@ -83,14 +84,33 @@ pub fn load(sources: &[impl Text]) -> Loaded {
 /// Does the same with objects that are of `namespace` where they name none, as `kubectl apply -n` puts them there.
 pub fn load_into(sources: &[impl Text], namespace: &str) -> Loaded {
     let mut loading = Loading { namespace, ..Loading::default() };
-    for text in sources {
-        if let Err(error) = loading.text(text.source(), text.placement()) {
-            return Loaded { errors: vec![*error], is_too_large: true, ..Loaded::default() };
-        }
+    let fits = refuse_early(sources);
+    if let Err(error) =
+        fits.and_then(|()| sources.iter().try_for_each(|it| loading.text(it.source(), it.placement())))
+    {
+        return Loaded { errors: vec![*error], is_too_large: true, ..Loaded::default() };
     }
     loading.replace_lost_policy();
     let skipped = loading.skipped.into_values().collect();
     Loaded { ignored: loading.ignored.into_values().collect(), skipped, ..loading.loaded }
+}
+
+/// Fails if the routes alone exceed the limit. That is quick to see, and parsing up to the limit is not.
+fn refuse_early(sources: &[impl Text]) -> Result<(), Box<ManifestError>> {
+    let is_limited = |it: &Placement| it.treatment.is_loaded() && !it.is_unlimited;
+    let mut room = MAX_LOADED_VALUES / 2;
+    for Source { name, text } in sources.iter().filter(|it| is_limited(it.placement())).map(Text::source) {
+        room = room.checked_sub(content::values_of_routes(text, room)).ok_or_else(|| too_large(name, 1))?;
+    }
+    Ok(())
+}
+
+fn too_large(source: &str, line: usize) -> Box<ManifestError> {
+    let message = format!(
+        "with this file, the objects exceed the limit of {MAX_LOADED_VALUES} values, so none is loaded"
+    );
+    let hint = Some("pass fewer files, or add --no-size-limit if this machine has the memory".into());
+    Box::new(ManifestError { hint, ..text_error(source, Position { line, column: 1 }, message) })
 }
 
 /// Returns the documents of a text as they are, whatever their kinds. Those that are not valid YAML are left out.
@@ -186,7 +206,8 @@ impl Loading<'_> {
             Treatment::Patch => Skip::Patch,
             Treatment::Elsewhere => Skip::Elsewhere,
         };
-        let has_routing = content::declares_known_kind(text) && content::names_routing_kind(text);
+        let has_routing = content::declares_known_kind(text) && content::names_routing_kind(text)
+            || content::declares_foreign_kind(text);
         self.skip(reason, name, 1, has_routing);
         Ok(())
     }
@@ -197,7 +218,10 @@ impl Loading<'_> {
         let is_lenient = placement.treatment != Treatment::Strict && !content::declares_known_kind(text);
         // The namespaces of other files depend on a kustomization.
         let must_parse = LazyCell::new(|| {
-            !is_lenient || content::names_routing_kind(text) || name.contains("kustomization.")
+            !is_lenient
+                || content::names_routing_kind(text)
+                || content::declares_foreign_kind(text)
+                || name.contains("kustomization.")
         });
         for document in objects(source, placement) {
             let (errors, line) = (self.loaded.errors.len(), document.as_ref().map_or(1, |node| node.at.line));
@@ -209,11 +233,8 @@ impl Loading<'_> {
                 Err(error) => self.skip(Skip::NoManifest, name, error.at.line, false),
             }
             self.size += ERROR_SIZE * (self.loaded.errors.len() - errors);
-            if self.size > MAX_LOADED_VALUES {
-                let message = format!(
-                    "the objects up to here have more than {MAX_LOADED_VALUES} values, so none is loaded: pass fewer files"
-                );
-                return Err(Box::new(text_error(name, Position { line, column: 1 }, message)));
+            if self.size > MAX_LOADED_VALUES && !placement.is_unlimited {
+                return Err(too_large(name, line));
             }
         }
         // A document with a syntax error has no kind, so every such error counts in a file that may have a policy.
@@ -249,6 +270,7 @@ impl Loading<'_> {
         }
         let (errors, line) = (self.loaded.errors.len(), node.at.line);
         let is_core = node.text("apiVersion") == Some("v1");
+        let is_renamable = placement.is_kustomized && is_core && node.text("kind") == Some("Namespace");
         self.object(source, node, placement.reads_ingresses);
         // Most Secrets and Services of a repository have nothing to do with a Gateway. What refers to this one says that it is invalid.
         let errors_of_object = &self.loaded.errors[errors..];
@@ -257,6 +279,9 @@ impl Loading<'_> {
         if placement.treatment != Treatment::Strict && is_core && needs_variable {
             self.loaded.errors.truncate(errors);
             self.skip(Skip::Variable, source, line, false);
+        } else if is_renamable && matches!(errors_of_object, [only] if only.path == "metadata.name") {
+            self.loaded.errors.truncate(errors);
+            self.skip(Skip::Base, source, line, false);
         }
     }
 
@@ -269,7 +294,8 @@ impl Loading<'_> {
         let origin = Origin { source: source.into(), line: node.at.line };
         let foreign = foreign::keep(&node, &origin, self.namespace);
         if foreign.is_some() || node.text("kind").and_then(KindInfo::find).is_some() {
-            self.size += node.size();
+            self.size +=
+                node.size() * if node.text("kind").is_some_and(content::is_routing_kind) { 2 } else { 1 };
         }
         self.loaded.foreign.extend(foreign);
         match object::read(node, self.namespace, reads_ingresses) {

@@ -32,6 +32,10 @@ pub struct Placement {
     pub accepts_encrypted: bool,
     /// Whether its objects can announce [generated](super::Generated) ones, as a Certificate announces its Secret.
     pub announces: bool,
+    /// Whether a kustomization lists it, so that an overlay may still rename its Namespace.
+    pub is_kustomized: bool,
+    /// Whether it is loaded however large the whole input is.
+    pub is_unlimited: bool,
     /// Whether Ingresses and IngressClasses are loaded, and not ignored.
     pub reads_ingresses: bool,
     /// Replaces the namespace of every object, as `namespace` in a kustomization does.
@@ -72,6 +76,8 @@ static AS_WRITTEN: Placement = Placement {
     treatment: Treatment::Strict,
     accepts_encrypted: false,
     announces: false,
+    is_kustomized: false,
+    is_unlimited: false,
     reads_ingresses: false,
     namespace: None,
     default_namespace: None,

@@ -41,9 +41,14 @@ pub struct ManifestError {
 
 /// How the hint begins that names a variable.
 const VARIABLE_HINT: &str = "`${` is part of a template, and there is no value for `";
+/// How the hint begins that names a placeholder.
+const PLACEHOLDER_HINT: &str = "there is no value for the placeholder `";
 
 /// Returns the hint for an error in a value that has a variable.
 pub(super) fn variable_hint(name: &str) -> String {
+    if name.starts_with('<') {
+        return format!("{PLACEHOLDER_HINT}{name}`: pass --var '{name}=VALUE'");
+    }
     format!(
         "{VARIABLE_HINT}{name}`: pass --var {name}=VALUE, or render templates first, for example with `envsubst`"
     )
@@ -52,7 +57,8 @@ pub(super) fn variable_hint(name: &str) -> String {
 impl ManifestError {
     /// Returns the variable without a value that has caused the error.
     pub fn variable(&self) -> Option<&str> {
-        self.hint.as_ref()?.strip_prefix(VARIABLE_HINT)?.split('`').next()
+        let hint = self.hint.as_ref()?;
+        hint.strip_prefix(VARIABLE_HINT).or_else(|| hint.strip_prefix(PLACEHOLDER_HINT))?.split('`').next()
     }
 }
 
@@ -129,6 +135,8 @@ pub enum Skip {
     Patch,
     /// A Service, Secret or other core object with a variable that has no value.
     Variable,
+    /// A Namespace in a Kustomize base, with a name that an overlay has to replace.
+    Base,
     /// No kustomization lists the file.
     Unlisted,
     /// The file is not part of the cluster that was asked for.

@@ -19,6 +19,8 @@ const MARKERS: [(&str, &str); 8] = [
 ];
 /// How many characters of a line are searched, so that many errors in one long line stay cheap.
 const MAX_SEARCHED: usize = 1024;
+/// How many lines are searched, so that a text of line breaks does not exhaust memory.
+const MAX_LINES: usize = 1_000_000;
 
 type Marker = (&'static str, &'static str);
 
@@ -27,9 +29,10 @@ pub(super) fn explain(text: &str, errors: &mut [ManifestError]) {
     if errors.is_empty() {
         return;
     }
-    let lines: Vec<&str> = text.lines().map(|line| &line[..line.floor_char_boundary(MAX_SEARCHED)]).collect();
+    let lines: Vec<&str> =
+        text.lines().take(MAX_LINES).map(|line| &line[..line.floor_char_boundary(MAX_SEARCHED)]).collect();
     let directives = directives(&lines);
-    for error in errors.iter_mut().filter(|error| error.variable().is_none()) {
+    for error in errors.iter_mut().filter(|error| error.variable().is_none() && error.line <= MAX_LINES) {
         let index = error.line.saturating_sub(1).min(lines.len().saturating_sub(1));
         let Some(line) = lines.get(index) else { return };
         let is_syntax = error.object.is_none()

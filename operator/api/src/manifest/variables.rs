@@ -1,4 +1,4 @@
-//! Substitutes `${NAME}` as the `postBuild` of a Flux Kustomization does.
+//! Substitutes `${NAME}` as the `postBuild` of a Flux Kustomization does, and the placeholders of Argo CD's plugins for secrets.
 //!
 //! Values are put into the tree and not into the text, so lines keep their numbers, and a value cannot add a field or an object.
 //! Unlike in Flux, a variable without a value or default stays as it is, so that the error about it can name it.
@@ -20,7 +20,14 @@ const MAX_EXPRESSION: usize = 512;
 
 /// Returns whether a text can be the name of a variable.
 pub fn is_variable_name(text: &str) -> bool {
-    !text.is_empty() && name_at(text) == text
+    !text.is_empty() && name_at(text) == text || placeholder_at(text) == Some(text)
+}
+
+/// Returns the placeholder that a text begins with, such as `<path:shop/data/dns#domain>`. It is its own name.
+fn placeholder_at(text: &str) -> Option<&str> {
+    let inner = text.strip_prefix('<')?;
+    let end = inner.find(|c: char| !c.is_ascii_alphanumeric() && !":/#._-".contains(c))?;
+    (inner[end..].starts_with('>') && inner[..end].contains(':')).then(|| &text[..end + 2])
 }
 
 /// Returns the name that a text begins with, which is empty if there is none. `${1}` is a capture of a rewrite.
@@ -41,7 +48,9 @@ pub(super) fn substitute(object: &mut Node, values: &Variables) {
 pub(super) fn remaining(node: &Node, found: &mut BTreeMap<(usize, usize), String>) {
     match &node.content {
         Content::Text(text) => {
-            if let Some(name) = text.split("${").skip(1).map(name_at).find(|name| !name.is_empty()) {
+            let variable = text.split("${").skip(1).map(name_at).find(|name| !name.is_empty());
+            let placeholder = || text.match_indices('<').find_map(|(at, _)| placeholder_at(&text[at..]));
+            if let Some(name) = variable.or_else(placeholder) {
                 found.insert((node.at.line, node.at.column), name.into());
             }
         }
@@ -59,6 +68,11 @@ struct Expansion<'a> {
 
 impl Expansion<'_> {
     fn node(&mut self, node: &mut Node) {
+        if let Content::Text(text) = &mut node.content
+            && text.contains('<')
+        {
+            *text = self.placeholders(text);
+        }
         match &mut node.content {
             Content::Text(text) if text.contains("${") => {
                 let expanded = self.text(text);
@@ -76,6 +90,19 @@ impl Expansion<'_> {
             }
             _ => {}
         }
+    }
+
+    fn placeholders(&mut self, text: &str) -> String {
+        let (mut replaced, mut rest) = (String::new(), text);
+        while let Some(at) = rest.find('<') {
+            let found = placeholder_at(&rest[at..]).and_then(|name| self.values.get_key_value(name));
+            let found = found.filter(|(_, value)| value.len() <= self.room);
+            let (name, value) = found.map_or(("<", "<"), |(name, value)| (name.as_str(), value.as_str()));
+            self.room -= found.map_or(0, |(_, value)| value.len());
+            replaced.extend([&rest[..at], value]);
+            rest = &rest[at + name.len()..];
+        }
+        replaced + rest
     }
 
     fn text(&mut self, text: &str) -> String {

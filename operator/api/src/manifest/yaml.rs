@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use granit_parser::{Event, Marker, Parser, ScalarStyle, StrInput, Tag};
 use serde::de::IgnoredAny;
@@ -18,10 +19,12 @@ const MAX_DEPTH: usize = 128;
 const ALIAS_BUDGET: usize = 16 << 20;
 /// The most keys and values of one object. None that fits into the 1.5 MiB of etcd has as many.
 const MAX_OBJECT_VALUES: usize = 1_000_000;
-/// The most keys and values of a document that is a list of objects.
-const MAX_DOCUMENT_VALUES: usize = 8_000_000;
-/// The most that the length of a text adds to the budget of its aliases, in bytes.
-const MAX_ALIAS_BONUS: usize = 128 << 20;
+/// The number of values from which on an object is large, and a list of objects is handed out in parts.
+const MANY_VALUES: usize = 100_000;
+/// The most text that may follow those values in a document that is one object. It refuses most such objects without parsing them.
+const MAX_OBJECT_BYTES: usize = 16 << 20;
+/// What the aliases of one document may expand to, in bytes, however long its text is.
+const DOCUMENT_ALIAS_BUDGET: usize = 256 << 20;
 /// The cost of a node besides its text, in bytes.
 const NODE_COST: usize = 64;
 
@@ -34,44 +37,38 @@ pub(super) struct SyntaxError {
 
 /// Parses the documents of a text in order, and continues with the next document after an error.
 pub(super) fn documents(text: &str) -> impl Iterator<Item = Result<Node, SyntaxError>> {
-    json_values(text).into_iter().flat_map(|(before, value)| Documents::new(value, before))
+    json_values(text).flat_map(|(before, value)| Documents::new(value, before))
 }
 
 /// Splits concatenated JSON values, which are not valid YAML, and returns each with the position before it.
 /// Any other text is returned whole.
-fn json_values(text: &str) -> Vec<(Position, &str)> {
-    let whole = vec![(Position::default(), text)];
-    if !text.trim_start().starts_with(['{', '[']) {
-        return whole;
-    }
-    let mut values = serde_json::Deserializer::from_str(text).into_iter::<IgnoredAny>();
-    let mut ends = vec![0];
-    while let Some(value) = values.next() {
-        if value.is_err() {
-            return whole;
-        }
-        ends.push(values.byte_offset());
-    }
-    if ends.len() <= 2 {
-        return whole;
-    }
-    let mut here = Position::default();
-    let value = |pair: &[usize]| {
-        let (before, value) = (here, &text[pair[0]..pair[1]]);
+fn json_values(text: &str) -> impl Iterator<Item = (Position, &str)> {
+    let stream = move || serde_json::Deserializer::from_str(text).into_iter::<IgnoredAny>();
+    let is_stream = text.trim_start().starts_with(['{', '['])
+        && stream().try_fold(0_usize, |count, value| value.map(|_| count + 1)).is_ok_and(|count| count > 1);
+    let (mut values, mut start, mut here) = (is_stream.then(stream), 0, Position::default());
+    let parts = std::iter::from_fn(move || {
+        let values = values.as_mut()?;
+        values.next()?.ok()?;
+        let (before, value) = (here, &text[start..values.byte_offset()]);
+        start = values.byte_offset();
         here.line += value.matches('\n').count();
         here.column = match value.rsplit_once('\n') {
             Some((_, last)) => last.chars().count(),
             None => here.column + value.chars().count(),
         };
-        (before, value)
-    };
-    ends.windows(2).map(value).collect()
+        Some((before, value))
+    });
+    (!is_stream).then_some((Position::default(), text)).into_iter().chain(parts)
 }
 
 struct Documents<'a> {
+    text: &'a str,
     parser: Parser<'a, StrInput<'a>>,
     before: Position,
     builder: TreeBuilder,
+    /// Whether the length of the current document has been checked.
+    is_measured: bool,
     ended: bool,
 }
 
@@ -83,8 +80,8 @@ impl<'a> Documents<'a> {
             block_nesting_limit: MAX_DEPTH,
         };
         let parser = Parser::new_from_str_with_options(text, options);
-        let budget = ALIAS_BUDGET + (8 * text.len()).min(MAX_ALIAS_BONUS);
-        Self { parser, before, builder: TreeBuilder::new(budget), ended: false }
+        let builder = TreeBuilder::new(ALIAS_BUDGET + 8 * text.len());
+        Self { text, parser, before, builder, is_measured: false, ended: false }
     }
 
     fn place(&self, marker: &Marker) -> Position {
@@ -94,6 +91,7 @@ impl<'a> Documents<'a> {
 
     /// Returns the finished document and prepares for the next.
     fn take(&mut self) -> Option<Node> {
+        self.is_measured = false;
         let next = TreeBuilder::new(self.builder.budget);
         std::mem::replace(&mut self.builder, next).root
     }
@@ -102,6 +100,40 @@ impl<'a> Documents<'a> {
     fn skip(&mut self) {
         self.take();
         self.ended = !self.parser.proceed_next_document().unwrap_or(false);
+    }
+
+    /// Returns the bytes from a place to the next line with `---` or `...`, which YAML allows nowhere but between documents.
+    fn rest(&self, from: &Marker) -> Range<usize> {
+        let text = self.text;
+        // The place of an empty value can be that of the marker itself.
+        let from = text.floor_char_boundary(from.byte_offset().unwrap_or(text.len()).saturating_sub(1));
+        let is_marker = |line: &str| {
+            let rest = line.strip_prefix("---").or_else(|| line.strip_prefix("..."));
+            rest.is_some_and(|rest| rest.chars().next().is_none_or(|it| " \t\r\n".contains(it)))
+        };
+        let mut starts = text[from..].match_indices('\n').map(|(at, _)| from + at + 1);
+        from..starts.find(|start| is_marker(&text[*start..])).unwrap_or(text.len())
+    }
+
+    /// Returns which limit the current object exceeds.
+    fn excess(&mut self, at: &Marker) -> Option<String> {
+        let values = self.builder.values - self.builder.earlier_values;
+        if values > MAX_OBJECT_VALUES {
+            return Some(format!("more than {MAX_OBJECT_VALUES} values"));
+        }
+        if values <= MANY_VALUES || self.is_measured || self.builder.list_depth().is_some() {
+            return None;
+        }
+        self.is_measured = true;
+        (self.rest(at).len() > MAX_OBJECT_BYTES).then(|| format!("more than {} MiB", MAX_OBJECT_BYTES >> 20))
+    }
+
+    /// Skips the rest of a document that is too large. The parser would read every token of it, so a new one begins after it.
+    fn jump(&mut self, from: &Marker) {
+        let (text, budget, start) = (self.text, self.builder.budget, self.rest(from).end);
+        let line = self.before.line + text[..start].matches('\n').count();
+        *self = Self::new(&text[start..], Position { line, column: 0 });
+        self.builder.budget = budget;
     }
 }
 
@@ -128,9 +160,13 @@ impl Iterator for Documents<'_> {
                         self.skip();
                         return Some(Err(SyntaxError { at, message: message.into() }));
                     }
-                    if let Some(message) = self.builder.excess() {
-                        self.skip();
+                    if let Some(excess) = self.excess(&span.start) {
+                        self.jump(&span.start);
+                        let message = format!("the object has {excess}, which no cluster can store");
                         return Some(Err(SyntaxError { at, message }));
+                    }
+                    if self.builder.earlier_values > MANY_VALUES {
+                        return Some(Ok(self.builder.take_objects()));
                     }
                 }
             }
@@ -146,6 +182,8 @@ struct TreeBuilder {
     anchors: BTreeMap<usize, Finished>,
     /// What aliases and anchors may still cost.
     budget: usize,
+    /// What they may still cost in this document.
+    document_budget: usize,
     /// The keys and values so far.
     values: usize,
     /// How many of them belong to earlier objects of a list.
@@ -190,36 +228,54 @@ pub(super) const NO_KEY: &str = "a mapping key must be a string";
 
 impl TreeBuilder {
     fn new(budget: usize) -> Self {
-        Self { open: Vec::new(), root: None, anchors: BTreeMap::new(), budget, values: 0, earlier_values: 0 }
-    }
-
-    /// Returns which limit the document exceeds.
-    fn excess(&self) -> Option<String> {
-        if self.values - self.earlier_values > MAX_OBJECT_VALUES {
-            return Some(format!(
-                "the object has more than {MAX_OBJECT_VALUES} values, which no cluster can store"
-            ));
+        Self {
+            open: Vec::new(),
+            root: None,
+            anchors: BTreeMap::new(),
+            budget,
+            document_budget: DOCUMENT_ALIAS_BUDGET,
+            values: 0,
+            earlier_values: 0,
         }
-        (self.values > MAX_DOCUMENT_VALUES).then(|| {
-            format!("the list has more than {MAX_DOCUMENT_VALUES} values: split it, or separate its objects with `---`")
-        })
     }
 
-    /// Returns whether the innermost open node is the list of objects that the document is, or has in `items`.
-    fn is_in_list_of_objects(&self) -> bool {
+    /// Returns how many nodes are open up to the list of objects that the document is, or has in `items`, if that list is open.
+    fn list_depth(&self) -> Option<usize> {
         match &self.open[..] {
-            [Open { kind: OpenKind::List(_), .. }] => true,
+            [Open { kind: OpenKind::List(_), anchor: 0, .. }, ..] => Some(1),
             [
                 Open { kind: OpenKind::Map { key: Some(Key::Name(key, _)), .. }, .. },
-                Open { kind: OpenKind::List(_), .. },
-            ] => key == "items",
-            _ => false,
+                Open { kind: OpenKind::List(_), anchor: 0, .. },
+                ..,
+            ] if key == "items" => Some(2),
+            _ => None,
         }
+    }
+
+    /// Returns the finished objects of a long list as a list of their own, so that the dump of a cluster is never in memory at once.
+    fn take_objects(&mut self) -> Node {
+        (self.values, self.earlier_values) = (0, 0);
+        let objects = match self.open.last_mut() {
+            Some(Open { kind: OpenKind::List(items), .. }) => Content::List(std::mem::take(items)),
+            _ => Content::Null,
+        };
+        let Open { at, kind, .. } = &self.open[0];
+        // The items of an `HTTPRouteList` get their type from it. kubectl prints `kind: List` after items that have their own.
+        if let OpenKind::Map { entries, .. } = kind {
+            let fields = entries.iter().filter(|it| ["apiVersion", "kind"].contains(&it.key.as_str()));
+            let mut list = Node::new(*at, Content::Map(fields.cloned().collect()));
+            if list.has("apiVersion") && list.has("kind") {
+                list.set("items", objects);
+                return list;
+            }
+        }
+        Node::new(*at, objects)
     }
 
     fn spend(&mut self, cost: usize) -> Result<(), &'static str> {
-        self.budget =
-            self.budget.checked_sub(cost).ok_or("YAML anchors and aliases expand beyond the size limit")?;
+        let left = self.budget.checked_sub(cost).zip(self.document_budget.checked_sub(cost));
+        (self.budget, self.document_budget) =
+            left.ok_or("YAML anchors and aliases expand beyond the size limit")?;
         Ok(())
     }
 
@@ -312,7 +368,7 @@ impl TreeBuilder {
     /// Adds a finished node to the innermost open one.
     fn finished(&mut self, mut it: Finished, anchor: usize) -> Result<(), &'static str> {
         self.values += 1;
-        if self.is_in_list_of_objects() {
+        if matches!(it.node.content, Content::Map(_)) && self.list_depth() == Some(self.open.len()) {
             self.earlier_values = self.values;
         }
         if anchor != 0 {

@@ -24,9 +24,9 @@ use self::context::Context;
 use self::fields::Fields;
 use crate::foreign::targets::Index;
 use crate::foreign::text;
-use crate::input::origin::Origin;
+use crate::input::origin::{Origin, hide_ingress_options};
 use crate::output::failure::{Failure, Message, Verdict};
-use crate::output::{self, Format};
+use crate::output::{self, Format, conversion};
 
 const HELP: &str = "\
 The new and the changed manifests go to standard output. A report on each field goes to standard error: kept, not needed, changed \
@@ -52,7 +52,7 @@ const POLICIES: [(&str, Convert); 5] = [
 
 /// Convert the policies, filters and proxy settings of Envoy Gateway to those of Postern
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = HELP, mut_args(hide_ingress_options))]
 pub struct Args {
     #[command(flatten)]
     origin: Origin,
@@ -90,7 +90,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         output::print(args.output, || report::json(&written, &findings), String::new)?;
     } else {
         output::stdout(&report::yaml(&written, &findings)?)?;
-        findings.iter().for_each(|finding| output::stderr(&report::line(finding)));
+        findings
+            .iter()
+            .for_each(|it| output::stderr(&conversion::line(&it.object, &it.subject, &it.verdict)));
         output::stderr(&report::Summary::new(&findings).line());
     }
     let is_same = !input.has_errors && findings.iter().all(|finding| finding.verdict.is_same());

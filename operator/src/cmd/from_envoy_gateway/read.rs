@@ -1,7 +1,9 @@
 //! Reads the input of a conversion. It fails where an object of Envoy Gateway may be missing, because that could be a guard.
 
+use std::collections::BTreeSet;
+
 use postern_translate::kinds::ObjectSet;
-use postern_translate::manifest::{self, ENVOY_GATEWAY, Foreign};
+use postern_translate::manifest::{self, ENVOY_GATEWAY, Foreign, Placed, Treatment};
 
 use crate::input::live::access::Connection;
 use crate::input::origin::Origin;
@@ -15,7 +17,7 @@ pub struct Read {
     pub objects: ObjectSet,
     /// The objects of Envoy Gateway.
     pub sources: Vec<Foreign>,
-    /// Whether an invalid object was left out.
+    /// Whether an invalid object was left out, or a policy that only Helm or Kustomize can render.
     pub has_errors: bool,
     /// Whether a file below a folder could not be read, or a kind of a cluster.
     pub is_incomplete: bool,
@@ -46,11 +48,15 @@ fn files(origin: &Origin) -> Result<Read, Failure> {
     let (texts, is_incomplete) = origin.sources(&[])?;
     let mut loaded = manifest::load(&texts);
     loaded.ignored.retain(|ignored| !ignored.api_version.starts_with(ENVOY_GATEWAY));
-    input::load_messages(&loaded).iter().for_each(|line| output::stderr(line));
+    input::load_messages(&loaded, origin.files().options.show_ignored)
+        .iter()
+        .for_each(|line| output::stderr(line));
     let is_broken =
         |name: &str| loaded.errors.iter().any(|error| error.source == name && error.object.is_none());
     let version = format!("{ENVOY_GATEWAY}/v1");
-    if let Some(broken) = texts.iter().find(|it| it.text.contains(&version) && is_broken(&it.name)) {
+    if let Some(broken) =
+        texts.iter().map(|it| &it.source).find(|it| it.text.contains(&version) && is_broken(&it.name))
+    {
         let fact = format!(
             "`{}` has objects of Envoy Gateway and a document that cannot be read, so a guard could be lost",
             broken.name
@@ -58,10 +64,37 @@ fn files(origin: &Origin) -> Result<Read, Failure> {
         return Err(Failure::Unreadable(Message::new(fact).hint("correct the error above")));
     }
     loaded.foreign.retain(|it| it.group == ENVOY_GATEWAY);
+    let unrendered = unrendered(&texts, &loaded.foreign);
+    for name in &unrendered {
+        output::stderr(&output::as_error(format!(
+            "`{name}` has a policy of Envoy Gateway in a template, in Helm values or in a patch, and that is not converted: \
+             convert with --cluster, with -k, or from the output of `helm template`"
+        )));
+    }
     Ok(Read {
-        has_errors: !loaded.errors.is_empty(),
+        has_errors: !loaded.errors.is_empty() || !unrendered.is_empty(),
         objects: loaded.objects,
         sources: loaded.foreign,
         is_incomplete,
     })
+}
+
+/// Returns the files that name a kind with guards, and from which no object of Envoy Gateway was read.
+fn unrendered<'a>(texts: &'a [Placed], read: &[Foreign]) -> BTreeSet<&'a str> {
+    let read = BTreeSet::from_iter(read.iter().filter_map(|it| Some(&it.origin.as_ref()?.source)));
+    let kinds = ["ClientTrafficPolicy", "EnvoyExtensionPolicy", "EnvoyPatchPolicy", "SecurityPolicy"];
+    let names_guard =
+        |line: &str| line.trim().strip_prefix("kind: ").is_some_and(|kind| kinds.contains(&kind));
+    // ReferenceGrants and CRDs name these kinds, too.
+    let only_refers = |text: &str| {
+        text.lines().any(|line| ["kind: ReferenceGrant", "kind: CustomResourceDefinition"].contains(&line))
+    };
+    let deployed = texts
+        .iter()
+        .filter(|it| ![Treatment::Unlisted, Treatment::Elsewhere].contains(&it.placement.treatment));
+    let unread = deployed.map(|it| &it.source).filter(|it| !read.contains(&it.name));
+    unread
+        .filter(|it| it.text.lines().any(names_guard) && !only_refers(&it.text))
+        .map(|it| it.name.as_str())
+        .collect()
 }

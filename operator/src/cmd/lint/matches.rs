@@ -27,7 +27,10 @@ pub(super) fn check(linted: &Linted, audited: &[Audited<'_>]) -> Vec<Finding> {
         for candidate in table.ports().flat_map(|(_, port)| port.listeners()).flat_map(|it| it.candidates()) {
             let matches = rules.entry((candidate.route(), candidate.rule().rule().index)).or_default();
             let reach = matches.entry(candidate.match_index()).or_default();
-            match of.get(&std::ptr::from_ref(candidate)) {
+            let is_of_one_cluster = |it: &&&Obscured<'_, ()>| {
+                !it.by.iter().any(|taker| linted.are_apart(candidate.route(), taker.route()))
+            };
+            match of.get(&std::ptr::from_ref(candidate)).filter(is_of_one_cluster) {
                 Some(obscured) => reach.obstacles.extend(obstacles(table, obscured)),
                 None => reach.is_reached = true,
             }

@@ -20,7 +20,7 @@ mod unverified_tls;
 
 use postern_config::routing::RouteTable;
 use postern_config::routing::compare::{Audit, Undecided, audit};
-use postern_config::{Config, ObjectKey};
+use postern_config::{Config, ObjectKey, RouteName};
 use serde::Serialize;
 
 use crate::cmd::check::certificates::Certificates;
@@ -32,7 +32,7 @@ use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, BAD, Format, TITLE, paint, progress};
 
 const HELP: &str = "\
-The exit code is 1 if there is a finding or an invalid object, and 3 if there is no Gateway of Postern to examine. Use \
+The exit code is 1 if there is a finding or an invalid object, and 3 if there is nothing of Postern to examine. Use \
 `postern status` for problems that show in conditions.
 
 Examples:
@@ -185,9 +185,22 @@ impl Args {
         has_findings: bool,
     ) -> Result<Verdict, Failure> {
         let unexamined = input.unexamined(Needs::Attachments, self.origin.namespace());
-        let is_silent = unexamined.is_some() && list.is_empty() && self.output == Output::Text;
+        let unexamined = unexamined.filter(|_| list.is_empty());
+        let is_silent = unexamined.is_some() && self.output == Output::Text;
         output::print(self.output.format(), || list, || if is_silent { String::new() } else { text() })?;
-        match unexamined.filter(|_| list.is_empty()) {
+        // A team's repository can have only routes. They were validated, which is all that can be done without their Gateway.
+        let is_validated = || {
+            !self.open
+                && !input.is_live()
+                && input.unexamined(Needs::Objects, self.origin.namespace()).is_none()
+        };
+        match unexamined {
+            Some(_) if is_validated() => {
+                let warning = "the objects were only validated, because the input lacks their Gateway: to examine the \
+                               rules, add it with another -f, or add --assume-gateways";
+                output::stderr(&output::as_warning(warning));
+                Ok(input.verdict(input.has_errors))
+            }
             Some(unexamined) => unexamined.outcome(input),
             None => Ok(input.verdict(input.has_errors || has_findings)),
         }
@@ -223,6 +236,13 @@ impl Linted {
         let mut foreign = foreign::load(connection.as_ref(), &input, origin.namespace()).warn();
         foreign.extend(foreign::filters(&input));
         Ok(Self { input, certificates, foreign })
+    }
+
+    /// Returns whether two routes are of different clusters of a repository.
+    fn are_apart(&self, one: &RouteName, other: &RouteName) -> bool {
+        let origin = |it: &RouteName| self.input.origins.get(&(it.kind.as_str(), it.key.clone()));
+        let origins = origin(one).zip(origin(other));
+        origins.is_some_and(|(one, other)| self.input.clusters.are_apart(&one.source, &other.source))
     }
 
     fn finding(

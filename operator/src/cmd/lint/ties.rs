@@ -14,6 +14,9 @@ pub(super) fn check(linted: &Linted, audited: &[Audited<'_>]) -> Vec<Finding> {
         // Those that take no request at all are reported as such.
         let obscured: HashSet<_> = audit.obscured.iter().map(|it| std::ptr::from_ref(it.candidate)).collect();
         for tie in audit.ties.iter().filter(|tie| !obscured.contains(&std::ptr::from_ref(tie.loser))) {
+            if linted.are_apart(tie.winner.route(), tie.loser.route()) {
+                continue;
+            }
             let scheme = sample::scheme(&[*config], tie.request.port);
             let request = Sample::new(&tie.request, scheme).curl();
             let decides = if tie.advantage == Advantage::Name { "name" } else { "age" };

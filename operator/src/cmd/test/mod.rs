@@ -94,7 +94,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let mut cases = Vec::new();
     for path in &args.tests {
         source::refuse_url(path)?;
-        for file in source::read(path).map_err(|error| Failure::Unreadable(Message::new(error)))? {
+        for file in source::read(path, &args.origin.files().options)
+            .map_err(|error| Failure::Unreadable(Message::new(error)))?
+        {
             let name = file.path.display().to_string();
             let text =
                 file.text.map_err(|error| Failure::Unreadable(Message::new(format!("{name}: {error}"))))?;

@@ -351,6 +351,7 @@ impl Reading {
             foreign: Vec::new(),
             errors: Vec::new(),
             assumed: BTreeSet::new(),
+            clusters: Default::default(),
         }
     }
 

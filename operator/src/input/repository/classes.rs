@@ -1,12 +1,16 @@
 //! Treats the GatewayClasses of other controllers as ours, for users who try Postern before they switch.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{OWN_GROUP, ParametersReference};
+use postern_translate::api::{GatewaySpec, OWN_GROUP, ParametersReference};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::nearest::nearest;
 use postern_translate::snapshot::CONTROLLER_NAME;
+
+/// The annotation in which an adopted class keeps the name of its controller, whose policies still have to be reported.
+pub const ADOPTED_FROM: &str = "postern.dev/adopted-from";
 
 /// Makes the classes ours, and drops the references to the other controller's parameters, for which Postern would refuse their
 /// Gateways. Returns warnings.
@@ -29,9 +33,15 @@ pub fn adopt(objects: &mut ObjectSet, classes: &[String]) -> Vec<String> {
             ));
         }
         if let Some(mut class) = class {
-            let spec = &mut Arc::make_mut(&mut class).spec;
-            spec.controller_name = CONTROLLER_NAME.into();
-            drop_foreign(&mut spec.parameters_ref);
+            let adopted = Arc::make_mut(&mut class);
+            let controller = std::mem::replace(&mut adopted.spec.controller_name, CONTROLLER_NAME.into());
+            adopted
+                .metadata
+                .annotations
+                .get_or_insert_default()
+                .entry(ADOPTED_FROM.into())
+                .or_insert(controller);
+            drop_foreign(&mut adopted.spec.parameters_ref);
             objects.gateway_classes.insert(key, class);
         }
         for (key, mut gateway) in gateways {
@@ -49,5 +59,20 @@ pub fn adopt(objects: &mut ObjectSet, classes: &[String]) -> Vec<String> {
             ));
         }
     }
+    warnings.extend(adoptable(objects));
     warnings
+}
+
+/// Returns a warning for each class that is not in the input, and whose Gateways are refused for another controller's parameters.
+fn adoptable(objects: &ObjectSet) -> BTreeSet<String> {
+    let warning = |spec: &GatewaySpec| {
+        let (class, parameters) =
+            (&spec.gateway_class_name, spec.infrastructure.as_ref()?.parameters_ref.as_ref()?);
+        let is_unknown =
+            !class.contains("postern") && !objects.gateway_classes.contains_key(&ObjectKey::new("", class));
+        (is_unknown && parameters.group != OWN_GROUP).then(|| {
+            format!("Gateways of the class `{class}` have another controller's parameters: to leave those out, add `--adopt-class {class}`")
+        })
+    };
+    objects.gateways.iter().filter_map(|(_, gateway)| warning(&gateway.spec)).collect()
 }

@@ -141,9 +141,16 @@ impl Layout<'_> {
             Some(contexts) => BTreeSet::from_iter(contexts.iter().map(|it| &it.placement)),
             None => BTreeSet::from([&written]),
         };
+        let is_kustomized = file.parent().is_some_and(|folder| walk.listed_folders.contains(folder));
         let place = |placement: &Placement| {
-            let placement =
-                Placement { treatment, accepts_encrypted: true, announces: true, ..placement.clone() };
+            let placement = Placement {
+                treatment,
+                accepts_encrypted: true,
+                announces: true,
+                is_kustomized,
+                is_unlimited: written.is_unlimited,
+                ..placement.clone()
+            };
             Placed { source: source.clone(), placement }
         };
         placements.into_iter().map(place).collect()
@@ -229,13 +236,15 @@ impl<'a> Walk<'a> {
             let documents = tree.documents(file, &Placement::default());
             documents.iter().take(1).for_each(|it| self.kustomization(file, it, context));
         } else if tree.text(file).is_some_and(has_deployer) {
+            let mut deployed = argo::of_parameter_files(tree, file);
             for document in tree.documents(file, &context.placement) {
                 self.flux(file, &document, context);
-                for (folder, namespace) in argo::folders(tree, file, &document) {
-                    let mut context = self.fresh();
-                    context.placement.default_namespace = namespace;
-                    self.path(&folder, &context);
-                }
+                deployed.extend(argo::paths(tree, file, &document));
+            }
+            for (path, namespace) in deployed {
+                let mut context = self.fresh();
+                context.placement.default_namespace = namespace;
+                self.path(&path, &context);
             }
         }
         self.chain.pop();

@@ -3,7 +3,9 @@
 mod argo;
 pub mod assumed;
 mod classes;
+pub mod clusters;
 mod flux;
+pub mod gateways;
 mod layout;
 mod tree;
 
@@ -13,9 +15,10 @@ use std::sync::Arc;
 
 use postern_translate::manifest::{self, Loaded, Placed, Placement, Skip, Source, Treatment};
 
+pub use self::classes::ADOPTED_FROM;
 use self::tree::{Tree, location};
 use super::options::Options;
-use super::source::{Argument, Kind, MAX_BYTES};
+use super::source::{Argument, Kind, Total};
 use crate::output::failure::{Failure, Message};
 use crate::output::progress;
 
@@ -64,7 +67,9 @@ impl Texts {
         let (accepts_encrypted, variables) = (purpose == Purpose::Analysis, options.variables());
         let place = |(source, kind): &(Arc<Source>, Kind)| {
             let (announces, variables) = (accepts_encrypted && *kind != Kind::File, variables.clone());
-            let placement = Placement { accepts_encrypted, announces, variables, ..Placement::default() };
+            let is_unlimited = options.no_size_limit;
+            let placement =
+                Placement { accepts_encrypted, announces, is_unlimited, variables, ..Placement::default() };
             Placed { source: source.clone(), placement }
         };
         self.texts.iter().map(place).collect()
@@ -84,7 +89,7 @@ impl Texts {
                 Kind::File | Kind::Built => placed.push(written),
             }
         }
-        if placed.iter().map(|it| it.source.text.len() as u64).sum::<u64>() > MAX_BYTES {
+        if !Total::new(options).admits(placed.iter().map(|it| it.source.text.len()).sum()) {
             return Err(layout::too_much());
         }
         Ok(placed)
@@ -140,27 +145,47 @@ pub fn analyze(
     problems: fn(&Loaded) -> usize,
 ) -> Result<Vec<Reading>, Failure> {
     let read = |texts: &Texts| Ok(Reading::new(texts.as_deployed(options)?, options, namespace));
-    let deployed = versions.iter().map(read).collect::<Result<Vec<_>, Failure>>()?;
+    let as_written = || {
+        let read =
+            |texts: &Texts| Reading::new(texts.as_written(Purpose::Analysis, options), options, namespace);
+        Vec::from_iter(versions.iter().map(read))
+    };
     let has_other_files = |it: &Reading| it.loaded.skipped.iter().any(|it| it.reason == Skip::NoManifest);
+    let is_plain = |it: &Reading| it.loaded.errors.is_empty() && !has_other_files(it);
+    let deployed = match versions.iter().map(read).collect::<Result<Vec<_>, Failure>>() {
+        Err(failure) if options.root.is_empty() => {
+            let warning = "the manifests are read as they are written, because their kustomizations deploy too much: \
+                           add --root DIR to apply those of one cluster";
+            let written = Some(as_written()).filter(|it| it.iter().all(is_plain));
+            return written.map(|it| warned(it, warning)).ok_or(failure);
+        }
+        deployed => deployed?,
+    };
     if !options.root.is_empty()
-        || deployed.iter().any(|it| has_other_files(it) || it.loaded.is_too_large)
+        || deployed.iter().any(has_other_files)
         || !deployed.iter().any(|it| it.has_layout(options))
     {
         return Ok(deployed);
     }
-    let read = |texts: &Texts| Reading::new(texts.as_written(Purpose::Analysis, options), options, namespace);
-    let mut written = Vec::from_iter(versions.iter().map(read));
+    let written = as_written();
     let is_worse = |(written, deployed): (&Reading, &Reading)| {
         let Loaded { errors, duplicates, .. } = &written.loaded;
-        !errors.is_empty()
-            || duplicates.len() > deployed.loaded.duplicates.len()
-            || problems(&written.loaded) > problems(&deployed.loaded)
+        let has_more_problems = || {
+            duplicates.len() > deployed.loaded.duplicates.len()
+                || problems(&written.loaded) > problems(&deployed.loaded)
+        };
+        !errors.is_empty() || !deployed.loaded.is_too_large && has_more_problems()
     };
     if written.iter().zip(&deployed).any(is_worse) {
         return Ok(deployed);
     }
     let warning = "the manifests are read as they are written, because they need nothing from their kustomizations: \
                    add --root DIR to apply those";
-    written.iter_mut().take(1).for_each(|it| it.warnings.push(warning.into()));
-    Ok(written)
+    Ok(warned(written, warning))
+}
+
+/// Adds a warning about all versions.
+fn warned(mut readings: Vec<Reading>, warning: &str) -> Vec<Reading> {
+    readings.iter_mut().take(1).for_each(|it| it.warnings.push(warning.into()));
+    readings
 }

@@ -12,6 +12,8 @@ use crate::input::revision;
 
 /// The names of the file that makes a folder a kustomization.
 const KUSTOMIZATION: [&str; 2] = ["kustomization.yaml", "kustomization.yml"];
+/// The largest file that is searched for objects that deploy others, or that have variables.
+const MAX_SEARCHED_BYTES: usize = 16 << 20;
 
 /// Files by their [`location`].
 pub struct Tree(BTreeMap<PathBuf, Arc<Source>>);
@@ -34,7 +36,8 @@ impl Tree {
 
     /// Returns the documents of a file, with the namespace and the variables of a placement.
     pub fn documents(&self, file: &Path, placement: &Placement) -> Vec<Value> {
-        let placed = self.0.get(file).map(|it| Placed { source: it.clone(), placement: placement.clone() });
+        let source = self.0.get(file).filter(|it| it.text.len() <= MAX_SEARCHED_BYTES);
+        let placed = source.map(|it| Placed { source: it.clone(), placement: placement.clone() });
         placed.as_ref().map(manifest::documents).unwrap_or_default()
     }
 

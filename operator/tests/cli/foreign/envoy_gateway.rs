@@ -1,5 +1,6 @@
 //! `postern from-envoy-gateway`: what it writes, and that no guard is lost.
 
+use postern_support::folder::Folder;
 use postern_support::run::{changed, fixtures};
 use postern_support::transcript::{run, transcript};
 use serde_json::{Value, json};
@@ -291,4 +292,19 @@ fn cluster_is_converted_and_a_kind_that_cannot_be_read_is_an_error() {
         code == 3 && out.is_empty() && err.contains("you lack permission to list SecurityPolicy"),
         "{out}{err}"
     );
+}
+
+#[test]
+fn policy_that_only_helm_or_kustomize_can_render_is_an_error() {
+    let policy = envoy("SecurityPolicy", &format!("{ON_LEGACY}, {OFFICE}"));
+    let files = [("shop.yaml", SHOP), ("chart/Chart.yaml", "name: chart\n")];
+    let folder = Folder::with("envoy-unrendered", &files);
+    let line = format!("from-envoy-gateway -f {}", folder.0.display());
+    assert!(!outcome(&line, "").2.contains("is not converted"));
+    folder
+        .write("chart/templates/login.yaml", format!("{{{{ if .Values.login }}}}\n{policy}{{{{ end }}}}\n"));
+    folder.write("chart/values.yaml", "extraObjects:\n- name: login\n  kind: SecurityPolicy\n");
+    let (code, _, err) = outcome(&line, "");
+    let names = ["login.yaml` has a policy of Envoy Gateway", "values.yaml` has a policy of Envoy Gateway"];
+    assert!(code == 1 && names.iter().all(|it| err.contains(it)), "{code}: {err}");
 }

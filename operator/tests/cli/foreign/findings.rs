@@ -190,3 +190,46 @@ fn guard_in_a_cluster_is_reported_and_so_is_a_kind_that_cannot_be_read() {
         assert!(format!("{out}{err}").contains(text), "{command}:\n{out}{err}");
     }
 }
+
+#[test]
+fn guard_of_an_adopted_class_is_reported() {
+    let cilium =
+        SHOP.replace("gateway.envoyproxy.io/gatewayclass-controller", "io.cilium/gateway-controller");
+    let spec = "endpointSelector: {matchLabels: {'reserved:ingress': ''}}, ingress: []";
+    let input = cilium + &object("cilium.io/CiliumClusterwideNetworkPolicy", spec);
+    let (code, out, _) = outcome("status -f - --adopt-class eg", &input);
+    assert!(
+        code == 1 && out.contains("Postern serves Gateway shop/old without this policy"),
+        "{code}: {out}"
+    );
+}
+
+#[test]
+fn guard_of_istio_for_a_namespace_or_for_the_pods_of_a_gateway_is_reported() {
+    let istio = SHOP.replace("gateway.envoyproxy.io/gatewayclass-controller", "istio.io/gateway-controller");
+    let policy = object("security.istio.io/AuthorizationPolicy", "rules: []");
+    for namespace in ["shop", "istio-system"] {
+        assert_fails(&format!("{istio}{}", policy.replace("shop", namespace)), "on Gateway shop/old");
+    }
+    assert_passes(&format!("{istio}{}", policy.replace("shop", "other")));
+    assert_passes(&format!("{SHOP}{policy}"));
+    let selector = "workloadSelector: {labels: {gateway.networking.k8s.io/gateway-name: web}}";
+    let filter = object("networking.istio.io/EnvoyFilter", selector);
+    assert_fails(&format!("{SHOP}{filter}"), "Postern serves Gateway shop/web without this policy");
+}
+
+#[test]
+fn settings_for_clients_are_a_guard_only_if_they_can_refuse_one() {
+    for (settings, is_guard) in [
+        ("clientIPDetection: {xForwardedFor: {numTrustedHops: 1}}", false),
+        ("clientIPDetection: {customHeader: {name: x-client, failClosed: true}}", true),
+        ("tls: {minVersion: '1.2', alpnProtocols: [h2]}", false),
+        ("tls: {minVersion: '1.3'}", true),
+        ("tls: {clientValidation: {}}", true),
+    ] {
+        let spec = format!("targetRef: {{kind: Gateway, name: web}}, {settings}");
+        let input = format!("{SHOP}{}", object("gateway.envoyproxy.io/ClientTrafficPolicy", &spec));
+        let (code, out, _) = outcome("status -f -", &input);
+        assert!(code == i32::from(is_guard) && out.contains("Postern serves"), "{settings}: {code}\n{out}");
+    }
+}

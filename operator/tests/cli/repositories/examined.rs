@@ -3,7 +3,7 @@
 use postern_support::folder::Folder;
 use postern_support::server::Server;
 
-use super::{GATEWAY, OTHER_CLASS, ROUTE, app, expect};
+use super::{GATEWAY, OTHER_CLASS, ROUTE, SERVICE, app, expect};
 
 #[test]
 fn gateways_of_another_controller_are_examined_only_when_their_class_is_adopted() {
@@ -59,7 +59,11 @@ fn empty_input_and_a_misspelled_namespace_exit_with_3() {
 fn routes_without_their_gateway_are_validated_but_not_linted() {
     let folder = Folder::with("repository-routes", &[("route.yaml", ROUTE)]);
     expect(&folder, "status -f route.yaml --quiet", 0, &[]);
-    expect(&folder, "lint -f route.yaml", 3, &["the input has no Gateway"]);
+    assert!(!expect(&folder, "lint -f route.yaml", 0, &["were only validated"]).contains("nothing found"));
+    for command in ["lint --open -f route.yaml", "table -f route.yaml", "diff route.yaml route.yaml"] {
+        expect(&folder, command, 3, &["the input has no Gateway", "--assume-gateways"]);
+    }
+    expect(&folder, "lint -f route.yaml -n defautl", 3, &["nothing was examined"]);
     folder.write("route.yaml", ROUTE.replace("app.test", "App"));
     assert!(!expect(&folder, "lint -f route.yaml", 1, &["spec.hostnames[0]"]).contains("nothing found"));
 }
@@ -101,4 +105,34 @@ fn annotations_for_github_have_the_file_and_line_and_keep_text_on_one_line() {
     let folder = app("github", &[("a,b.yaml", &hidden), ("wrong.yaml", &invalid)]);
     insta::assert_snapshot!("github", expect(&folder, "lint -f . -o github", 1, &[]));
     expect(&folder, "lint -f app.yaml -o github", 0, &["----- stdout -----\n----- stderr"]);
+}
+
+#[test]
+fn a_gateway_that_the_input_lacks_can_be_assumed_for_analysis() {
+    let secure = ROUTE.replace("{name: web}", "{name: web, sectionName: websecure}");
+    let plain = ROUTE.replace("{name: web}", "{name: web, port: 8080}").replace("name: app}", "name: plain}");
+    let old = [&*secure, &*plain, SERVICE].join("---\n");
+    let folder = Folder::with("repository-assumed-gateway", &[("old.yaml", &old)]);
+    folder.write("new.yaml", old.replace("app.test", "new.test"));
+    let parts = ["assumed that Gateway default/web exists", "websecure", "443", "8080", "default/app:80"];
+    expect(&folder, "table -f old.yaml --assume-gateways", 0, &parts);
+    expect(&folder, "status -f old.yaml --assume-gateways", 0, &[]);
+    expect(&folder, "lint -f old.yaml --assume-gateways", 0, &["nothing found"]);
+    expect(&folder, "diff old.yaml new.yaml --assume-gateways", 1, &["new.test"]);
+    expect(&folder, "serve -f old.yaml --assume-gateways", 2, &["cannot be served"]);
+    // An invalid Gateway is not hidden.
+    folder.write("gateway.yaml", GATEWAY.replace("80", "0"));
+    assert!(
+        !expect(&folder, "table -f old.yaml -f gateway.yaml --assume-gateways", 1, &[]).contains("assumed")
+    );
+}
+
+#[test]
+fn a_gateway_with_the_parameters_of_another_controller_gets_the_advice_to_adopt_its_class() {
+    let gateway = format!(
+        "{GATEWAY}  infrastructure: {{parametersRef: {{group: '', kind: ConfigMap, name: proxy}}}}\n"
+    );
+    let folder = app("parameters", &[("gateway.yaml", &gateway)]);
+    expect(&folder, "status -f .", 1, &["add `--adopt-class other`"]);
+    assert!(!expect(&folder, "table -f . --adopt-class other", 0, &["app.test"]).contains("add `--adopt"));
 }

@@ -1,6 +1,6 @@
 //! What is skipped, decoded or refused.
 
-use std::fs::{self, File};
+use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
 use postern_support::client::get;
@@ -50,6 +50,7 @@ fn a_malformed_document_that_looks_like_one_of_our_kinds_is_never_skipped() {
         ROUTE.replace("app.test", "[app.test"),
         ROUTE.replace("app.test", "{{ .Values.host }}"),
         ROUTE.lines().skip(2).collect::<Vec<_>>().join("\n"),
+        "apiVersion: gateway.envoyproxy.io/v1alpha1\nkind: SecurityPolicy\nspec: {basicAuth: [\n".into(),
         "{\n  \"kind\": \"HTTPRoute\",\n  \"spec\": {\n".into(),
     ] {
         folder.write("broken.yaml", &text);
@@ -81,18 +82,6 @@ fn tests_can_lie_beside_the_manifests() {
     let folder =
         app("tests", &[("tests.yaml", "- request: GET http://app.test/\n  expect: {route: default/app}\n")]);
     expect(&folder, "test -f . tests.yaml", 0, &["1 of 1 tests passed"]);
-}
-
-#[test]
-fn an_object_or_an_input_beyond_the_limits_is_refused() {
-    let values =
-        format!("apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\nx: [{}]\n", "a,".repeat(1_000_000));
-    let folder = app("limits", &[("large.yaml", &format!("{values}---\n{}", ROUTE.replace("app", "after")))]);
-    expect(&folder, "table -f .", 1, &["large.yaml:4:", "more than 1000000 values", "after.test"]);
-    File::create(folder.0.join("large.yaml")).and_then(|file| file.set_len(250 << 20)).expect("it is sparse");
-    expect(&folder, "table -f large.yaml", 3, &["larger than 128 MiB"]);
-    folder.write("large.yaml", "#".repeat(65 << 20));
-    expect(&folder, "table -f large.yaml -f .", 3, &["the input is larger than 128 MiB"]);
 }
 
 #[test]
@@ -199,4 +188,27 @@ fn an_ingress_of_an_old_version_or_with_an_unknown_field_is_an_error() {
             "{seen}"
         );
     }
+}
+
+#[test]
+fn a_placeholder_of_a_plugin_for_secrets_is_a_variable() {
+    let folder = app("placeholder", &[("shop.yaml", &ROUTE.replace("app.test", "shop.<path:dns#domain>"))]);
+    expect(
+        &folder,
+        "table -f .",
+        1,
+        &["`<path:dns#domain>` has no value", "--var '<path:dns#domain>=VALUE'"],
+    );
+    expect(&folder, "table -f . --var '<path:dns#domain>=example.test'", 0, &["shop.example.test"]);
+}
+
+#[test]
+fn the_target_of_a_backend_tls_policy_can_be_the_service_of_a_chart() {
+    let policy = "apiVersion: gateway.networking.k8s.io/v1\nkind: BackendTLSPolicy\nmetadata: {name: tls}\nspec:\n  \
+                  targetRefs: [{group: '', kind: Service, name: shop, sectionName: https}]\n  \
+                  validation: {hostname: shop.test, wellKnownCACertificates: System}\n";
+    let folder = app("backend-tls", &[("policy.yaml", policy), ("release.yaml", RELEASE)]);
+    assert!(!expect(&folder, "status -f .", 0, &["1 Service"]).contains("does not exist"));
+    folder.write("route.yaml", ROUTE.replace("app", "shop"));
+    assert!(!expect(&folder, "status -f .", 0, &["default/tls"]).contains("does not exist"));
 }

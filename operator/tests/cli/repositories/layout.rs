@@ -127,4 +127,55 @@ fn kustomizations_that_nest_too_deep_are_refused() {
         folder.write(&format!("{level}/kustomization.yaml"), format!("resources: [../{}]\n", level + 1));
     }
     expect(&folder, "table -f .", 3, &["more manifests than can be read"]);
+    // Nothing but objects: the folder works without its kustomizations.
+    for level in 0..70 {
+        let settings = kustomization(&format!("resources: [../{}]", level + 1));
+        folder.write(&format!("{level}/kustomization.yaml"), settings);
+    }
+    expect(&folder, "table -f .", 0, &["read as they are written", "app.test"]);
+}
+
+#[test]
+fn argo_reads_namespaces_from_parameter_files_and_enters_subfolders_only_on_request() {
+    let folder = repository("argo-files");
+    let set = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: all}\nspec:\n  generators:\n  \
+               - git:\n      files:\n      - path: apps/*/config.json\n  template:\n    spec:\n      destination:\n        \
+               namespace: '{{ .namespace }}'\n";
+    let top = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: top}\n\
+               spec: {source: {path: apps}, destination: {namespace: argocd}}\n";
+    folder.write("argo.yaml", format!("{set}---\n{top}"));
+    folder.write("apps/edge/config.json", "{\"namespace\": \"edge\"}");
+    folder.write("apps/shop/config.json", "{\"namespace\": \"store\"}");
+    assert!(!expect(&folder, "table -f .", 0, &["store/app:80"]).contains("argocd"));
+    folder.write(
+        "argo.yaml",
+        format!("{set}---\n{}", top.replace("apps}", "apps, directory: {recurse: true}}")),
+    );
+    expect(&folder, "table -f .", 0, &["argocd/app:80"]);
+}
+
+#[test]
+fn routes_of_different_clusters_do_not_conflict() {
+    let (other, same) =
+        (ROUTE.replace("{name: app}", "{name: other}"), ROUTE.replace("{name: app}", "{name: same}"));
+    let files = [
+        ("dev/gateway.yaml", GATEWAY),
+        ("dev/route.yaml", ROUTE),
+        ("prod/gateway.yaml", GATEWAY),
+        ("prod/shop/route.yaml", &other),
+        ("service.yaml", SERVICE),
+    ];
+    let folder = Folder::with("repository-clusters", &files);
+    expect(&folder, "lint -f .", 0, &["nothing found", "replaces the one"]);
+    folder.write("dev/same.yaml", same);
+    expect(&folder, "lint -f .", 1, &["HTTPRoute default/same: spec.rules[0]: no request reaches it"]);
+}
+
+#[test]
+fn a_base_can_leave_the_name_of_its_namespace_to_overlays() {
+    let folder =
+        app("base", &[("base/namespace.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: _}\n")]);
+    expect(&folder, "lint -f .", 1, &["metadata.name"]);
+    folder.write("base/kustomization.yaml", kustomization("resources: [namespace.yaml]"));
+    expect(&folder, "lint -f .", 0, &["1 Namespace for an overlay to rename"]);
 }

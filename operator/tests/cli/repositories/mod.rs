@@ -3,6 +3,7 @@
 mod examined;
 mod files;
 mod layout;
+mod limits;
 
 use postern_support::folder::Folder;
 use postern_support::run::postern;

@@ -1,0 +1,30 @@
+//! Tells which files belong to different clusters, in a repository that is read without `--root`.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use postern_translate::manifest::Duplicate;
+
+/// The files with the versions of each Gateway that is defined more than once. Each version is that of one cluster.
+#[derive(Default)]
+pub struct Clusters(BTreeSet<String>);
+
+impl Clusters {
+    /// Finds them among the objects that replace each other.
+    pub fn new(duplicates: &[Duplicate]) -> Self {
+        let gateways = duplicates.iter().filter(|it| it.kind == "Gateway");
+        Self(gateways.flat_map(|it| [it.kept.source.clone(), it.replaced.source.clone()]).collect())
+    }
+
+    /// Returns whether two files lie closest to different versions of the Gateways, so that their routes never meet.
+    pub fn are_apart(&self, one: &str, other: &str) -> bool {
+        !self.0.is_empty() && self.closest(one).is_disjoint(&self.closest(other))
+    }
+
+    fn closest(&self, file: &str) -> BTreeSet<&String> {
+        let folder = Path::new(file).parent().unwrap_or(Path::new(""));
+        let closeness = |it: &str| folder.iter().zip(Path::new(it)).take_while(|(a, b)| a == b).count();
+        let best = self.0.iter().map(|it| closeness(it)).max();
+        self.0.iter().filter(|it| Some(closeness(it)) == best).collect()
+    }
+}

@@ -1,0 +1,91 @@
+//! Makes up the Gateways that routes name and that the input lacks, because a Helm chart or another repository has them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::ObjectKey;
+use postern_translate::api::GROUP;
+use postern_translate::kinds::ObjectSet;
+use postern_translate::manifest::{self, Generated, Source};
+use serde_json::{Value, json};
+
+/// The class of these Gateways and the name of their Secret. A class that is not in the input counts as ours.
+const ASSUMED: &str = "assumed";
+/// The first port for listeners whose usual port is taken.
+const SPARE_PORT: u16 = 10_000;
+
+/// A listener that a route asks for: whether it leaves the name open, the name, the port, and the protocol.
+type Wanted = (bool, String, Option<u16>, &'static str);
+
+/// Adds the Gateways, with a listener for each name and port that their routes use. Returns a warning for each.
+pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> Vec<String> {
+    let mut missing = BTreeMap::<ObjectKey, BTreeSet<Wanted>>::new();
+    for route in objects.routes() {
+        for parent in route.parent_refs.iter().filter(|it| it.group == GROUP && it.kind == "Gateway") {
+            let namespace = parent.namespace.as_deref().unwrap_or(&route.key.namespace);
+            let key = ObjectKey::new(namespace, &*parent.name);
+            if !objects.gateways.contains_key(&key)
+                && !objects.invalid.contains_key(&("Gateway", key.clone()))
+            {
+                let name = parent.section_name.clone().unwrap_or_default();
+                let protocol = protocol(route.kind.as_str(), &name, parent.port);
+                missing.entry(key).or_default().insert((name.is_empty(), name, parent.port, protocol));
+            }
+        }
+    }
+    let mut warnings = Vec::new();
+    for (key, wanted) in missing {
+        let gateway = json!({
+            "apiVersion": format!("{GROUP}/v1"),
+            "kind": "Gateway",
+            "metadata": { "namespace": key.namespace, "name": key.name },
+            "spec": { "gatewayClassName": ASSUMED, "listeners": listeners(wanted) },
+        });
+        let loaded = manifest::load(&[Source { name: String::new(), text: gateway.to_string() }]);
+        if let Some(gateway) = loaded.objects.gateways.get(&key) {
+            warnings.push(format!("assumed that Gateway {key} exists: its ports and protocols are guessed"));
+            generated.add("Secret", ObjectKey::new(&*key.namespace, ASSUMED));
+            objects.gateways.insert(key, gateway.clone());
+        }
+    }
+    warnings
+}
+
+/// Guesses the protocol of a listener from the kind of a route, and from the name and the port by which it refers to the listener.
+fn protocol(kind: &str, name: &str, port: Option<u16>) -> &'static str {
+    match kind {
+        "TCPRoute" => "TCP",
+        "TLSRoute" => "TLS",
+        "UDPRoute" => "UDP",
+        _ if port == Some(443) || ["https", "secure", "tls"].iter().any(|it| name.contains(it)) => "HTTPS",
+        _ => "HTTP",
+    }
+}
+
+fn listeners(wanted: BTreeSet<Wanted>) -> Vec<Value> {
+    let mut taken = BTreeSet::from_iter(wanted.iter().filter_map(|(_, _, port, _)| *port));
+    let mut listeners: Vec<Value> = Vec::new();
+    for (is_unnamed, name, port, protocol) in wanted {
+        let fits = |it: &Value| match (is_unnamed, port) {
+            (false, _) => it["name"] == name,
+            (true, Some(port)) => it["port"] == port,
+            (true, None) => it["protocol"] == protocol || protocol == "HTTP" && it["protocol"] == "HTTPS",
+        };
+        if listeners.iter().any(fits) {
+            continue;
+        }
+        let usual = [("HTTP", 80), ("HTTPS", 443)].into_iter().filter(|it| it.0 == protocol).map(|it| it.1);
+        let port = port.or_else(|| usual.chain(SPARE_PORT..=u16::MAX).find(|it| taken.insert(*it)));
+        let port = port.unwrap_or(SPARE_PORT);
+        let name = if is_unnamed { format!("{}-{port}", protocol.to_lowercase()) } else { name };
+        let mut listener = json!({
+            "name": name, "port": port, "protocol": protocol, "allowedRoutes": { "namespaces": { "from": "All" } },
+        });
+        match protocol {
+            "HTTPS" => listener["tls"] = json!({ "certificateRefs": [{ "name": ASSUMED }] }),
+            "TLS" => listener["tls"] = json!({ "mode": "Passthrough" }),
+            _ => {}
+        }
+        listeners.push(listener);
+    }
+    listeners
+}
