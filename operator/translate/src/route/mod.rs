@@ -136,6 +136,8 @@ impl RouteResult {
         }
         let key = ingress_of(&name.key)?;
         inputs.depend_on_ingress(&key);
+        // A converted route has its own place in the quotas, and counts as changed when it gains or loses that.
+        inputs.route(name);
         let ingress = ingresses.peek(&key)?.as_ref()?;
         let host = ingress.hosts.get(&name.key)?;
         let route = AnyRoute::new(&name.key, &*host.route, RouteObject::HttpRoute(&host.route));

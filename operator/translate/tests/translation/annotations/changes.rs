@@ -94,3 +94,15 @@ fn edit_of_one_ingress_leaves_the_routes_of_other_hosts_as_they_are() {
     let kept = std::collections::BTreeSet::from_iter(kept.filter_map(|(name, _)| ingress_of(&name.key)));
     assert_eq!(kept, [key("a/blog")].into());
 }
+
+#[test]
+fn converted_route_follows_its_place_in_the_quota() {
+    let mut snapshot = cluster(&[younger(ingress("a/shop", "shop.test/", "web", &[]))]);
+    snapshot.settings.quotas.routes = 1;
+    let mut translator = Translator::default();
+    assert_eq!(answer(&translator.translate(&snapshot), 80, "shop.test/"), "a/web");
+    put(&mut snapshot, &route("a/old", "old.test", "a/web"));
+    assert_eq!(problems(&translator.translate(&snapshot), "a/shop"), ["QuotaExceeded"]);
+    snapshot.objects.remove("HTTPRoute", &key("a/old"));
+    assert_eq!(answer(&translator.translate(&snapshot), 80, "shop.test/"), "a/web");
+}
