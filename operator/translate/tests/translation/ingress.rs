@@ -257,6 +257,7 @@ fn options(flags: &Value, known: &Known) -> Options {
     let target = key(&flags["gateway"]).map_or(own, |gateway| Target::Shared { gateway, is_created: true });
     let mut options = Options::new(target);
     options.config_map = key(&flags["config-map"]).and_then(|key| known.config_map(&key)).unwrap_or_default();
+    options.knows_config_map = flags["config-map"].is_string();
     options.default_certificate = key(&flags["default-certificate"]);
     options.default_backend = key(&flags["default-backend"]).map(|key| (key, 80));
     (options.tcp_services, options.udp_services) = (key(&flags["tcp-services"]), key(&flags["udp-services"]));
