@@ -53,6 +53,8 @@ configs:
                 value: "%{url.scheme}"
               - name: proxy
                 value: ""
+              - name: forwarded
+                value: ""
               type: setHeaders
             timeouts: {}
             type: forward
@@ -88,6 +90,8 @@ configs:
               - name: x-scheme
                 value: "%{url.scheme}"
               - name: proxy
+                value: ""
+              - name: forwarded
                 value: ""
               type: setHeaders
             timeouts: {}

@@ -7,7 +7,7 @@
 # shop/grpc: nginx.ingress.kubernetes.io/upstream-hash-by: kept
 # shop/legacy: nginx.ingress.kubernetes.io/connection-proxy-header: kept
 # shop/legacy: nginx.ingress.kubernetes.io/custom-headers: kept
-# shop/legacy: nginx.ingress.kubernetes.io/custom-http-errors: kept
+# shop/legacy: nginx.ingress.kubernetes.io/custom-http-errors: changed: the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the client, and the response keeps the backend's headers
 # shop/legacy: nginx.ingress.kubernetes.io/default-backend: changed: while the Service has no ready pod, the default backend gets a GET for `/` with `X-Code: 503` and `X-Original-URI`, instead of the request itself
 # shop/legacy: nginx.ingress.kubernetes.io/disable-proxy-intercept-errors: kept
 # shop/legacy: nginx.ingress.kubernetes.io/proxy-body-size: kept
@@ -27,7 +27,7 @@
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-request-body: changed: mirrored requests have the body
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-target: kept
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-change-on-failure: kept
-# shop/sessions: nginx.ingress.kubernetes.io/session-cookie-conditional-samesite-none: not needed: it has no effect in ingress-nginx, with this value and the other annotations
+# shop/sessions: nginx.ingress.kubernetes.io/session-cookie-conditional-samesite-none: changed: the session cookie has SameSite=Lax for all browsers
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-expires: kept
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-max-age: kept
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-name: kept
@@ -40,7 +40,7 @@
 # shop/verified: nginx.ingress.kubernetes.io/proxy-ssl-protocols: changed: connections to backends use the TLS settings of the Gateway
 # shop/verified: nginx.ingress.kubernetes.io/proxy-ssl-secret: changed: backends do not get a client certificate from this Secret: if they need one, set `spec.tls.backend` of the Gateway
 # shop/verified: nginx.ingress.kubernetes.io/proxy-ssl-server-name: kept
-# shop/verified: nginx.ingress.kubernetes.io/proxy-ssl-verify: kept
+# shop/verified: nginx.ingress.kubernetes.io/proxy-ssl-verify: changed: the CA is read from a ConfigMap `backend-ca`: copy `ca.crt` of the Secret into it, or requests get 503
 # shop/verified: nginx.ingress.kubernetes.io/proxy-ssl-verify-depth: changed: connections to backends use the TLS settings of the Gateway
 ---
 apiVersion: gateway.networking.k8s.io/v1
@@ -95,7 +95,7 @@ spec:
   validation:
     caCertificateRefs:
     - group: ""
-      kind: Secret
+      kind: ConfigMap
       name: backend-ca
     hostname: backend.example
 ---

@@ -1,7 +1,7 @@
 # edge/tcp: TCP port 5432: kept
 # edge/tcp: TCP port 6379: not supported: the port is not opened: remove `PROXY`, and configure the PROXY protocol for the Gateway and the Service instead
 # edge/udp: UDP port 53: kept
-# shop/open: nginx.ingress.kubernetes.io/custom-http-errors: kept
+# shop/open: nginx.ingress.kubernetes.io/custom-http-errors: changed: the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the client, and the response keeps the backend's headers
 # shop/open: nginx.ingress.kubernetes.io/enable-global-auth: kept
 # shop/open: nginx.ingress.kubernetes.io/proxy-read-timeout: kept
 # edge/controller: ConfigMap key global-auth-url: kept
@@ -129,6 +129,8 @@ spec:
       value: "%{url.scheme}"
     - name: Proxy
       value: ""
+    - name: Forwarded
+      value: ""
   type: SetHeaders
 ---
 apiVersion: postern.dev/v1alpha1
@@ -146,6 +148,8 @@ spec:
     - name: X-Scheme
       value: "%{url.scheme}"
     - name: Proxy
+      value: ""
+    - name: Forwarded
       value: ""
   type: SetHeaders
 ---

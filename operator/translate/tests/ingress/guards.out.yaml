@@ -17,7 +17,7 @@
 # shop/limits: nginx.ingress.kubernetes.io/limit-rps: kept
 # shop/limits: nginx.ingress.kubernetes.io/limit-whitelist: not needed: it has no effect in ingress-nginx, with this value and the other annotations
 # shop/login: nginx.ingress.kubernetes.io/auth-always-set-cookie: kept
-# shop/login: nginx.ingress.kubernetes.io/auth-cache-duration: kept
+# shop/login: nginx.ingress.kubernetes.io/auth-cache-duration: changed: the responses of the service are not cached
 # shop/login: nginx.ingress.kubernetes.io/auth-cache-key: changed: the service is asked about every request, because its responses are not cached
 # shop/login: nginx.ingress.kubernetes.io/auth-method: kept
 # shop/login: nginx.ingress.kubernetes.io/auth-proxy-set-headers: kept

@@ -12,7 +12,7 @@
 # shop/root: nginx.ingress.kubernetes.io/app-root: kept
 # shop/snippet: nginx.ingress.kubernetes.io/configuration-snippet: kept
 # shop/sources: nginx.ingress.kubernetes.io/whitelist-source-range: kept
-# shop/sticky: nginx.ingress.kubernetes.io/affinity: kept
+# shop/sticky: nginx.ingress.kubernetes.io/affinity: changed: the session cookie has SameSite=Lax, which not all browsers assume by default
 # shop/weight-canary: nginx.ingress.kubernetes.io/canary: kept
 # shop/weight-canary: nginx.ingress.kubernetes.io/canary-weight: kept
 ---

@@ -2,6 +2,7 @@
 # shop/green: nginx.ingress.kubernetes.io/server-alias: kept
 # shop/new-start: nginx.ingress.kubernetes.io/app-root: kept
 # shop/old-start: nginx.ingress.kubernetes.io/app-root: not needed: it has no effect in ingress-nginx, with this value and the other annotations
+# shop/web: path of same.example/: changed: Ingress shop-next/web has the same path, and without creation timestamps it is not known which one ingress-nginx uses: remove one
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway

@@ -34,16 +34,6 @@ spec:
     port: 80
     protocol: HTTP
 ---
-apiVersion: postern.dev/v1alpha1
-kind: HTTPFilter
-metadata:
-  name: api-not-found
-  namespace: shop
-spec:
-  directResponse:
-    statusCode: 404
-  type: DirectResponse
----
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
@@ -124,40 +114,6 @@ spec:
     - path:
         type: PathPrefix
         value: /v1
-  - filters:
-    - cors:
-        allowCredentials: true
-        allowHeaders:
-        - DNT
-        - Keep-Alive
-        - User-Agent
-        - X-Requested-With
-        - If-Modified-Since
-        - Cache-Control
-        - Content-Type
-        - Range
-        - Authorization
-        allowMethods:
-        - GET
-        - PUT
-        - POST
-        - DELETE
-        - PATCH
-        - OPTIONS
-        allowOrigins:
-        - https://*.shop.example
-        exposeHeaders: []
-        maxAge: 1728000
-      type: CORS
-    - extensionRef:
-        group: postern.dev
-        kind: HTTPFilter
-        name: api-not-found
-      type: ExtensionRef
-    matches:
-    - path:
-        type: PathPrefix
-        value: /
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -200,6 +156,19 @@ spec:
         scheme: https
         statusCode: 308
       type: RequestRedirect
+    matches:
+    - path:
+        type: PathPrefix
+        value: /v1
+  - filters:
+    - requestRedirect:
+        scheme: https
+        statusCode: 308
+      type: RequestRedirect
+    matches:
+    - path:
+        type: PathPrefix
+        value: /
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
