@@ -22,6 +22,9 @@ def differences(request, theirs, ours):
     if theirs.server == "_" and not theirs.ingress and not theirs.is_served and not ours.status and request.scheme == "https":
         # There is no listener for a host that no Ingress names, so the handshake fails.
         return {}
+    if theirs.is_unmatched and theirs.status == 204 and 300 < ours.status < 400:
+        # Nor does it get that Ingress's response to a preflight.
+        return {}
     path = request.target.partition("?")[0]
     if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
         # nginx reads %2F as a slash. Postern does not, and refuses the request if that would choose another rule.
@@ -64,24 +67,32 @@ def is_general(aspect, before, after, theirs, path):
             # The service is asked before the size and the pods are looked at, and also about the path with single slashes.
             is_early = theirs.status in (413, 503) and not theirs.calls
             return is_early or ("//" in path and (before, after) == (1, 2))
-        case "target" if "%2F" in path:
+        case "location" if "%2F" in path and before and after:
             # A rewrite in nginx decodes it.
-            return bool(before and after) and before.replace("%2F", "/") == after.replace("%2F", "/")
+            return normal("/" + before[0].replace("%2F", "/")) == normal("/" + after[0].replace("%2F", "/"))
+        case "target" if "%2F" in path and before and after:
+            return normal(before.replace("%2F", "/")) == normal(after.replace("%2F", "/"))
     if aspect == "certificate":
         # A host gets the certificate that any of its Ingresses names, not only the first that has a `tls` section.
         return (before, after) == ("default", "own")
     if theirs.is_unmatched and role == "response" and rest != "location" and not theirs.calls:
         # The redirect of a path that no Ingress has lacks the headers of the host's first Ingress.
         return after is None
-    # nginx sends the redirect to the sign-in page from a location of its own, which adds no headers.
-    is_signing_in = theirs.status == 302 and not theirs.is_served and any(call.role == "auth" for call in theirs.calls)
-    return role == "response" and is_signing_in and before is None and rest not in ("location", "set-cookie")
+    if theirs.server == "_" and not theirs.ingress:
+        # For a host that no Ingress names, the default backend is asked once, without the ConfigMap's headers, limit and error pages.
+        return aspect in ("errors calls", "errors target") or (role == "response" and rest != "location") or theirs.status == 413
+    # nginx adds fewer headers to 413, to the redirect to the sign-in page, and to what a server-snippet responds before any location.
+    is_bare = theirs.status == 413 or is_signing_in(theirs) or not theirs.ingress
+    return role == "response" and is_bare and before is None and rest not in ("location", "set-cookie")
 
 
 def is_answered_by_choice(exchange):
     """Returns whether a default backend or a redirect that an Ingress has asked for was the response, and no guard."""
-    is_signing_in = any(call.role == "auth" for call in exchange.calls)
-    return exchange.body.startswith("pod ") or (300 <= exchange.status < 400 and not is_signing_in)
+    return exchange.body.startswith("pod ") or (300 <= exchange.status < 400 and not is_signing_in(exchange))
+
+
+def is_signing_in(exchange):
+    return exchange.status == 302 and not exchange.is_served and "/start?" in exchange.headers["location"][0]
 
 
 def aspects(exchange):

@@ -169,6 +169,7 @@ CASES = [
         "many",
         changed={200, 503},
     ),
+    Case("one-try", {"proxy-next-upstream": "error timeout", "proxy-next-upstream-tries": "1"}, failing_pod, {200, 503}, "many"),
     Case("no-retries", {"proxy-next-upstream": "off"}, failing_pod, {200, 503}, "many"),
     Case(
         "affinity",

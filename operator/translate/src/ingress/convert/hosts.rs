@@ -49,22 +49,30 @@ pub(super) fn add_all<'a>(
 
 impl Hosts<'_, '_> {
     fn add(&mut self, server: &Server<'_>) {
+        let fallback = Location::for_all_others(server.snippet_of);
         if let Some(host) = &server.redirects_to {
-            let action = Action::of(behavior::to_other_host(host, self.options));
+            let mut draft = Draft::new((self.options, self.cluster), server, &fallback, false);
+            let policies = behavior::of_early_redirect(&mut draft);
+            let action = Action { policies, ..Action::of(behavior::to_other_host(host, self.options)) };
             let rules = [Rule { source: server.first, paths: Vec::new(), action }];
             self.report.add(&server.first.key, &format!("{PREFIX}from-to-www-redirect"), Verdict::Kept);
             return self.objects.add_routes(server, &rules, None);
         }
-        let fallback = Location::for_all_others(server.snippet_of);
         let simplifies = self.options.is_portable && server.has_expressions && self.is_unprotected(server);
         let entries = matches::entries(server, &fallback, simplifies);
         let mut rules = Rules::default();
         if let Some(location) = &server.start {
             let mut draft = Draft::new((self.options, self.cluster), server, location, false);
+            let policies = behavior::of_early_redirect(&mut Draft::new(
+                (self.options, self.cluster),
+                server,
+                location,
+                false,
+            ));
             let rule = |filter| Rule {
                 source: location.source,
                 paths: vec![PathMatch::Exact("/".into())],
-                action: Action::of(filter),
+                action: Action { policies, ..Action::of(filter) },
             };
             rules.first.extend(behavior::app_root(&mut draft).map(rule));
             self.report.merge(draft.report);

@@ -126,8 +126,10 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
     share_wildcards(&mut servers);
     let mut servers: Vec<Server<'a>> = servers.into_values().collect();
     for server in &mut servers {
-        server.has_expressions = server.locations.iter().any(|it| it.uses_regex() || it.target().is_some());
-        let starts = server.locations.iter().filter(|it| it.source.annotations.get("app-root").is_some());
+        // The location of the controller's default backend has no Ingress whose annotations would apply.
+        let own = server.locations.iter().filter(|it| !(server.host.is_empty() && it.is_default));
+        server.has_expressions = own.clone().any(|it| it.uses_regex() || it.target().is_some());
+        let starts = own.filter(|it| it.source.annotations.get("app-root").is_some());
         server.start = starts.min_by_key(|it| it.place()).cloned();
         // Each host has a location for all other paths. Among expressions, it precedes an exact one for `/`.
         let has_expressions = server.has_expressions;

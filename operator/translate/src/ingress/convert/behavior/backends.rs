@@ -192,7 +192,12 @@ fn session(draft: &mut Draft<'_>, is_split: bool) -> Option<Value> {
     if draft.get("affinity-canary-behavior") != Some("legacy") && is_split {
         draft.change("affinity", "a session does not keep its client on one side of the canary's weights");
     }
-    draft.get("affinity-mode");
+    if draft.get("affinity-mode").is_some() {
+        draft.judge(
+            "affinity-mode",
+            Verdict::Unneeded("sessions always stay with their pod when others are added".into()),
+        );
+    }
     if draft.parsed("session-cookie-change-on-failure", boolean) == Some(false) {
         draft.change("session-cookie-change-on-failure", "a session moves when its endpoint keeps failing");
     }

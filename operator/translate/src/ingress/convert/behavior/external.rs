@@ -42,6 +42,13 @@ impl Reader {
     }
 }
 
+/// Returns whether the draft's location asks a service.
+pub(super) fn applies(draft: &Draft<'_>) -> bool {
+    let (options, annotations) = (draft.options, &draft.location.source.annotations);
+    let is_global = options.setting(URL[1]).is_some() && annotations.is_on("enable-global-auth", true);
+    (is_global || draft.peek(URL[0]).is_some()) && !options.exempts("no-auth-locations", &draft.location.path)
+}
+
 /// Returns `external` of an AccessPolicy.
 pub(super) fn settings(draft: &mut Draft<'_>) -> Option<Value> {
     let reader = Reader { is_global: draft.peek("auth-url").is_none() };

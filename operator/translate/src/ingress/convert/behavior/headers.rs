@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 
 use super::draft::Origin;
 use super::variables::literal;
-use super::{Draft, Filter, cors};
+use super::{Draft, Filter, cors, external};
 use crate::ingress::convert::Verdict;
 use crate::ingress::convert::annotations::items;
 use crate::ingress::convert::snippet::{Header, Snippet};
@@ -61,7 +61,7 @@ pub(super) fn of_responses(
         entries.extend(cors::apply(draft));
     }
     // `add_header` is inherited only where there is none, and ingress-nginx writes one for the cookies of `auth-url`.
-    let skips_server = is_of_ingress && draft.peek("auth-url").is_some();
+    let skips_server = is_of_ingress && external::applies(draft);
     let adding = snippets.iter().skip(usize::from(skips_server)).rev();
     let mut adding = adding.filter_map(|(origin, snippet)| Some((*origin, &(*snippet)?.added_headers)));
     if let Some((origin, headers)) = adding.find(|(_, headers)| !headers.is_empty()) {

@@ -55,6 +55,15 @@ pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     }
 }
 
+/// Returns the policies of a redirect that nginx sends before it has chosen a location: the headers of the ConfigMap and of the host.
+pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
+    let server = draft.server;
+    let snippet = server.snippet().as_ref().ok().filter(|_| server.redirects_to.is_none());
+    let origin = draft::Origin { source: server.snippet_of, name: "server-snippet" };
+    headers::of_responses(draft, &[(origin, snippet)], false);
+    draft.policies.clone()
+}
+
 /// Completes the draft of a `location` in a snippet. One in a `configuration-snippet` is nested in the draft's location.
 pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: bool) {
     let (server, own) = common(draft);

@@ -3,6 +3,8 @@
 //! An input can have options, in a line such as `# options: {"portable": true}`. See [`options`].
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
+mod guards;
+
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -36,7 +38,7 @@ fn ingresses_convert_to_objects_with_a_verdict_for_each_annotation() {
 
 #[test]
 fn each_annotation_of_the_page_has_the_effect_of_its_row() {
-    let page = include_str!("../../../../docs/reference/ingress-nginx.md");
+    let page = include_str!("../../../../../docs/reference/ingress-nginx.md");
     let names = |title: &str| {
         let part = page
             .split_once(title)

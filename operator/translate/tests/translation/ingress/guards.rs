@@ -1,0 +1,122 @@
+//! Inputs in which a guard could get lost in the conversion. Each either keeps the guard or stops serving.
+
+use postern_translate::ingress::{Conversion, Verdict};
+use serde_json::{Value, json};
+
+use super::converted;
+
+/// Returns an Ingress of `shop.example` whose Service has its name.
+fn ingress(name: &str, path: &str, annotations: &[(&str, &str)]) -> String {
+    let annotations =
+        annotations.iter().map(|(name, value)| (format!("nginx.ingress.kubernetes.io/{name}"), json!(value)));
+    let backend = json!({ "service": { "name": name, "port": { "number": 80 } } });
+    let paths = json!([{ "path": path, "pathType": "ImplementationSpecific", "backend": backend }]);
+    let ingress = json!({
+        "apiVersion": "networking.k8s.io/v1",
+        "kind": "Ingress",
+        "metadata": { "name": name, "namespace": "shop", "annotations": Value::from_iter(annotations) },
+        "spec": { "rules": [{ "host": "shop.example", "http": { "paths": paths } }] },
+    });
+    format!("---\n{ingress}\n")
+}
+
+fn config_map(data: &Value) -> String {
+    let map = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c", "namespace": "edge" }, "data": data });
+    format!("# options: {{\"config-map\": \"edge/c\", \"default-backend\": \"edge/pages\"}}\n---\n{map}\n")
+}
+
+fn specs<'a>(conversion: &'a Conversion, kind: &'a str) -> impl Iterator<Item = &'a Value> {
+    conversion.objects.iter().filter(move |it| it.value["kind"] == kind).map(|it| &it.value["spec"])
+}
+
+/// Returns whether a route sends requests to a Service.
+fn reaches(conversion: &Conversion, kind: &str, service: &str) -> bool {
+    let mut rules = specs(conversion, kind).flat_map(|spec| spec["rules"].as_array().into_iter().flatten());
+    rules.any(|rule| rule["backendRefs"][0]["name"] == service)
+}
+
+const OFFICE: (&str, &str) = ("allowlist-source-range", "192.0.2.0/24");
+
+#[test]
+fn backend_is_not_served_when_its_guard_is_uncertain() {
+    let web = |annotations: &[(&str, &str)]| ingress("web", "/", annotations);
+    let snippet = |text: &str| web(&[("server-snippet", text)]);
+    let cases = [
+        ("an empty list", web(&[("allowlist-source-range", "")])),
+        ("a forgotten semicolon", web(&[("configuration-snippet", "proxy_buffering off\ndeny all;")])),
+        ("a match that is too long", snippet(&format!("location ~ /{} {{ deny all; }}", "a".repeat(1020)))),
+        ("the same path without timestamps", web(&[]) + &ingress("admin", "/", &[OFFICE])),
+        (
+            "two snippets without timestamps",
+            snippet("add_header A b;") + &ingress("admin", "/admin", &[("server-snippet", "deny all;")]),
+        ),
+        ("a snippet that is not allowed", config_map(&json!({})) + &snippet("allow all;")),
+        ("a list behind a proxy", config_map(&json!({ "use-forwarded-headers": "true" })) + &web(&[OFFICE])),
+    ];
+    for (case, input) in cases {
+        let conversion = converted(input);
+        assert!(!reaches(&conversion, "HTTPRoute", "web"), "{case}");
+        assert!(conversion.findings.iter().any(|it| matches!(it.verdict, Verdict::Unsupported(_))), "{case}");
+    }
+    let confirmed = config_map(&json!({ "use-forwarded-headers": "true", "postern-trusts-proxies": "true" }));
+    assert!(reaches(&converted(confirmed + &web(&[OFFICE])), "HTTPRoute", "web"));
+}
+
+#[test]
+fn expression_for_encoded_characters_takes_all_paths_to_500() {
+    let conversion =
+        converted(ingress("web", "/", &[("server-snippet", r#"location ~ "^/my file" { deny all; }"#)]));
+    let mut rules =
+        specs(&conversion, "HTTPRoute").flat_map(|spec| spec["rules"].as_array().into_iter().flatten());
+    assert!(
+        rules.any(|rule| *rule
+            == json!({ "matches": [{ "path": { "type": "RegularExpression", "value": "/.*" } }] }))
+    );
+}
+
+#[test]
+fn connections_are_not_passed_through_to_a_host_with_a_guard() {
+    let web = ingress("web", "/", &[("ssl-passthrough", "true")]);
+    assert!(reaches(&converted(web.clone()), "TLSRoute", "web"));
+    assert!(!reaches(&converted(web + &ingress("admin", "/admin", &[OFFICE])), "TLSRoute", "web"));
+}
+
+#[test]
+fn service_behind_the_own_host_is_asked_directly_only_if_that_is_the_same() {
+    let asked = |url: &str, path: &str, annotations: &[(&str, &str)]| {
+        let input = [
+            ingress("web", "/", &[]),
+            ingress("admin", "/admin", &[("auth-url", url)]),
+            ingress("login", path, annotations),
+        ];
+        let conversion = converted(input.concat());
+        let mut backends = specs(&conversion, "AccessPolicy").map(|spec| &spec["external"]["backendRef"]);
+        let backend = backends.find(|it| it.is_object()).expect("a policy").clone();
+        backend.get("kind").unwrap_or(&backend["name"]).clone()
+    };
+    assert_eq!(asked("http://$host/oauth2/auth", "/oauth2", &[]), "login");
+    assert_eq!(asked("http://$host/oauth2/auth", "/oauth2/.*", &[("use-regex", "true")]), "XBackend");
+    assert_eq!(asked("http://$host/oauth2/auth", "/oauth2", &[OFFICE]), "XBackend");
+    assert_eq!(asked("http://$host:4180/oauth2/auth", "/oauth2", &[]), "XBackend");
+}
+
+#[test]
+fn default_backend_has_the_global_guards_and_no_snippet_of_another_host() {
+    let settings = json!({ "block-cidrs": "192.0.2.0/24", "allow-snippet-annotations": "true" });
+    let conversion =
+        converted(config_map(&settings) + &ingress("web", "/", &[("server-snippet", "return 403;")]));
+    let route =
+        specs(&conversion, "HTTPRoute").find(|spec| spec.get("hostnames").is_none()).expect("a route");
+    assert_eq!(route["rules"][0]["backendRefs"][0]["name"], "pages");
+    assert_eq!(route["rules"][0]["filters"][0]["extensionRef"]["kind"], "AccessPolicy");
+}
+
+#[test]
+fn aliases_beyond_the_limit_are_reported_and_not_served() {
+    let routes = |count: usize| {
+        let aliases = Vec::from_iter((0..count).map(|number| format!("{number}.example"))).join(",");
+        let conversion = converted(ingress("web", "/", &[("server-alias", &aliases)]));
+        (specs(&conversion, "HTTPRoute").count(), conversion.findings.iter().all(|it| it.verdict.is_same()))
+    };
+    assert_eq!([routes(64), routes(65)], [(65, true), (1, false)]);
+}
