@@ -115,10 +115,12 @@ impl OurIngress {
     }
 
     /// Returns an Ingress that a Gateway serves, with the routes for its ACME challenges.
-    fn with_solvers(ingress: &Ingress, gateway: &ObjectKey, challenges: Rules) -> Self {
+    fn with_solvers(inputs: &Inputs<'_>, ingress: &Ingress, gateway: &ObjectKey, challenges: Rules) -> Self {
         let mut ours = Self { gateway: Some(gateway.clone()), ..Self::default() };
         for (host, rules) in challenges {
-            let route = paths::route(&ingress.metadata, gateway, (&host, SOLVER), rules);
+            let mut route = paths::route(&ingress.metadata, gateway, (&host, SOLVER), rules);
+            let own = paths::own_listeners(inputs, gateway, &kinds::key(&ingress.metadata).namespace);
+            Arc::make_mut(&mut route).spec.parent_refs.extend(own);
             let host = IngressHost {
                 route,
                 is_solver: true,
@@ -165,7 +167,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
         // Without a backend, the answer is 500.
         rules.values_mut().flatten().for_each(|rule| rule.backend_refs.clear());
     }
-    let mut ours = OurIngress::with_solvers(ingress, &gateway, challenges);
+    let mut ours = OurIngress::with_solvers(inputs, ingress, &gateway, challenges);
     (ours.warnings, ours.refuses_hosts) = (unserved(&demands), demands.refuses_hosts);
     for (host, rules) in rules {
         let route = paths::route(&ingress.metadata, &gateway, (&host, ""), rules);
@@ -186,7 +188,7 @@ fn of_conversion(
         Err(refusal) => return OurIngress { warnings: vec![refusal.clone()], ..OurIngress::default() },
     };
     let challenges = member.ingress.spec.as_ref().map(|spec| paths::rules(inputs, key, spec).1);
-    let mut ours = OurIngress::with_solvers(&member.ingress, gateway, challenges.unwrap_or_default());
+    let mut ours = OurIngress::with_solvers(inputs, &member.ingress, gateway, challenges.unwrap_or_default());
     let Some(share) = share else { return ours };
     (ours.warnings, ours.share) = (share.warnings.clone(), Some(share.clone()));
     for host in &share.hosts {

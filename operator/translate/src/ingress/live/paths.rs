@@ -7,7 +7,8 @@ use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressBackend, IngressS
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{
     GROUP, GatewaySpec, HttpBackendRef, HttpPathMatch, HttpRoute, HttpRouteMatch, HttpRouteRule,
-    HttpRouteSpec, Kind, ObjectReference, ParentReference, PathMatchType, Service, UnknownFields,
+    HttpRouteSpec, Kind, ListenerSet, ListenerSetSpec, ObjectReference, ParentReference, PathMatchType,
+    Service, UnknownFields,
 };
 use postern_api::{ingress as fields, kinds};
 use postern_config::{ObjectKey, PathMatch};
@@ -115,6 +116,31 @@ pub(crate) fn conflict(path: &str, host: &str, older: &ObjectKey) -> Refusal {
     Reason::PathConflict.because(format!(
         "the path `{path}` of {hosts} belongs to Ingress `{older}`, which is older: remove it from one of the two"
     ))
+}
+
+/// Returns the listeners on the ports of Ingresses that a namespace has added to a Gateway.
+///
+/// They take their hosts from all Ingresses, but an issuer's solver is still an Ingress after the host has been converted. The
+/// references have no port, so that a listener for another host is no reason for a warning.
+pub(super) fn own_listeners(
+    inputs: &Inputs<'_>,
+    gateway: &ObjectKey,
+    namespace: &str,
+) -> Vec<ParentReference> {
+    let mut all = Vec::new();
+    for set in inputs.listener_sets(gateway).iter().filter(|set| set.namespace == namespace) {
+        let listeners = inputs.get::<ListenerSet>(set).into_iter().flat_map(|spec| &spec.listeners);
+        all.extend(listeners.filter(|it| [HTTP, HTTPS].contains(&it.port)).map(|it| ParentReference {
+            group: GROUP.into(),
+            kind: ListenerSetSpec::KIND.into(),
+            namespace: Some(set.namespace.clone()),
+            name: set.name.clone(),
+            section_name: Some(it.name.clone()),
+            port: None,
+            unknown: UnknownFields::new(),
+        }));
+    }
+    all
 }
 
 /// Returns the route for a host of an Ingress. Its name ends with `suffix`.

@@ -1,6 +1,7 @@
 //! Who gets a host, and what its listeners have.
 
 use postern_config::Protocol;
+use postern_translate::Translator;
 
 use super::*;
 
@@ -101,6 +102,36 @@ fn solvers_are_served_on_protected_hosts() {
                 "{annotation:?}"
             );
         }
+    }
+}
+
+#[test]
+fn solvers_follow_their_host_to_a_listener_set_of_their_namespace() {
+    const TOKEN: &str = "shop.test/.well-known/acme-challenge/token";
+    const API: &str = "gateway.networking.k8s.io/v1";
+    let all = json!({ "namespaces": { "from": "All" } });
+    let http = json!({ "name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": all });
+    let spec = json!({ "gatewayClassName": "postern", "allowedListeners": all, "listeners": [http] });
+    let gateway = named(API, "Gateway", "infra/web", json!({ "spec": spec }));
+    let listeners = ["shop.test", "other.test"]
+        .map(|host| json!({ "name": host, "hostname": host, "port": 80, "protocol": "HTTP", "allowedRoutes": all }));
+    let spec = json!({ "parentRef": { "namespace": "infra", "name": "web" }, "listeners": listeners });
+    let set = named(API, "ListenerSet", "a/web", json!({ "spec": spec }));
+    let mut converted = route("a/shop", "shop.test", "a/web");
+    converted["spec"]["parentRefs"] = json!([{ "kind": "ListenerSet", "name": "web" }]);
+    for (name, backend, expected) in
+        [("a/solver", "a/next", &[][..]), ("b/solver", "a/web", &["NotAllowedByListeners"])]
+    {
+        let mut solver = younger(ingress(name, TOKEN, "next", &[]));
+        solver["spec"]["rules"][0]["http"]["paths"][0]["pathType"] = "Exact".into();
+        let mut snapshot = cluster(&[gateway.clone(), converted.clone(), solver]);
+        let mut translator = Translator::default();
+        translator.translate(&snapshot);
+        put(&mut snapshot, &set);
+        let translation = translator.translate(&snapshot);
+        assert_eq!(answer(&translation, 80, TOKEN), backend, "{name}");
+        assert_eq!(answer(&translation, 80, "shop.test/"), "a/web", "{name}");
+        assert_eq!(problems(&translation, name), expected, "{name}");
     }
 }
 
