@@ -72,6 +72,8 @@ enum Suite {
     Latency(latency::Options),
     /// Requests that clients lose during restarts, rollouts and changes
     Loss(loss::Options),
+    /// The guide for migrating from ingress-nginx, under load, with oauth2-proxy and cert-manager
+    Migration,
     /// Certificates from cert-manager and Pebble, and the records of external-dns
     Neighbors,
     /// Traces in Jaeger, dashboards and alerts in Prometheus, and collectors that are out of order
@@ -124,6 +126,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Ipv4 => ipv4::run(&cluster, report).await,
         Suite::Latency(options) => latency::run(&cluster, report, &options).await,
         Suite::Loss(options) => loss::run(&cluster, report, &options).await,
+        Suite::Migration => ingress::migration::run(&cluster, report).await,
         Suite::Neighbors => neighbors::run(&cluster, report).await,
         Suite::Observability(options) => observability::run(&cluster, report, &options).await,
         Suite::Outages(options) => outages::run(&cluster, report, &options).await,

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
+use serde_json::Value;
 use tokio::process::Command;
 
 use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
@@ -22,6 +23,19 @@ pub async fn script(path: &str, arguments: &[&str]) -> Result<String, Error> {
 /// Takes back the last upgrade of the chart, and waits until the operator is as before.
 pub async fn roll_back(cluster: &Cluster) -> Result<(), Error> {
     script("charts/helm", &["rollback", "postern", "--namespace", OPERATOR_NAMESPACE, "--wait"]).await?;
+    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await
+}
+
+/// Returns the number of the chart's current revision.
+pub async fn revision() -> Result<String, Error> {
+    let metadata = ["get", "metadata", "postern", "--namespace", OPERATOR_NAMESPACE, "--output=json"];
+    Ok(serde_json::from_str::<Value>(&script("charts/helm", &metadata).await?)?["revision"].to_string())
+}
+
+/// Takes back all upgrades since a revision, and waits until the operator is as it was then.
+pub async fn return_to(cluster: &Cluster, revision: &str) -> Result<(), Error> {
+    script("charts/helm", &["rollback", "postern", revision, "--namespace", OPERATOR_NAMESPACE, "--wait"])
+        .await?;
     cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await
 }
 

@@ -1,22 +1,26 @@
-//! The commands of docs/guides/moving.md, run as its readers run them.
+//! The commands of a guide, run as its readers run them.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::Stdio;
 use std::{env, fs};
 
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
 use tokio::process::Command;
 
 use crate::cluster::Error;
 use crate::script::postern;
 
-const PAGE: &str = include_str!("../../../docs/guides/moving.md");
 /// The programs that the page uses, for the cluster under test. Scripts are those of the current directory, since this program may
-/// come from another checkout.
+/// come from another checkout. `postern` is no function, so that `kill` reaches it in the background.
 const PROGRAMS: &str = r#"
 kubectl() { "$ROOT/e2e/cluster" kubectl "$@"; }
 helm() { (cd "$ROOT" && charts/helm "$@"); }
-postern() { "$POSTERN" "$@"; }
+PATH=$(dirname "$POSTERN"):$PATH
+export no_proxy='*'
+[ ! -e ca.pem ] || export CURL_CA_BUNDLE=ca.pem
+trap 'kill $(jobs -p) 2>/dev/null || true' EXIT
 "#;
 
 /// The page, and a folder for the files that its commands make.
@@ -28,10 +32,10 @@ pub struct Guide {
 
 impl Guide {
     /// Fails if there cannot be a folder.
-    pub fn open() -> Result<Self, Error> {
-        let folder = env::temp_dir().join(format!("postern-moving-{}", std::process::id()));
+    pub fn open(page: &'static str) -> Result<Self, Error> {
+        let folder = env::temp_dir().join(format!("postern-guide-{}", std::process::id()));
         fs::create_dir(&folder)?;
-        Ok(Self { sections: sections(PAGE), folder })
+        Ok(Self { sections: sections(page), folder })
     }
 
     /// Takes the blocks of commands below a heading.
@@ -41,14 +45,20 @@ impl Guide {
         let blocks = self.sections.remove(heading).unwrap_or_default();
         blocks.try_into().map_err(|blocks: Vec<String>| {
             let found = blocks.len();
-            format!("docs/guides/moving.md has {found} blocks of commands below `{heading}`, and not {N}")
-                .into()
+            format!("the page has {found} blocks of commands below `{heading}`, and not {N}").into()
         })
     }
 
     /// Returns the headings below which there are commands that nobody has taken.
     pub fn left(&self) -> Vec<&str> {
         self.sections.keys().copied().collect()
+    }
+
+    /// Lets curl trust a CA, and no other.
+    pub fn trust(&self, certificate: &[u8]) -> Result<(), Error> {
+        let encoded = BASE64_STANDARD.encode(certificate);
+        let pem = format!("-----BEGIN CERTIFICATE-----\n{encoded}\n-----END CERTIFICATE-----\n");
+        Ok(fs::write(self.folder.join("ca.pem"), pem)?)
     }
 
     /// Runs commands, and returns what they print.
@@ -67,8 +77,8 @@ impl Guide {
         if output.status.success() {
             return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
         }
-        let says = String::from_utf8_lossy(&output.stderr);
-        Err(format!("{}\n{}", commands.trim_end(), says.trim_end()).into())
+        let [printed, says] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+        Err(format!("{}\n{printed}{}", commands.trim_end(), says.trim_end()).into())
     }
 }
 

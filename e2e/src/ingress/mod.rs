@@ -4,6 +4,7 @@
 mod elsewhere;
 mod guide;
 mod https;
+pub mod migration;
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -53,7 +54,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
 }
 
 async fn run_all(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
-    let mut guide = Guide::open()?;
+    let mut guide = Guide::open(include_str!("../../../docs/guides/moving.md"))?;
     let [create_gateway] = guide.take("Move host by host")?;
     let [serve_ingresses, steps @ ..]: [String; 6] = guide.take("From an Ingress of Postern")?;
     let (_, of_gateway) = https::certificate("florist", "florist.example.com".into())?;

@@ -84,15 +84,17 @@ pub fn issuers(authority: &str) -> String {
         ),
         ("by-ingress", json!({ "ingress": { "ingressClassName": CLASS } })),
     ];
-    let issuers = solvers.map(|(name, solver)| {
-        let acme = json!({
-            "server": format!("https://localhost:{ACME_PORT}/dir"), "caBundle": BASE64_STANDARD.encode(authority),
-            "privateKeySecretRef": { "name": name }, "solvers": [{ "http01": solver }],
-        });
-        json!({ "apiVersion": "cert-manager.io/v1", "kind": "Issuer", "metadata": { "name": name }, "spec": { "acme": acme } })
-            .to_string()
+    solvers.map(|(name, solver)| issuer(name, &solver, authority)).join("\n---\n")
+}
+
+/// Returns an Issuer with an HTTP-01 solver as YAML.
+pub fn issuer(name: &str, solver: &Value, authority: &str) -> String {
+    let acme = json!({
+        "server": format!("https://localhost:{ACME_PORT}/dir"), "caBundle": BASE64_STANDARD.encode(authority),
+        "privateKeySecretRef": { "name": name }, "solvers": [{ "http01": solver }],
     });
-    issuers.join("\n---\n")
+    json!({ "apiVersion": "cert-manager.io/v1", "kind": "Issuer", "metadata": { "name": name }, "spec": { "acme": acme } })
+        .to_string()
 }
 
 /// Returns the API of a kind of the version `v1`.
@@ -111,7 +113,7 @@ pub async fn issue_and_renew(cluster: &Cluster, report: &mut Report, client: &Cl
         return Err("what is not issued cannot be renewed".into());
     }
     for case in &CASES {
-        renew(cluster, case).await?;
+        renew(cluster, case.namespace, case.name).await?;
     }
     for (case, first) in CASES.iter().zip(&first) {
         let renewed = served(cluster, client, case, Some(first)).await.map(drop);
@@ -156,19 +158,24 @@ async fn served(
     match await_value(Result::is_ok, async || Ok(look().await)).await? {
         Ok(certificate) => Ok(certificate),
         Err(error) => {
-            let challenges = api(cluster, "acme.cert-manager.io", "Challenge", case.namespace);
-            let challenges = challenges.list(&ListParams::default()).await?;
-            let statuses = Vec::from_iter(challenges.iter().map(|it| &it.data["status"]));
-            Err(format!("{}: {error}, and the challenges say {}", host(case.name), json!(statuses)).into())
+            let challenges = challenges(cluster, case.namespace).await?;
+            Err(format!("{}: {error}, and the challenges say {challenges}", host(case.name)).into())
         }
     }
 }
 
+/// Returns the statuses of the challenges of a namespace.
+pub async fn challenges(cluster: &Cluster, namespace: &str) -> Result<Value, Error> {
+    let all =
+        api(cluster, "acme.cert-manager.io", "Challenge", namespace).list(&ListParams::default()).await?;
+    Ok(all.iter().map(|it| it.data["status"].clone()).collect())
+}
+
 /// Starts a renewal as `cmctl renew` does: by the condition that cert-manager sets itself when the time has come.
-async fn renew(cluster: &Cluster, case: &Case) -> Result<(), Error> {
-    let certificates = api(cluster, "cert-manager.io", "Certificate", case.namespace);
+pub async fn renew(cluster: &Cluster, namespace: &str, name: &str) -> Result<(), Error> {
+    let certificates = api(cluster, "cert-manager.io", "Certificate", namespace);
     let conditions = async || -> Result<_, Error> {
-        let certificate = certificates.get(case.name).await?;
+        let certificate = certificates.get(name).await?;
         Ok(certificate.data["status"]["conditions"].as_array().cloned().unwrap_or_default())
     };
     // The Secret is written before the condition of the last issuance is removed.
@@ -176,6 +183,6 @@ async fn renew(cluster: &Cluster, case: &Case) -> Result<(), Error> {
     let mut conditions = await_value(is_at_rest, conditions).await?;
     conditions.push(json!({ "type": "Issuing", "status": "True", "reason": "ManuallyTriggered" }));
     let patch = Patch::Merge(json!({ "status": { "conditions": conditions } }));
-    certificates.patch_status(case.name, &PatchParams::default(), &patch).await?;
+    certificates.patch_status(name, &PatchParams::default(), &patch).await?;
     Ok(())
 }

@@ -2,9 +2,9 @@
 //!
 //! Pebble and cert-manager's self check resolve hosts from the records of external-dns, so a challenge passes only if both work.
 
-mod certificates;
+pub mod certificates;
 mod dns;
-mod programs;
+pub mod programs;
 mod tenant;
 
 use std::net::IpAddr;
@@ -12,14 +12,13 @@ use std::time::Duration;
 
 use k8s_openapi::api::networking::v1::IngressClass;
 use kube::api::{Api, DeleteParams, DynamicObject};
-use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
 use crate::certificate::Certificate;
-use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE, wait_for};
+use crate::cluster::{Cluster, Error, wait_for};
 use crate::manifests::echo;
 use crate::report::{Report, print_line};
-use crate::script::{script, set_values};
+use crate::script::{return_to, revision, set_values};
 use certificates::Client;
 use programs::Programs;
 
@@ -38,10 +37,8 @@ const TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Runs the suite, and leaves the installation as it was.
 pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
-    let metadata = ["get", "metadata", "postern", "--namespace", OPERATOR_NAMESPACE, "--output=json"];
-    let metadata = script("charts/helm", &metadata).await?;
-    let revision = serde_json::from_str::<Value>(&metadata)?["revision"].to_string();
-    let programs = Programs::start().await?;
+    let revision = revision().await?;
+    let programs = Programs::start(ZONE).await?;
     let result = run_all(cluster, report, &programs).await;
     for namespace in NAMESPACES {
         cluster.delete_namespace(namespace).await?;
@@ -49,9 +46,7 @@ pub async fn run(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     programs.stop().await?;
     let class =
         Api::<IngressClass>::all(cluster.client.clone()).delete(CLASS, &DeleteParams::default()).await;
-    script("charts/helm", &["rollback", "postern", &revision, "--namespace", OPERATOR_NAMESPACE, "--wait"])
-        .await?;
-    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await?;
+    return_to(cluster, &revision).await?;
     result?;
     Ok(class.map(drop)?)
 }
@@ -96,7 +91,7 @@ fn host(name: &str) -> String {
 }
 
 /// Polls like [`crate::cluster::observe`] for up to [`TIMEOUT`], but slowly: the waits here are long, and others need the processors.
-async fn await_value<T>(
+pub async fn await_value<T>(
     is_wanted: impl Fn(&T) -> bool,
     mut look: impl AsyncFnMut() -> Result<T, Error>,
 ) -> Result<T, Error> {

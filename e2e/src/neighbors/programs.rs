@@ -14,7 +14,7 @@ use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 use tokio_rustls::TlsConnector;
 
-use super::{ZONE, await_value};
+use super::await_value;
 use crate::certificate::trust;
 use crate::cluster::Error;
 use crate::report::print_line;
@@ -40,10 +40,10 @@ pub struct Programs {
 }
 
 impl Programs {
-    /// Installs the CRDs of cert-manager, starts the programs, and waits until Pebble answers.
+    /// Installs the CRDs of cert-manager, starts the programs for a DNS zone, and waits until Pebble answers.
     ///
     /// Fails in any cluster but that of `e2e/cluster`, and where `e2e/tool` has not compiled the programs before.
-    pub async fn start() -> Result<Self, Error> {
+    pub async fn start(zone: &str) -> Result<Self, Error> {
         let tools = script("e2e/tool", &["neighbors"]).await?.trim().to_owned();
         let solver = format!("{tools}/acmesolver=/acmesolver");
         script("e2e/cluster", &["image", SOLVER_IMAGE, "/acmesolver", &solver]).await?;
@@ -68,7 +68,7 @@ impl Programs {
 
         let mut programs = Self { processes: Vec::new(), tools, folder, pebble_certificate: cert.pem() };
         let sources = "--source=ingress --source=gateway-httproute --gateway-listener-sets";
-        let provider = format!("--provider=inmemory --inmemory-zone={ZONE} --policy=sync --interval=1s");
+        let provider = format!("--provider=inmemory --inmemory-zone={zone} --policy=sync --interval=1s");
         let kubeconfig = format!("--kubeconfig={}", std::env::var("KUBECONFIG")?);
         let arguments = [DNS, &kubeconfig].into_iter().chain(sources.split(' ')).chain(provider.split(' '));
         programs.spawn("external-dns", &Vec::from_iter(arguments), &[])?;

@@ -14,6 +14,11 @@ fn examples_of_explain_print_the_documented_output() {
     check("../docs/guides/explain.md");
 }
 
+#[test]
+fn examples_of_the_migration_print_the_documented_output() {
+    check("../docs/guides/ingress-nginx.md");
+}
+
 fn check(page: &str) {
     let text = fs::read_to_string(page).expect("the page can be read");
     assert!(text.contains("```console\n$ "), "{page} has no examples");

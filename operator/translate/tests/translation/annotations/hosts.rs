@@ -120,7 +120,7 @@ fn solvers_follow_their_host_to_a_listener_set_of_their_namespace() {
     let mut converted = route("a/shop", "shop.test", "a/web");
     converted["spec"]["parentRefs"] = json!([{ "kind": "ListenerSet", "name": "web" }]);
     for (name, backend, expected) in
-        [("a/solver", "a/next", &[][..]), ("b/solver", "a/web", &["NotAllowedByListeners"])]
+        [("a/solver", "a/next", vec![]), ("b/solver", "a/web", vec!["NotAllowedByListeners"])]
     {
         let mut solver = younger(ingress(name, TOKEN, "next", &[]));
         solver["spec"]["rules"][0]["http"]["paths"][0]["pathType"] = "Exact".into();
