@@ -60,7 +60,7 @@ impl IngressOptions {
 pub fn translate(snapshot: &mut Snapshot) -> Translation {
     let mut translator = Translator::default();
     let translation = translator.translate(snapshot);
-    translator.add_converted(&mut snapshot.objects);
+    translator.add_converted(snapshot);
     translation
 }
 

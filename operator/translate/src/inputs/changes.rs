@@ -53,7 +53,7 @@ impl Previous {
         let services = self.slices.refresh([&previous.endpoint_slices, &self.objects.endpoint_slices]);
         changes.note(services.iter().map(Subject::EndpointSlices));
         changes.follow_policies(&mut self.targets, [&previous, &self.objects]);
-        self.usage.refresh(&snapshot.settings.quotas, [&previous, &self.objects], &mut changes);
+        self.usage.refresh(&snapshot.settings, [&previous, &self.objects], &mut changes);
         self.follow_workload_names(&snapshot.observed, &mut changes);
         changes
     }

@@ -4,9 +4,11 @@
 pub(crate) mod annotated;
 mod changes;
 mod dependency;
+pub(crate) mod disjoint_sets;
 pub(crate) mod grants;
 pub(crate) mod last_good;
 mod memo;
+pub(crate) mod merged;
 pub(crate) mod namespaces;
 pub(crate) mod parents;
 mod parsed;

@@ -1,22 +1,27 @@
 //! Quotas of namespaces: what each namespace has, and what of it is not served. The oldest object comes first, then the first by name,
 //! so that a new one takes nothing from those that were there.
+//!
+//! Where Ingresses are served with their annotations, those that share a host count as one, at the age of the oldest, and so do the
+//! routes that a host is converted into. Otherwise, the open paths of a host could get the requests for those that have a guard.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::networking::v1::HTTPIngressPath;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::ingress::{our_class, path_match};
+use postern_api::ingress::{self, our_class, path_match};
 use postern_api::kinds::{AnyRoute, ObjectSet, Objects, RouteObject};
 use postern_api::types::{
     GatewaySpec, GrpcMethodMatchType, GrpcRouteMatch, HttpHeaderMatch, HttpRouteMatch, Ingress, IngressClass,
     Kind, ListenerSetSpec, MatchType, OwnFilter, OwnFilterSpec, PathMatchType,
 };
-use postern_config::{ObjectKey, PathMatch, RouteName};
+use postern_config::{ObjectKey, PathMatch, RouteKind, RouteName};
 
+use super::annotated::is_converted;
+use super::disjoint_sets::DisjointSets;
 use super::parents::ParentKey;
 use super::{Changes, Input};
 use crate::refusal::{Reason, Refusal};
-use crate::snapshot::Quotas;
+use crate::snapshot::Settings;
 
 /// What each quota is called in the values of the chart, and what it limits.
 const QUOTAS: [(&str, &str); 4] = [
@@ -55,7 +60,13 @@ struct OfNamespace {
 impl Usage {
     /// Follows the changes from the `old` objects to the `new` ones. Objects of which more or less is served than before are added to
     /// the changes.
-    pub(super) fn refresh(&mut self, quotas: &Quotas, [old, new]: [&ObjectSet; 2], changes: &mut Changes) {
+    pub(super) fn refresh(
+        &mut self,
+        settings: &Settings,
+        [old, new]: [&ObjectSet; 2],
+        changes: &mut Changes,
+    ) {
+        let (quotas, joins_hosts) = (&settings.quotas, settings.annotations.is_some());
         let mut changed = BTreeSet::new();
         let mut objects = BTreeSet::from_iter(changes.routes_and_parents());
         objects.extend(changes.objects::<OwnFilter>().map(|key| (OwnFilterSpec::KIND, key)));
@@ -68,7 +79,9 @@ impl Usage {
             let (before, after) = (amounts(old, &object), amounts(new, &object));
             let age = |objects: &ObjectSet| objects.get(object.0, &object.1).map(|it| created(it.metadata()));
             // Most edits leave everything in its place, and a namespace beyond its quota takes long to sort.
-            if before == after && age(old) == age(new) {
+            let has_same_hosts =
+                || !joins_hosts || hosts(old, object.0, &object.1) == hosts(new, object.0, &object.1);
+            if before == after && age(old) == age(new) && has_same_hosts() {
                 continue;
             }
             let of = self.namespaces.entry(object.1.namespace.clone()).or_default();
@@ -83,7 +96,7 @@ impl Usage {
             if !has_other_limits && !changed.contains(namespace) {
                 continue;
             }
-            let beyond = exceeded(&of.amounts, &limits).map(|_| beyond(new, namespace, &limits));
+            let beyond = exceeded(&of.amounts, &limits).map(|_| beyond(new, namespace, &limits, joins_hosts));
             let before = std::mem::replace(&mut of.beyond, beyond.unwrap_or_default());
             let listed = before.keys().chain(of.beyond.keys());
             for (kind, key) in listed.filter(|object| before.get(*object) != of.beyond.get(*object)) {
@@ -126,6 +139,20 @@ fn amounts(objects: &ObjectSet, (kind, key): &ObjectRef) -> Amounts {
         }
     };
     [0, 0, 0, listeners.map_or(0, Vec::len)]
+}
+
+/// Returns the hosts by which an Ingress of ours, or an HTTPRoute that one is converted into, is bound to others. An empty one is all
+/// hosts.
+fn hosts(objects: &ObjectSet, kind: &str, key: &ObjectKey) -> Vec<String> {
+    if kind == RouteKind::Http.as_str() && is_converted(key) {
+        let route = objects.http_routes.get(key);
+        return Vec::from_iter(route.map(|it| it.spec.hostnames.first().cloned().unwrap_or_default()));
+    }
+    let found = objects.ingresses.get(key).filter(|_| kind == <Ingress as Input>::KIND);
+    let ours = found.filter(|it| of_ingress(&objects.ingress_classes, it) != Amounts::default());
+    let Some(spec) = ours.and_then(|it| it.spec.as_ref()) else { return Vec::new() };
+    let named = Vec::from_iter(spec.rules.iter().flatten().map(ingress::host));
+    if named.is_empty() { vec![String::new()] } else { named }
 }
 
 /// Returns what a route amounts to. One that is for a mesh alone does not count.
@@ -192,7 +219,7 @@ fn in_headers(wanted: &[HttpHeaderMatch]) -> usize {
 }
 
 /// Finds what a namespace has beyond its quotas. Routes, listeners and HTTPFilters take nothing from each other.
-fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts) -> Beyond {
+fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts, joins_hosts: bool) -> Beyond {
     let routes = objects.routes().filter(|route| route.key.namespace == namespace);
     let routes = routes.map(|it| ((created(it.metadata), it.key, it.kind.as_str(), 0), of_route(&it)));
     let ingresses = objects.ingresses.iter().filter(|(key, _)| key.namespace == namespace);
@@ -208,24 +235,42 @@ fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts) -> Beyond {
     let listeners = parents.flat_map(|(kind, key, metadata, listeners)| {
         (0..listeners.len()).map(move |place| ((created(metadata), key, kind, place), [0, 0, 0, 1]))
     });
-    let mut beyond = rest(routes.chain(ingresses).collect(), limits);
-    beyond.extend(rest(listeners.collect(), limits));
+    let bonds =
+        |kind: &str, key: &ObjectKey| if joins_hosts { hosts(objects, kind, key) } else { Vec::new() };
+    let mut beyond = rest(routes.chain(ingresses).collect(), limits, bonds);
+    beyond.extend(rest(listeners.collect(), limits, |_, _| Vec::new()));
     let filters = objects.own_filters.iter().filter(|(key, _)| key.namespace == namespace);
     let filters =
         filters.map(|(key, it)| ((created(&it.metadata), key, OwnFilterSpec::KIND, 0), of_filter(it)));
-    beyond.extend(rest(filters.filter(|(_, amounts)| *amounts != Amounts::default()).collect(), limits));
+    let filters = filters.filter(|(_, amounts)| *amounts != Amounts::default());
+    beyond.extend(rest(filters.collect(), limits, |_, _| Vec::new()));
     beyond
 }
 
 /// Returns what comes when a quota is used up. Nothing smaller takes the place of what does not fit, or it would lose it again as soon
-/// as there is room for that.
-fn rest(mut parts: Vec<(Part<'_>, Amounts)>, limits: &Amounts) -> Beyond {
+/// as there is room for that. Parts that have one of their `hosts` in common fit together or not at all.
+fn rest(
+    mut parts: Vec<(Part<'_>, Amounts)>,
+    limits: &Amounts,
+    hosts: impl Fn(&str, &ObjectKey) -> Vec<String>,
+) -> Beyond {
     parts.sort_unstable();
+    let (mut sets, mut first) = (DisjointSets::new(parts.len()), BTreeMap::new());
+    for (index, ((_, key, kind, _), _)) in parts.iter().enumerate() {
+        for host in hosts(kind, key) {
+            sets.join([*first.entry(host).or_insert(index), index].into_iter());
+        }
+    }
+    let mut parts = Vec::from_iter(parts.into_iter().enumerate().map(|(index, it)| (sets.root(index), it)));
+    parts.sort_by_key(|(root, _)| *root);
     let (mut sum, mut quota, mut rest) = (Amounts::default(), None, Beyond::new());
-    for ((_, key, kind, place), amounts) in parts {
-        sum.iter_mut().zip(amounts).for_each(|(sum, amount)| *sum += amount);
+    for together in parts.chunk_by(|one, other| one.0 == other.0) {
+        for (_, (_, amounts)) in together {
+            sum.iter_mut().zip(amounts).for_each(|(sum, amount)| *sum += amount);
+        }
         quota = quota.or_else(|| exceeded(&sum, limits));
-        if let Some(quota) = quota {
+        let Some(quota) = quota else { continue };
+        for &(_, ((_, key, kind, place), _)) in together {
             rest.entry((kind, key.clone())).or_insert((place, quota));
         }
     }

@@ -79,6 +79,10 @@ pub(crate) struct RouteResult {
     pub(crate) clients: Option<Arc<HostClients>>,
     /// Whether other Ingresses of its namespace may not serve its host, either: what it demands of all requests cannot be done.
     pub(crate) refuses_hosts: bool,
+    /// Whether it is for the ordinary paths of an Ingress. It claims its host even if all of them are those of ACME challenges.
+    pub(crate) is_never_solver: bool,
+    /// Whether only an annotation names its host, so that it yields the host to all that name it.
+    pub(crate) is_alias: bool,
     /// The listeners that count it among their `attachedRoutes`.
     pub(crate) attached_listeners: Vec<Arc<ParentListener>>,
     /// Remarks that have no place in a status.
@@ -113,6 +117,8 @@ impl RouteResult {
             certificate: None,
             clients: None,
             refuses_hosts: false,
+            is_never_solver: false,
+            is_alias: false,
             attached_listeners: if is_accepted { attach::attached_listeners(&parents) } else { Vec::new() },
             notes,
         }
@@ -164,6 +170,8 @@ impl RouteResult {
             certificate,
             clients: host.clients.clone(),
             refuses_hosts,
+            is_never_solver: true,
+            is_alias: host.is_alias,
             ..Self::default()
         })
     }

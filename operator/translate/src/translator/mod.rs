@@ -4,7 +4,6 @@ mod own_filters;
 #[cfg(test)]
 mod policy_tests;
 
-use postern_api::kinds::ObjectSet;
 use postern_api::types::{AccessPolicy, BackendPolicy, RateLimitPolicy, TrafficPolicy};
 
 use crate::backend::x_backends::Destinations;
@@ -133,14 +132,16 @@ impl Translator {
         if taken.conversions.withhold(&translation) {
             translation = taken.run_stages(snapshot);
         }
-        taken.written.remove_converted(&mut translation.statuses);
+        if snapshot.settings.annotations.is_some() {
+            taken.written.remove_converted(&mut translation.statuses);
+        }
         *self = taken;
         translation
     }
 
     /// Adds the objects that the Ingresses of the last translation were converted into. Its configurations name them.
-    pub fn add_converted(&self, objects: &mut ObjectSet) {
-        self.conversions.add_to(objects);
+    pub fn add_converted(&self, snapshot: &mut Snapshot) {
+        self.conversions.add_to(snapshot);
     }
 
     fn run_stages(&mut self, snapshot: &Snapshot) -> Translation {

@@ -1,6 +1,7 @@
 //! The validation of client certificates that `auth-tls-secret` asks of the listener that a host has to itself.
 //!
-//! The converted routes have an AccessPolicy that requires this very validation, so they refuse requests wherever it is not in force.
+//! Where a certificate is required, the converted routes have an AccessPolicy that requires this very validation, so they refuse
+//! requests wherever it is not in force.
 
 use postern_api::types::Ingress;
 use postern_config::{ClientValidation, ObjectKey};
@@ -18,7 +19,15 @@ pub(crate) struct ClientCa {
     /// The namespace of the Ingress.
     namespace: String,
     secret: ObjectKey,
-    is_optional: bool,
+    mode: Mode,
+}
+
+/// The value of `auth-tls-verify-client`.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+enum Mode {
+    On,
+    Optional,
+    Off,
 }
 
 /// The validation as data planes get it.
@@ -31,18 +40,31 @@ pub(crate) struct HostClients {
 }
 
 impl ClientCa {
-    /// Reads the annotations of an Ingress. Returns `None` if they name no CA, and `Some(None)` if they turn validation off.
-    pub(super) fn new(key: &ObjectKey, ingress: &Ingress) -> Option<Option<Self>> {
+    /// Reads the annotations of an Ingress. Returns `None` if they name no CA.
+    pub(super) fn new(key: &ObjectKey, ingress: &Ingress) -> Option<Self> {
         let secret = reference(annotation(ingress, "auth-tls-secret")?, &key.namespace)?;
-        let mode = annotation(ingress, "auth-tls-verify-client").unwrap_or_default();
-        let is_optional = ["optional", "optional_no_ca"].contains(&mode);
-        Some((mode != "off").then(|| Self { namespace: key.namespace.clone(), secret, is_optional }))
+        let mode = match annotation(ingress, "auth-tls-verify-client") {
+            Some("optional" | "optional_no_ca") => Mode::Optional,
+            Some("off") => Mode::Off,
+            _ => Mode::On,
+        };
+        Some(Self { namespace: key.namespace.clone(), secret, mode })
+    }
+
+    /// Returns whether clients are asked for a certificate.
+    pub(super) fn asks(&self) -> bool {
+        self.mode != Mode::Off
+    }
+
+    /// Returns whether they need one, which an AccessPolicy of the routes enforces.
+    pub(super) fn is_required(&self) -> bool {
+        self.mode == Mode::On
     }
 
     /// Reads the Secret.
     pub(super) fn resolve(&self, inputs: &Inputs<'_>) -> Result<HostClients, Refusal> {
         let from = Referrer { kind: <Ingress as Input>::KIND, namespace: &self.namespace };
-        let found = clients::of_secret(inputs, from, &self.secret, self.is_optional, false);
+        let found = clients::of_secret(inputs, from, &self.secret, !self.is_required(), false);
         let validation =
             found.validation.map_err(|refusal| found.authorities.refusal.clone().unwrap_or(refusal))?;
         let lists = found.revocation_lists?;

@@ -1,6 +1,6 @@
 //! Ingresses as routes: each host of one is an HTTPRoute that wants to attach to the ports 80 and 443 of a Gateway.
 //!
-//! Where annotations are turned on, `converted` has made the routes, except for those of ACME challenges.
+//! Where annotations are turned on, `converted` has made the routes, except for those of cert-manager's solvers.
 
 mod classes;
 pub(crate) mod clients;
@@ -16,7 +16,7 @@ use postern_api::{ingress as fields, kinds};
 use postern_config::{CertificateKey, Hostname, ObjectKey, RouteKind, RouteName};
 
 use self::clients::{ClientCa, HostClients};
-use self::converted::{Conversions, Member, Share};
+use self::converted::{Conversions, Host, Member, Share};
 use self::paths::{HTTP, HTTPS, Rules};
 use crate::ingress::convert::Demands;
 use crate::inputs::annotated::PREFIX;
@@ -79,6 +79,8 @@ pub(crate) struct IngressHost {
     pub(crate) route: Arc<HttpRoute>,
     /// Whether these are the paths of ACME challenges, which have a route of their own: they are served even where the others are not.
     pub(crate) is_solver: bool,
+    /// Whether only an annotation names the host.
+    pub(crate) is_alias: bool,
     /// The port on which the route has to be served, if any. On the other one, it is served where the Gateway has a listener.
     pub(crate) needed_port: Option<u16>,
     /// The certificate that the Ingress names for it, if that can be used.
@@ -124,6 +126,7 @@ impl OurIngress {
             let host = IngressHost {
                 route,
                 is_solver: true,
+                is_alias: false,
                 needed_port: Some(HTTP),
                 certificate: None,
                 clients: None,
@@ -133,23 +136,47 @@ impl OurIngress {
         ours
     }
 
-    /// Adds the route of a host, whose certificate is in `secret`.
-    fn add(
-        &mut self,
-        inputs: &Inputs<'_>,
-        route: Arc<HttpRoute>,
-        secret: Option<&ObjectKey>,
-        client_ca: Option<&ClientCa>,
-    ) {
+    /// Adds the route of a host.
+    fn add(&mut self, inputs: &Inputs<'_>, Host { mut route, is_alias, secret, client_ca }: Host) {
+        let clients = client_ca.and_then(|wanted| self.clients(inputs, &wanted, &mut route));
         let host = route.spec.hostnames.first().map_or("", String::as_str);
-        let certificate = secret.map(|secret| certificate(inputs, secret, host));
+        let certificate = secret.as_ref().map(|secret| certificate(inputs, secret, host));
         let certificate = certificate.and_then(|it| it.map_err(|refusal| self.warnings.push(refusal)).ok());
-        let clients = client_ca.map(|it| clients(inputs, it, host));
-        let clients = clients.and_then(|it| it.map_err(|refusal| self.warnings.push(refusal)).ok());
         let has_port = |port: &u16| route.spec.parent_refs.iter().any(|parent| parent.port == Some(*port));
         let needed_port = secret.map(|_| HTTPS).into_iter().chain([HTTP]).find(has_port);
+        let clients = clients.filter(|_| has_port(&HTTPS));
         let name = kinds::key(&route.metadata);
-        self.hosts.insert(name, IngressHost { route, is_solver: false, needed_port, certificate, clients });
+        self.hosts.insert(
+            name,
+            IngressHost { route, is_solver: false, is_alias, needed_port, certificate, clients },
+        );
+    }
+
+    /// Returns how the clients of a route's host are validated, if they are. ingress-nginx refuses all requests for a host whose CA
+    /// cannot be read, even if clients need no certificate, so the route is closed unless a policy refuses them.
+    fn clients(
+        &mut self,
+        inputs: &Inputs<'_>,
+        wanted: &ClientCa,
+        route: &mut Arc<HttpRoute>,
+    ) -> Option<Arc<HostClients>> {
+        // Only an exact host has a listener to itself.
+        let is_exact = route.spec.hostnames.first().is_some_and(|host| !host.starts_with('*'));
+        let refusal = match wanted.resolve(inputs) {
+            Ok(_) if !wanted.asks() => return None,
+            Ok(clients) if is_exact => return Some(Arc::new(clients)),
+            Ok(_) => Reason::UnsupportedValue.because(
+                "`auth-tls-secret` needs an exact host, so requests that need a client certificate are refused: name each host in \
+                 a rule of its own",
+            ),
+            Err(refusal) if wanted.is_required() => refusal,
+            Err(Refusal { reason, message }) => {
+                paths::close(Arc::make_mut(route));
+                reason.because(format!("all paths of the host return 500, because `auth-tls-secret` cannot be used: {message}"))
+            }
+        };
+        self.warnings.push(refusal);
+        None
     }
 }
 
@@ -162,7 +189,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
     };
     let demands = Demands::new(ingress);
     let (mut rules, challenges) =
-        if demands.is_canary { Default::default() } else { paths::rules(inputs, key, spec) };
+        if demands.is_canary { Default::default() } else { paths::rules(inputs, key, ingress) };
     if !demands.protective.is_empty() {
         // Without a backend, the answer is 500.
         rules.values_mut().flatten().for_each(|rule| rule.backend_refs.clear());
@@ -171,7 +198,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
     (ours.warnings, ours.refuses_hosts) = (unserved(&demands), demands.refuses_hosts);
     for (host, rules) in rules {
         let route = paths::route(&ingress.metadata, &gateway, (&host, ""), rules);
-        ours.add(inputs, route, secret(key, spec, &host).as_ref(), None);
+        ours.add(inputs, Host { route, is_alias: false, secret: secret(key, spec, &host), client_ca: None });
     }
     Some(ours)
 }
@@ -187,12 +214,12 @@ fn of_conversion(
         Ok(gateway) => gateway,
         Err(refusal) => return OurIngress { warnings: vec![refusal.clone()], ..OurIngress::default() },
     };
-    let challenges = member.ingress.spec.as_ref().map(|spec| paths::rules(inputs, key, spec).1);
-    let mut ours = OurIngress::with_solvers(inputs, &member.ingress, gateway, challenges.unwrap_or_default());
+    let challenges = paths::rules(inputs, key, &member.ingress).1;
+    let mut ours = OurIngress::with_solvers(inputs, &member.ingress, gateway, challenges);
     let Some(share) = share else { return ours };
     (ours.warnings, ours.share) = (share.warnings.clone(), Some(share.clone()));
     for host in &share.hosts {
-        ours.add(inputs, host.route.clone(), host.secret.as_ref(), host.client_ca.as_ref());
+        ours.add(inputs, host.clone());
     }
     ours
 }
@@ -247,15 +274,4 @@ fn certificate(
         )));
     }
     certificates::of_ingress(inputs, &secret.namespace, &secret.name)
-}
-
-/// Returns how the clients of a host are validated, or why they cannot be. Only an exact host has a listener to itself.
-fn clients(inputs: &Inputs<'_>, wanted: &ClientCa, host: &str) -> Result<Arc<HostClients>, Refusal> {
-    if host.is_empty() || host.starts_with('*') {
-        return Err(Reason::UnsupportedValue.because(
-            "`auth-tls-secret` needs an exact host, so requests that need a client certificate are refused: name each host in \
-             a rule of its own",
-        ));
-    }
-    wanted.resolve(inputs).map(Arc::new)
 }

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressBackend, IngressServiceBackend, IngressSpec};
+use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressBackend, IngressServiceBackend};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{
     GROUP, GatewaySpec, HttpBackendRef, HttpPathMatch, HttpRoute, HttpRouteMatch, HttpRouteRule,
-    HttpRouteSpec, Kind, ListenerSet, ListenerSetSpec, ObjectReference, ParentReference, PathMatchType,
-    Service, UnknownFields,
+    HttpRouteSpec, Ingress, Kind, ListenerSet, ListenerSetSpec, ObjectReference, ParentReference,
+    PathMatchType, Service, UnknownFields,
 };
 use postern_api::{ingress as fields, kinds};
 use postern_config::{ObjectKey, PathMatch};
@@ -24,16 +24,25 @@ pub(super) const HTTP: u16 = 80;
 /// The port of HTTPS.
 pub(super) const HTTPS: u16 = 443;
 
+/// The label of the Ingresses that cert-manager creates for challenges.
+const SOLVER_LABEL: &str = "acme.cert-manager.io/http01-solver";
+/// How the names of its Services for them begin. With `http01-edit-in-place`, there is no other sign.
+const SOLVER_SERVICE: &str = "cm-acme-http-solver-";
+
 /// The rules of each host. An empty host is for all that have no paths of their own, and for what the paths of the others leave: so is
 /// the default backend, which "should handle requests that don't match any rule".
 pub(super) type Rules = BTreeMap<String, Vec<HttpRouteRule>>;
 
-/// Returns the rules for all paths but those of ACME challenges, and the rules for these.
-pub(super) fn rules(inputs: &Inputs<'_>, key: &ObjectKey, spec: &IngressSpec) -> (Rules, Rules) {
+/// Returns the rules for all paths but those of ACME challenges, and the rules for these. Where annotations are turned on, only
+/// cert-manager's are set apart.
+pub(super) fn rules(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> (Rules, Rules) {
+    let Some(spec) = &ingress.spec else { return Default::default() };
+    let is_apart =
+        |path: &HTTPIngressPath| inputs.settings.annotations.is_none() || is_of_solver(ingress, path);
     let (mut rules, mut challenges) = (Rules::new(), Rules::new());
     for rule in spec.rules.iter().flatten() {
         for path in rule.http.iter().flat_map(|http| &http.paths) {
-            let (rules, matched) = match challenge(path) {
+            let (rules, matched) = match challenge(path).filter(|_| is_apart(path)) {
                 Some(matched) => (&mut challenges, matched),
                 None => (&mut rules, fields::path_match(path)),
             };
@@ -57,9 +66,25 @@ pub(super) fn rules(inputs: &Inputs<'_>, key: &ObjectKey, spec: &IngressSpec) ->
 
 /// Returns the match of a path that is that of an ACME challenge. cert-manager writes it as Exact, or as ImplementationSpecific where its
 /// feature ACMEHTTP01IngressPathTypeExact is off.
-pub(super) fn challenge(path: &HTTPIngressPath) -> Option<PathMatch> {
+fn challenge(path: &HTTPIngressPath) -> Option<PathMatch> {
     let (text, _) = fields::path(path);
     (path.path_type != "Prefix" && acme::is_challenge(text)).then(|| PathMatch::Exact(text.into()))
+}
+
+/// Returns whether a path is that of a challenge which cert-manager solves. Any tenant can write these signs, so the path has to be that
+/// of one token all the same.
+pub(super) fn is_of_solver(ingress: &Ingress, path: &HTTPIngressPath) -> bool {
+    let has_label = ingress.metadata.labels.as_ref().is_some_and(|all| all.contains_key(SOLVER_LABEL));
+    let has_service = path.backend.service.as_ref().is_some_and(|it| it.name.starts_with(SOLVER_SERVICE));
+    (has_label || has_service) && challenge(path).is_some()
+}
+
+/// Makes all rules of a route respond with 500, which those without a backend do.
+pub(super) fn close(route: &mut HttpRoute) {
+    for rule in &mut route.spec.rules {
+        rule.filters.clear();
+        rule.backend_refs.clear();
+    }
 }
 
 fn rule(inputs: &Inputs<'_>, key: &ObjectKey, matched: PathMatch, backend: &IngressBackend) -> HttpRouteRule {

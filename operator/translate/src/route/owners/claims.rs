@@ -1,7 +1,8 @@
 //! Claims of hosts, and which of them lose.
 //!
 //! A namespace claims a host with its oldest Ingress for it, and with its oldest route. Hostnames are compared as they are written, but
-//! for one rule: what is below an older wildcard of another namespace is refused.
+//! for one rule: what is below an older wildcard of another namespace is refused. A host that only an annotation names, which is called
+//! an alias here, is claimed after all others.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -16,6 +17,7 @@ use crate::ingress::live::ingress_of;
 use crate::refusal::{Reason, Refusal};
 use crate::route::host_listeners::{self, Listeners, wildcards_above};
 use crate::route::rules::ServedRoute;
+use crate::route::{RouteResult, RouteResults};
 use crate::snapshot::Hosts;
 
 /// What a route does not get at a Gateway.
@@ -54,12 +56,13 @@ pub(super) fn is_route(name: &RouteName) -> bool {
     ingress_of(&name.key).is_none()
 }
 
-/// Whose claims stand together: the routes of a namespace, or its Ingresses.
-type Claimant<'a> = (bool, &'a str);
+/// Whose claims stand together: the routes of a namespace, its Ingresses, or their aliases.
+type Claimant<'a> = (bool, bool, &'a str);
 
 /// A claim of a host. The first one in this order wins, so that an Ingress comes before a route of its age.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) struct Claim<'a> {
+    is_alias: bool,
     created: i64,
     pub(super) is_route: bool,
     pub(super) name: &'a RouteName,
@@ -76,7 +79,7 @@ type Lost<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Refusal>;
 
 impl<'a> Claim<'a> {
     pub(super) fn new(name: &'a RouteName, route: &Route) -> Self {
-        Self { created: route.created, is_route: is_route(name), name }
+        Self { is_alias: false, created: route.created, is_route: is_route(name), name }
     }
 
     pub(super) fn namespace(&self) -> &'a str {
@@ -84,13 +87,20 @@ impl<'a> Claim<'a> {
     }
 
     fn claimant(&self) -> Claimant<'a> {
-        (self.is_route, self.namespace())
+        (self.is_route, self.is_alias, self.namespace())
+    }
+
+    /// Returns whether a claim of a wildcard comes before one of a host below it. That of an alias reserves nothing against the hosts
+    /// that others name.
+    fn reserves(&self, below: &Self) -> bool {
+        let age = |it: &Self| (it.created, it.is_route, it.name);
+        age(self) < age(below) && (below.is_alias || !self.is_alias)
     }
 
     /// Returns whether another claim for the same host is excluded. Their rules of precedence differ, so Ingresses and routes never
     /// share a host.
     fn excludes(&self, other: &Self, hosts: Hosts) -> bool {
-        self.is_route != other.is_route || self.is_strange_to(other, hosts)
+        self.is_route != other.is_route || self.is_alias != other.is_alias || self.is_strange_to(other, hosts)
     }
 
     /// Returns whether a claim is of another namespace, with which nothing is shared.
@@ -104,6 +114,12 @@ impl<'a> Claim<'a> {
     fn refuse(&self, host: Option<&Hostname>, owner: &Self) -> Refusal {
         let host = host.map_or_else(|| "the catch-all host (no hostname)".into(), |host| format!("`{host}`"));
         let reason = if self.is_route { Reason::HostnameConflict } else { Reason::PathConflict };
+        if self.is_alias && !owner.is_alias {
+            return reason.because(format!(
+                "{host} belongs to {owner}, and `server-alias` and `from-to-www-redirect` apply only to hosts that nothing else \
+                 names: remove it from one of the two"
+            ));
+        }
         reason.because(format!("{host} belongs to {owner}, which is older: remove it from one of the two"))
     }
 
@@ -141,17 +157,21 @@ pub(super) fn losses(
     gateway: &ObjectKey,
     listeners: &Listeners<'_>,
     routes: &[(&RouteName, &Arc<Route>)],
-    is_protective: impl Fn(&RouteName) -> bool,
+    results: &RouteResults,
 ) -> (BTreeMap<RouteName, Loss>, Guards) {
+    let is = |name: &RouteName, flag: fn(&RouteResult) -> bool| results.peek(name).is_some_and(flag);
+    let is_alias = |name: &RouteName| is(name, |it| it.is_alias);
     let (mut claims, mut protected) = (Claims::new(), Protected::new());
-    let (solvers, routes): (Vec<_>, Vec<_>) =
-        routes.iter().copied().partition(|(_, route)| acme::is_solver(route));
+    let (solvers, routes): (Vec<_>, Vec<_>) = routes
+        .iter()
+        .copied()
+        .partition(|(name, route)| acme::is_solver(route) && !is(name, |it| it.is_never_solver));
     for (name, route) in &routes {
-        let claim = Claim::new(name, route);
+        let claim = Claim { is_alias: is_alias(name), ..Claim::new(name, route) };
         for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
             // Who cannot be reached at a host keeps it from nobody.
             if let Some((place, true)) = listeners.place(&attachment.listener, hostname) {
-                if is_protective(name) {
+                if is(name, |it| it.refuses_hosts) {
                     protected.entry((place.hosts.clone(), claim.claimant())).or_insert(claim);
                 }
                 let oldest = claims.entry(place.hosts).or_default().entry(claim.claimant()).or_insert(claim);
@@ -161,7 +181,8 @@ pub(super) fn losses(
     }
     let lost = settle(hosts, &claims);
     let losses = routes.iter().filter_map(|(name, route)| {
-        let loss = loss(&Claim::new(name, route), route, listeners, &lost, &protected)?;
+        let claim = Claim { is_alias: is_alias(name), ..Claim::new(name, route) };
+        let loss = loss(&claim, route, listeners, &lost, &protected)?;
         Some(((*name).clone(), loss))
     });
     let mut losses: BTreeMap<RouteName, Loss> = losses.collect();
@@ -276,8 +297,9 @@ fn settle<'a>(hosts: Hosts, claims: &Claims<'a>) -> Lost<'a> {
             .collect();
         let mut owner: Option<Claim<'a>> = None;
         for claim in BTreeSet::from_iter(claims.values().copied()) {
-            let is_below =
-                |(_, owner): &&(Hostname, Claim<'a>)| *owner < claim && owner.is_strange_to(&claim, hosts);
+            let is_below = |(_, owner): &&(Hostname, Claim<'a>)| {
+                owner.reserves(&claim) && owner.is_strange_to(&claim, hosts)
+            };
             let refusal = match (host, above.iter().find(is_below), owner) {
                 (Some(host), Some((wildcard, owner)), _) => Some(claim.refuse_below(host, wildcard, owner)),
                 (_, _, Some(owner)) if owner.excludes(&claim, hosts) => {

@@ -140,10 +140,9 @@ impl OfGateway {
             contested.insert(None);
         }
         let rivals = self.routes_of(contested).into_iter().filter_map(|name| Some((name, route(name)?)));
-        let is_protective = |name: &RouteName| routes.peek(name).is_some_and(|result| result.refuses_hosts);
         // Only those that are touched have met all of their rivals.
         let (mut losses, mut guards) =
-            claims::losses(hosts, gateway, listeners, &Vec::from_iter(rivals), is_protective);
+            claims::losses(hosts, gateway, listeners, &Vec::from_iter(rivals), routes);
         for name in &*touched {
             self.losses.remove(name);
             self.losses.extend(losses.remove_entry(name));

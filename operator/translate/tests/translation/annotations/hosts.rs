@@ -55,6 +55,69 @@ fn ingress_that_loses_its_host_changes_nothing_for_the_owner() {
 }
 
 #[test]
+fn alias_or_redirect_yields_a_host_that_anything_names() {
+    const WWW: &str = "www.old.test";
+    let rivals = [ingress("b/www", "www.old.test/", "web", &[]), route("b/www", WWW, "b/web")];
+    for rival in rivals.map(younger) {
+        for annotation in
+            [("server-alias", WWW), ("from-to-www-redirect", "true"), ("server-alias", "*.old.test")]
+        {
+            let both = translated(&[ingress("a/old", "old.test/", "web", &[annotation]), rival.clone()]);
+            let answers = [(80, "www.old.test/"), (443, "www.old.test/"), (80, "old.test/")];
+            assert_eq!(
+                answers.map(|(port, url)| answer(&both, port, url)),
+                ["b/web", "b/web", "a/web"],
+                "{annotation:?}"
+            );
+            let expected = if annotation.1.starts_with('*') { vec![] } else { vec!["PathConflict"] };
+            assert_eq!(problems(&both, "a/old"), expected, "{annotation:?}");
+        }
+    }
+    let old = ingress("a/old", "old.test/", "web", &[("server-alias", WWW)]);
+    let own_route = translated(&[old.clone(), younger(route("a/www", WWW, "a/next"))]);
+    assert_eq!(answer(&own_route, 80, "www.old.test/"), "a/next");
+    // A wildcard does not name the host.
+    let wildcard = translated(&[old, younger(ingress("b/all", "*.old.test/", "web", &[]))]);
+    assert_eq!(answer(&wildcard, 80, "www.old.test/"), "a/web");
+}
+
+#[test]
+fn ingress_does_not_change_the_protocol_of_another_host_with_the_same_service() {
+    let secure = younger(ingress("a/secure", "secure.test/", "web", &[("backend-protocol", "GRPCS")]));
+    let both = translated(&[ingress("a/plain", "plain.test/", "web", &[]), secure]);
+    assert!(config(&both).backends.values().all(|backend| backend.tls.is_none()));
+    assert_eq!([answer(&both, 80, "plain.test/"), answer(&both, 80, "secure.test/")], ["a/web", "500"]);
+    assert_eq!([problems(&both, "a/plain"), problems(&both, "a/secure")], [vec![], vec!["UnsupportedValue"]]);
+}
+
+#[test]
+fn host_is_closed_while_its_ca_is_missing_even_if_clients_need_no_certificate() {
+    for mode in ["optional", "off"] {
+        let with = |secret: &str| {
+            let annotations = [("auth-tls-secret", secret), ("auth-tls-verify-client", mode)];
+            translated(&[
+                with_tls(ingress("a/shop", "shop.test/", "web", &annotations), "tls"),
+                younger(ingress("a/cart", "shop.test/cart", "next", &[("ssl-redirect", "false")])),
+                certificate("a/tls"),
+                certificate("b/tls"),
+            ])
+        };
+        let answers = |it: &Translation| {
+            [(443, "shop.test/"), (443, "shop.test/cart"), (80, "shop.test/cart")]
+                .map(|(port, url)| answer(it, port, url))
+        };
+        let usable = with("a/tls");
+        assert_eq!(answers(&usable), ["a/web", "a/next", "a/next"], "{mode}");
+        assert_eq!(tls(&usable, "shop.test").1, mode == "optional");
+        for (secret, reason) in [("a/missing", "InvalidCACertificateRef"), ("b/tls", "RefNotPermitted")] {
+            let unusable = with(secret);
+            assert_eq!(answers(&unusable), ["500"; 3], "{mode} {secret}");
+            assert_eq!(problems(&unusable, "a/cart"), [reason], "{mode} {secret}");
+        }
+    }
+}
+
+#[test]
 fn refused_ingress_does_not_change_how_the_owner_reaches_their_service() {
     let secure = younger(ingress("a/shop", "shop.test/", "web", &[("backend-protocol", "HTTPS")]));
     let uses_tls = |it: &Translation| config(it).backends.values().any(|backend| backend.tls.is_some());
@@ -84,28 +147,6 @@ fn repeated_path_belongs_to_the_older_ingress() {
 }
 
 #[test]
-fn solvers_are_served_on_protected_hosts() {
-    const TOKEN: &str = "shop.test/.well-known/acme-challenge/token";
-    let mut solver =
-        younger(ingress("a/solver", TOKEN, "next", &[("whitelist-source-range", "0.0.0.0/0,::/0")]));
-    solver["spec"]["rules"][0]["http"]["paths"][0]["pathType"] = "ImplementationSpecific".into();
-    for annotation in [OFFICE, ("server-snippet", "lua_need_request_body on;"), ("use-regex", "true")] {
-        let protected = with_tls(ingress("a/shop", "shop.test/", "web", &[annotation]), "missing");
-        let mut in_place = protected.clone();
-        let paths = in_place["spec"]["rules"][0]["http"]["paths"].as_array_mut().expect("a list");
-        paths.push(solver["spec"]["rules"][0]["http"]["paths"][0].clone());
-        for objects in [vec![protected, solver.clone()], vec![in_place]] {
-            let translation = translated(&objects);
-            assert_eq!(answer(&translation, 80, TOKEN), "a/next", "{annotation:?}");
-            assert!(
-                !answer(&translation, 80, &format!("{TOKEN}/below")).contains("a/next"),
-                "{annotation:?}"
-            );
-        }
-    }
-}
-
-#[test]
 fn solvers_follow_their_host_to_a_listener_set_of_their_namespace() {
     const TOKEN: &str = "shop.test/.well-known/acme-challenge/token";
     const API: &str = "gateway.networking.k8s.io/v1";
@@ -123,6 +164,7 @@ fn solvers_follow_their_host_to_a_listener_set_of_their_namespace() {
         [("a/solver", "a/next", vec![]), ("b/solver", "a/web", vec!["NotAllowedByListeners"])]
     {
         let mut solver = younger(ingress(name, TOKEN, "next", &[]));
+        solver["metadata"]["labels"] = json!({ "acme.cert-manager.io/http01-solver": "true" });
         solver["spec"]["rules"][0]["http"]["paths"][0]["pathType"] = "Exact".into();
         let mut snapshot = cluster(&[gateway.clone(), converted.clone(), solver]);
         let mut translator = Translator::default();

@@ -3,6 +3,7 @@
 mod changes;
 mod hosts;
 mod reach;
+mod solvers;
 
 use postern_config::routing::{Request, RouteTable};
 use postern_config::{Config, Filter, ObjectKey, RouteRule, RuleAction, Target};
@@ -102,6 +103,11 @@ fn ingress(name: &str, url: &str, service: &str, annotations: &[(&str, &str)]) -
     let all =
         annotations.iter().map(|(name, value)| (format!("nginx.ingress.kubernetes.io/{name}"), json!(value)));
     ingress["metadata"]["annotations"] = all.collect::<Map<_, _>>().into();
+    ingress
+}
+
+fn exact(mut ingress: Value) -> Value {
+    ingress["spec"]["rules"][0]["http"]["paths"][0]["pathType"] = "Exact".into();
     ingress
 }
 

@@ -131,6 +131,45 @@ fn converted_routes_count_against_the_quotas() {
 }
 
 #[test]
+fn quota_serves_all_of_a_host_or_nothing() {
+    let office = [("whitelist-source-range", "192.0.2.0/24")];
+    let admin = ingress("a/admin", "shop.test/admin", "next", &office);
+    // With a certificate, the host has more routes than Ingresses, so that it exceeds some quotas only when it is converted.
+    for admin in [admin.clone(), with_tls(admin, "tls")] {
+        let mut snapshot = cluster(&[
+            ingress("a/shop", "shop.test/", "web", &[]),
+            ingress("a/wiki", "wiki.test/", "web", &[]),
+            younger(admin),
+            certificate("a/tls"),
+        ]);
+        let answers = (1..8).map(|routes| {
+            snapshot.settings.quotas.routes = routes;
+            let translation = translate(&snapshot);
+            ["shop.test/", "shop.test/admin", "wiki.test/"].map(|url| answer(&translation, 443, url))
+        });
+        let mut answers = Vec::from_iter(answers);
+        answers.dedup();
+        assert_eq!(
+            answers,
+            [["404"; 3], ["a/web", "guarded a/next", "404"], ["a/web", "guarded a/next", "a/web"]]
+        );
+    }
+}
+
+#[test]
+fn snippets_need_the_permission_of_the_settings_where_there_are_any() {
+    let shop = ingress("a/shop", "shop.test/", "web", &[("configuration-snippet", "return 418;")]);
+    let mut snapshot = cluster(&[shop]);
+    assert_eq!(answer(&translate(&snapshot), 80, "shop.test/"), "418");
+    snapshot.settings.annotations.as_mut().expect("they are on").config_map = Some(key("nginx/settings"));
+    let allowing = json!({ "allow-snippet-annotations": "true", "annotations-risk-level": "Critical" });
+    for (data, expected) in [(json!({}), "500"), (allowing, "418")] {
+        put(&mut snapshot, &config_map("nginx/settings", &data));
+        assert_eq!(answer(&translate(&snapshot), 80, "shop.test/"), expected, "{data}");
+    }
+}
+
+#[test]
 fn nothing_is_served_while_the_settings_are_missing() {
     let mut snapshot = cluster(&[ingress("a/shop", "shop.test/", "web", &[])]);
     snapshot.settings.annotations.as_mut().expect("they are on").config_map = Some(key("nginx/settings"));

@@ -10,17 +10,18 @@ use postern_api::ingress as fields;
 use postern_api::types::Ingress;
 use postern_config::ObjectKey;
 
-use super::grouped;
+use super::{grouped, resources};
 use crate::ingress::live::classes;
-use crate::ingress::live::paths::challenge;
+use crate::ingress::live::paths::is_of_solver;
 use crate::inputs::annotated::{annotation, is_set};
+use crate::inputs::disjoint_sets::DisjointSets;
 use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::refusal::Refusal;
 
 /// The Gateway of a group, and its namespace, which is empty where namespaces share hosts.
 type Scope = (ObjectKey, String);
 
-/// The Ingresses of a group, without the paths of ACME challenges.
+/// The Ingresses of a group, without the paths of cert-manager's solvers.
 pub(super) type Members<'a> = BTreeMap<&'a ObjectKey, Arc<Ingress>>;
 
 /// An Ingress of a class of ours.
@@ -45,6 +46,8 @@ struct Links {
     /// The Services of its paths.
     services: BTreeSet<ObjectKey>,
     is_canary: bool,
+    /// Whether it asks for another protocol than plain HTTP, which then holds for all users of a Service's port.
+    sets_protocol: bool,
 }
 
 impl Member {
@@ -53,16 +56,18 @@ impl Member {
         let gateway = classes::serving(inputs, key, ingress)?;
         let namespace = if inputs.settings.hosts.cross_namespace_paths { "" } else { key.namespace.as_str() };
         let scope = gateway.as_ref().ok().map(|gateway| (gateway.clone(), namespace.to_owned()));
-        let links = scope.and_then(|scope| Links::new(scope, &key.namespace, &*without_challenges(ingress)?));
+        let links = scope.and_then(|scope| {
+            Links::new(scope, &key.namespace, &resources::disguised(&without_challenges(ingress)?))
+        });
         Some(Self { ingress: ingress.clone(), gateway, links })
     }
 }
 
-/// Returns an Ingress without the paths of ACME challenges, which no annotation applies to; `None` if it has no others.
+/// Returns an Ingress without the paths of cert-manager's solvers, which no annotation applies to; `None` if it has no others.
 pub(super) fn without_challenges(ingress: &Arc<Ingress>) -> Option<Arc<Ingress>> {
     let rules = ingress.spec.as_ref()?.rules.iter().flatten();
     let mut paths = rules.flat_map(|rule| &rule.http).flat_map(|http| &http.paths);
-    if paths.all(|path| challenge(path).is_none()) {
+    if paths.all(|path| !is_of_solver(ingress, path)) {
         return Some(ingress.clone());
     }
     let mut rest = Ingress::clone(ingress);
@@ -71,7 +76,7 @@ pub(super) fn without_challenges(ingress: &Arc<Ingress>) -> Option<Arc<Ingress>>
     let rules = spec.rules.as_mut()?;
     rules.retain_mut(|rule| {
         let Some(http) = rule.http.as_mut().filter(|http| !http.paths.is_empty()) else { return true };
-        http.paths.retain(|path| challenge(path).is_none());
+        http.paths.retain(|path| !is_of_solver(ingress, path));
         has_default || !http.paths.is_empty()
     });
     (!rules.is_empty()).then(|| Arc::new(rest))
@@ -110,6 +115,8 @@ impl Links {
             certified,
             services: services.collect(),
             is_canary: is_set(ingress, "canary"),
+            sets_protocol: is_set(ingress, "ssl-passthrough")
+                || annotation(ingress, "backend-protocol").is_some_and(|it| !it.eq_ignore_ascii_case("HTTP")),
         })
     }
 }
@@ -168,47 +175,28 @@ impl Partition {
 /// Returns the groups among the Ingresses of one scope, which are given in order.
 fn groups(gateway: &ObjectKey, all: &[(&ObjectKey, &Links)]) -> BTreeSet<Group> {
     let links = || all.iter().map(|(_, links)| *links).enumerate();
-    let mut sets = DisjointSets((0..all.len()).collect());
+    let mut sets = DisjointSets::new(all.len());
     let by_host = grouped(links().flat_map(|(index, it)| it.hosts.iter().map(move |host| (host, index))));
     let certified = BTreeMap::from_iter(
         links().flat_map(|(index, it)| it.certified.iter().map(move |domain| (domain.as_str(), index))),
     );
-    // A canary gets a share of all requests for the Service that it stands beside, whichever host they are for.
-    let mut split = BTreeSet::new();
+    // The Services whose users affect each other, whichever hosts they have: by the protocol, or by a canary, which gets a share of
+    // all requests for the Service that it stands beside.
+    let mut shared =
+        BTreeSet::from_iter(links().filter(|(_, it)| it.sets_protocol).flat_map(|(_, it)| &it.services));
     for (host, sharing) in &by_host {
         let wildcard = host.find('.').and_then(|dot| certified.get(&host[dot..]));
         sets.join(sharing.iter().chain(wildcard).copied());
         if sharing.iter().any(|index| all[*index].1.is_canary) {
-            split.extend(sharing.iter().flat_map(|index| &all[*index].1.services));
+            shared.extend(sharing.iter().flat_map(|index| &all[*index].1.services));
         }
     }
     let uses = links().flat_map(|(index, it)| it.services.iter().map(move |service| (service, index)));
-    for sharing in grouped(uses.filter(|(service, _)| split.contains(service))).into_values() {
+    for sharing in grouped(uses.filter(|(service, _)| shared.contains(service))).into_values() {
         sets.join(sharing.into_iter());
     }
     let by_root = grouped(all.iter().enumerate().map(|(index, (key, _))| (sets.root(index), (*key).clone())));
     by_root.into_values().map(|keys| Group { ingresses: keys.into(), gateway: gateway.clone() }).collect()
-}
-
-/// A union-find structure: the parent of each element.
-struct DisjointSets(Vec<usize>);
-
-impl DisjointSets {
-    fn root(&mut self, mut element: usize) -> usize {
-        while self.0[element] != element {
-            self.0[element] = self.0[self.0[element]];
-            element = self.0[element];
-        }
-        element
-    }
-
-    fn join(&mut self, mut elements: impl Iterator<Item = usize>) {
-        let Some(root) = elements.next().map(|first| self.root(first)) else { return };
-        for element in elements {
-            let other = self.root(element);
-            self.0[other] = root;
-        }
-    }
 }
 
 #[cfg(test)]

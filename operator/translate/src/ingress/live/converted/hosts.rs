@@ -14,12 +14,14 @@ use crate::ingress::live::{paths, secret};
 use crate::inputs::annotated::is_set;
 use crate::refusal::Refusal;
 
-/// An HTTPRoute, with the TLS settings of its host if it is for HTTPS.
-#[derive(Debug)]
+/// An HTTPRoute, with the settings of its host.
+#[derive(Clone, Debug)]
 pub(crate) struct Host {
     /// The route.
     pub(crate) route: Arc<HttpRoute>,
-    /// The Secret with the host's certificate.
+    /// Whether its host is that of `server-alias` or `from-to-www-redirect`, which no rule of the Ingress names.
+    pub(crate) is_alias: bool,
+    /// The Secret with the host's certificate, if the route is for HTTPS.
     pub(crate) secret: Option<ObjectKey>,
     /// What the host asks of its clients.
     pub(crate) client_ca: Option<ClientCa>,
@@ -29,7 +31,7 @@ pub(crate) struct Host {
 #[derive(Default)]
 pub(super) struct Hosts {
     secrets: BTreeMap<String, ObjectKey>,
-    client_cas: BTreeMap<String, Option<ClientCa>>,
+    client_cas: BTreeMap<String, ClientCa>,
 }
 
 impl Hosts {
@@ -70,8 +72,12 @@ impl Hosts {
             let wildcard = || self.secrets.get(&format!("*{}", &host[host.find('.')?..])).cloned();
             let secret = self.secrets.get(host).cloned().or_else(own).or_else(original).or_else(wildcard);
             let client_ca = self.client_cas.get(host).or_else(|| self.client_cas.get(originals().next()?));
-            let client_ca = client_ca.filter(|_| is_secure).cloned().flatten();
-            Host { route: route.clone(), secret: secret.filter(|_| is_secure), client_ca }
+            Host {
+                route: route.clone(),
+                is_alias: !host.is_empty() && !named.contains(host),
+                secret: secret.filter(|_| is_secure),
+                client_ca: client_ca.cloned(),
+            }
         };
         routes.map(host).collect()
     }

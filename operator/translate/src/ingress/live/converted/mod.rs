@@ -6,7 +6,6 @@
 mod cluster;
 mod groups;
 mod hosts;
-mod merged;
 mod objects;
 mod resources;
 mod shares;
@@ -19,15 +18,15 @@ use k8s_openapi::api::networking::v1::{
 };
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::Timestamp;
-use postern_api::kinds::{self, ObjectSet};
 use postern_api::types::Ingress;
 use postern_config::ObjectKey;
 
 pub(super) use self::groups::Member;
 use self::groups::{Group, Partition};
-use self::merged::Merged;
+pub(super) use self::hosts::Host;
 pub(crate) use self::shares::Share;
 use self::shares::Shares;
+use crate::inputs::merged::{Merged, for_conversion};
 use crate::inputs::{Changes, Inputs, Memo, Previous};
 use crate::snapshot::{Settings, Snapshot};
 use crate::stage::{Context, Stage};
@@ -125,8 +124,7 @@ impl Conversions {
     /// Returns the snapshot that the stages read, which has the converted objects in place of the Ingresses; `None` if that is the
     /// snapshot as it is.
     pub(crate) fn expand(&mut self, snapshot: &Snapshot) -> Option<Snapshot> {
-        are_wanted(&snapshot.settings)
-            .then(|| Snapshot { objects: self.objects.with(&snapshot.objects), ..snapshot.clone() })
+        are_wanted(&snapshot.settings).then(|| self.objects.expand(snapshot))
     }
 
     /// Withholds the objects whose routes a translation does not serve, and restores the others. Returns whether the stages have to
@@ -143,11 +141,10 @@ impl Conversions {
         has_changed
     }
 
-    /// Adds the converted objects that are in force to a set.
-    pub(crate) fn add_to(&self, objects: &mut ObjectSet) {
+    /// Adds the converted objects that are in force to a snapshot.
+    pub(crate) fn add_to(&self, snapshot: &mut Snapshot) {
         let all = self.shares.values().flat_map(|share| &share.objects);
-        all.filter(|it| self.objects.has(it.kind, &it.object))
-            .for_each(|it| _ = objects.insert(it.object.clone()));
+        all.for_each(|it| self.objects.copy_to(snapshot, it.kind, &it.object));
     }
 
     /// Returns an Ingress as it is converted, or `Some(None)` if it is not ours.
@@ -166,26 +163,10 @@ fn are_wanted(settings: &Settings) -> bool {
     settings.hosts.ingresses && settings.annotations.is_some()
 }
 
-/// Returns the part of a snapshot that conversion reads, so that no other change is looked at twice.
+/// Returns what conversion reads, with the Ingresses for the default backend.
 fn own_inputs(snapshot: &Snapshot) -> Snapshot {
-    let all = &snapshot.objects;
-    let mut objects = ObjectSet {
-        ingresses: all.ingresses.clone(),
-        ingress_classes: all.ingress_classes.clone(),
-        gateways: all.gateways.clone(),
-        services: all.services.clone(),
-        config_maps: all.config_maps.clone(),
-        reference_grants: all.reference_grants.clone(),
-        invalid: all.invalid.clone(),
-        ..ObjectSet::default()
-    };
-    for (service, port) in snapshot.settings.annotations.iter().flat_map(|it| &it.default_backend) {
-        for class in all.ingress_classes.keys() {
-            let ingress = for_unknown_hosts(&class.name, service, *port);
-            objects.ingresses.insert(kinds::key(&ingress.metadata), Arc::new(ingress));
-        }
-    }
-    Snapshot { objects, settings: snapshot.settings.clone(), ..Snapshot::default() }
+    let backend = snapshot.settings.annotations.as_ref().and_then(|it| it.default_backend.as_ref());
+    for_conversion(snapshot, |class| backend.map(|(service, port)| for_unknown_hosts(class, service, *port)))
 }
 
 /// Returns an Ingress that sends the requests for unknown hosts to the default backend. No real Ingress can have its name, and it is

@@ -8,14 +8,13 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::kinds::{AnyObject, KindInfo};
 use postern_api::manifest;
-use postern_api::types::HttpRoute;
 use postern_config::{ObjectKey, RouteKind, RouteName};
 use serde_json::Value;
 
 use super::groups::Members;
-use super::merged::KINDS;
-use crate::ingress::live::ingress_of;
+use crate::ingress::live::{ingress_of, paths};
 use crate::inputs::annotated::PREFIX;
+use crate::inputs::merged::KINDS;
 use crate::refusal::{Reason, Refusal};
 
 /// An object that an Ingress has been converted into.
@@ -72,21 +71,13 @@ pub(super) fn read(values: &[Value], ingresses: &Members<'_>) -> Result<Read, Re
     }
     for (_, it) in objects.iter_mut().filter(|(_, it)| failing.contains(&it.object.key())) {
         if let AnyObject::HttpRoute(route) = &mut it.object {
-            close(Arc::make_mut(route));
+            paths::close(Arc::make_mut(route));
         }
     }
     // A connection that is passed through cannot get a 500.
     let closed = BTreeSet::from_iter(refusals.iter().map(|(owner, _)| owner));
     objects.retain(|(owner, it)| it.kind != RouteKind::Tls.as_str() || !closed.contains(owner));
     Ok((objects, refusals))
-}
-
-/// Makes all rules of a route respond with 500, which those without a backend do.
-fn close(route: &mut HttpRoute) {
-    for rule in &mut route.spec.rules {
-        rule.filters.clear();
-        rule.backend_refs.clear();
-    }
 }
 
 fn invalid(kind: &str, error: &str) -> Refusal {

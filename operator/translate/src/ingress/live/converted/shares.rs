@@ -91,7 +91,8 @@ fn converted(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>) ->
     // Any other host has listeners to itself, on which no other route gets the requests that its paths leave.
     let has_catch_all = members.values().flat_map(|it| hosts(it)).any(|host| host.starts_with('*'));
     let target = Target::Live { gateway: gateway.clone(), has_catch_all };
-    let options = Options { config_map, default_backend, ..Options::new(target) };
+    let knows_config_map = inputs.settings.annotations.as_ref().is_some_and(|it| it.config_map.is_some());
+    let options = Options { config_map, knows_config_map, default_backend, ..Options::new(target) };
     let ingresses = Vec::from_iter(members.values().map(resources::disguised));
     let conversion = convert(&Vec::from_iter(ingresses.iter().map(Arc::as_ref)), &options, &visible);
     let mut values = Vec::from_iter(conversion.objects.into_iter().map(|it| it.value));
@@ -120,7 +121,7 @@ fn warning(Finding { ingress, subject, verdict }: Finding) -> Option<(ObjectKey,
 fn closed(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>, refusal: &Refusal) -> Read {
     let mut objects = Vec::new();
     for (&key, ingress) in members {
-        for host in ingress.spec.iter().flat_map(|spec| paths::rules(inputs, key, spec).0.into_keys()) {
+        for host in paths::rules(inputs, key, ingress).0.into_keys() {
             // One rule takes everything, since annotations can make a path match more than it says.
             let route = paths::route(&ingress.metadata, gateway, (&host, ""), vec![Default::default()]);
             let object = AnyObject::HttpRoute(route);

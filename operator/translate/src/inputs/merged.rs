@@ -1,0 +1,99 @@
+//! Keeps the converted objects in the same maps as the users' own, so that a change costs only what it changes.
+
+use std::sync::Arc;
+
+use postern_api::kinds::{self, AnyObject, ObjectSet, Objects};
+use postern_api::types::Ingress;
+
+use super::annotated::is_converted;
+use crate::snapshot::Snapshot;
+
+/// The objects of the kinds that Ingresses are converted into.
+#[derive(Debug, Default)]
+pub(crate) struct Merged {
+    /// Those of the users, as of the last call of [`Self::expand`].
+    given: ObjectSet,
+    /// The same, and the converted ones.
+    all: ObjectSet,
+}
+
+macro_rules! converted_kinds {
+    ($($field:ident $kind:literal,)+) => {
+        /// The kinds that Ingresses are converted into.
+        pub(crate) const KINDS: &[&str] = &[$($kind),+];
+
+        impl Merged {
+            /// Returns a set of objects with the converted ones in place of its Ingresses.
+            fn with(&mut self, objects: &ObjectSet) -> ObjectSet {
+                $(
+                    let before = std::mem::replace(&mut self.given.$field, objects.$field.clone());
+                    for change in before.changes(&objects.$field).filter(|it| !is_converted(it.key)) {
+                        self.all.$field.set(change.key, change.new.cloned());
+                    }
+                )+
+                ObjectSet { $($field: self.all.$field.clone(),)+ ingresses: Objects::default(), ..objects.clone() }
+            }
+        }
+    };
+}
+
+converted_kinds! {
+    access_policies "AccessPolicy",
+    backend_policies "BackendPolicy",
+    backend_tls_policies "BackendTLSPolicy",
+    http_routes "HTTPRoute",
+    own_filters "HTTPFilter",
+    rate_limit_policies "RateLimitPolicy",
+    tls_routes "TLSRoute",
+    traffic_policies "TrafficPolicy",
+    x_backends "XBackend",
+}
+
+impl Merged {
+    /// Returns a snapshot with the converted objects in place of its Ingresses.
+    pub(crate) fn expand(&mut self, snapshot: &Snapshot) -> Snapshot {
+        Snapshot { objects: self.with(&snapshot.objects), ..snapshot.clone() }
+    }
+
+    /// Adds a converted object to a snapshot, if it is there.
+    pub(crate) fn copy_to(&self, snapshot: &mut Snapshot, kind: &str, object: &AnyObject) {
+        if self.has(kind, object) {
+            snapshot.objects.insert(object.clone());
+        }
+    }
+
+    /// Returns whether a converted object is there.
+    fn has(&self, kind: &str, object: &AnyObject) -> bool {
+        self.all.get(kind, &object.key()).is_some()
+    }
+
+    /// Adds a converted object, or removes it. Returns whether that is a change.
+    pub(crate) fn set(&mut self, kind: &str, object: &AnyObject, is_wanted: bool) -> bool {
+        match (self.has(kind, object), is_wanted) {
+            (false, true) => _ = self.all.insert(object.clone()),
+            (true, false) => self.all.remove(kind, &object.key()),
+            _ => return false,
+        }
+        true
+    }
+}
+
+/// Returns the part of a snapshot that conversion reads, so that no other change is looked at twice. `of_class` can add an Ingress
+/// for each IngressClass.
+pub(crate) fn for_conversion(snapshot: &Snapshot, of_class: impl Fn(&str) -> Option<Ingress>) -> Snapshot {
+    let all = &snapshot.objects;
+    let mut objects = ObjectSet {
+        ingresses: all.ingresses.clone(),
+        ingress_classes: all.ingress_classes.clone(),
+        gateways: all.gateways.clone(),
+        services: all.services.clone(),
+        config_maps: all.config_maps.clone(),
+        reference_grants: all.reference_grants.clone(),
+        invalid: all.invalid.clone(),
+        ..ObjectSet::default()
+    };
+    for ingress in all.ingress_classes.keys().filter_map(|class| of_class(&class.name)) {
+        objects.ingresses.insert(kinds::key(&ingress.metadata), Arc::new(ingress));
+    }
+    Snapshot { objects, settings: snapshot.settings.clone(), ..Snapshot::default() }
+}
