@@ -29,10 +29,10 @@ def differences(request, theirs, ours):
     if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
         # nginx reads %2F as a slash. Postern does not, and refuses the request if that would choose another rule.
         return {}
-    if theirs.status in (413, 503) and not theirs.calls and not ours.is_served and ours.status != theirs.status:
-        # nginx looks at Content-Length, and at whether the Service has a pod, before guards and redirects. Postern does so after them.
-        if 300 < ours.status < 404 or (ours.status == 500 and ours.calls):
-            return {}
+    is_guarded = not ours.is_served and (300 < ours.status < 404 or (ours.status == 500 and ours.calls))
+    if theirs.status in (413, 503) and not theirs.calls and is_guarded:
+        # nginx checks Content-Length and the Service's pods before guards and redirects, and Postern after them.
+        return {}
     before, after = aspects(theirs), aspects(ours)
     for role in ("auth", "errors", "mirror"):
         if (f"{role} calls" in before) != (f"{role} calls" in after):
