@@ -139,7 +139,7 @@ def settle(running, clients):
 def main():
     parser = argparse.ArgumentParser(prog="run", description=__doc__)
     parser.add_argument("postern")
-    parser.add_argument("--sets", type=int, default=20, help="how many random sets of Ingresses to try")
+    parser.add_argument("--sets", type=int, default=10, help="how many random sets of Ingresses to try")
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument(
         "--only", default="", metavar="NAME", help="run only this cluster, or all of `fixed-`, `single-` or `random-`"

@@ -22,7 +22,7 @@
 # shop/passthrough: nginx.ingress.kubernetes.io/ssl-passthrough: kept
 # shop/sessions: nginx.ingress.kubernetes.io/affinity: kept
 # shop/sessions: nginx.ingress.kubernetes.io/affinity-canary-behavior: kept
-# shop/sessions: nginx.ingress.kubernetes.io/affinity-mode: kept
+# shop/sessions: nginx.ingress.kubernetes.io/affinity-mode: not needed: sessions always stay with their pod when others are added
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-host: kept
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-request-body: changed: mirrored requests have the body
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-target: kept
