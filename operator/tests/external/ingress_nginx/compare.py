@@ -79,8 +79,8 @@ def is_general(aspect, before, after, theirs, path):
         # The redirect of a path that no Ingress has lacks the headers of the host's first Ingress.
         return after is None
     if theirs.server == "_" and not theirs.ingress:
-        # For a host that no Ingress names, the default backend is asked once, without the ConfigMap's headers, limit and error pages.
-        return aspect in ("errors calls", "errors target") or (role == "response" and rest != "location") or theirs.status == 413
+        # For a host that no Ingress names, the default backend is asked once, without nginx's headers, limit and error pages.
+        return role == "errors" or (role == "response" and rest != "location") or theirs.status == 413
     # nginx adds fewer headers to 413, to the redirect to the sign-in page, and to what a server-snippet responds before any location.
     is_bare = theirs.status == 413 or is_signing_in(theirs) or not theirs.ingress
     return role == "response" and is_bare and before is None and rest not in ("location", "set-cookie")
