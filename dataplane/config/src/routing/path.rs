@@ -45,6 +45,12 @@ pub(super) fn other_readings(path: &str) -> Vec<String> {
     readings
 }
 
+/// Returns whether any server could find the segment `.` or `..` in a path, however it is encoded.
+pub fn may_have_dot_segments(path: &str) -> bool {
+    let path = normalize_escapes(path);
+    has_dot_segments(&path) || other_readings(&path).iter().any(|reading| has_dot_segments(reading))
+}
+
 fn decode_slashes(path: &str) -> String {
     path.replace("%2F", "/").replace("%5C", "/")
 }
@@ -103,7 +109,7 @@ fn remove_dot_segments(path: &str) -> String {
 
 /// Merges each run of slashes into one, as matching requires.
 #[inline]
-pub(super) fn merge_slashes(path: &str) -> Cow<'_, str> {
+pub fn merge_slashes(path: &str) -> Cow<'_, str> {
     let bytes = path.as_bytes();
     let doubled = bytes.windows(2).fold(false, |found, pair| found | ((pair[0] == b'/') & (pair[1] == b'/')));
     if doubled { Cow::Owned(merged(path)) } else { Cow::Borrowed(path) }

@@ -6,11 +6,12 @@ use std::borrow::Cow;
 use bytes::Bytes;
 use http::uri::Authority;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
-use postern_config::{AuthRequest, HttpAuthService, Template};
+use postern_config::routing::path::may_have_dot_segments;
+use postern_config::{AuthRequest, HttpAuthService, Scheme, Template};
 
 use super::forward::Original;
 use super::http_service::{copy_response_headers, keep_cookies};
-use super::{FilteredRequest, names};
+use super::{FilteredRequest, names, page_url};
 use crate::backend::Backend;
 use crate::codec::attributes::Attributes;
 use crate::codec::fault::Fault;
@@ -112,6 +113,11 @@ impl AuthRequestService {
         }
         let path = attributes.expand(&self.settings.path).ok_or("the path for the service is too long")?;
         let (host, path_and_query) = (self.host(attributes, backend)?, encoded(&path, b"#"));
+        // Escaping leaves `..`, with which a client could have the service asked for a path that always responds with 200.
+        let has_dots = |target: &str| target.split('?').next().is_some_and(may_have_dot_segments);
+        if has_dots(&path_and_query) && !has_dots(&self.settings.path.sample("1")) {
+            return Err("the request puts the segment `.` or `..` into the path for the service".into());
+        }
         Ok(Callout { head, host, path_and_query, body: Bytes::new(), asks_for: None })
     }
 
@@ -203,9 +209,12 @@ fn attributes<'h>(head: &'h RequestHeader, request: &FilteredRequest<'_>) -> Att
 }
 
 fn redirect(page: &Template, request: &FilteredRequest<'_>) -> Result<LocalReply, String> {
-    let location = attributes(request.head, request).expand(page).filter(|it| !it.is_empty());
+    // Behind a trusted proxy that ends TLS, the browser has to return to that proxy's scheme.
+    let scheme = if Original::of(request).scheme == "https" { Scheme::Https } else { Scheme::Http };
+    let location = page_url::expand(page, Attributes { scheme, ..attributes(request.head, request) });
     let location = location.and_then(|it| HeaderValue::try_from(encoded(&it, b"\\")).ok());
-    let location = location.ok_or("the URL of the sign-in page is empty or too long")?;
+    let location = location
+        .ok_or("the URL of the sign-in page is empty, too long or has an invalid host for this request")?;
     let headers = HeaderMap::from_iter([(header::LOCATION, location)]);
     Ok(LocalReply::denied(StatusCode::FOUND, headers, Bytes::new(), &request.head.headers))
 }

@@ -7,6 +7,7 @@ mod forward;
 mod grpc_headers;
 mod grpc_service;
 mod http_service;
+mod page_url;
 mod query;
 mod sign_in;
 mod spellings;

@@ -1,7 +1,7 @@
 //! Applies the settings of TrafficPolicies that concern a request before it is sent: timeouts, the body limit and buffering. It
 //! also reads what the settings of responses need to know about the request.
 
-use postern_config::{RequestAttribute, Timeouts};
+use postern_config::{ExternalCheck, RequestAttribute, Timeouts};
 use tokio::time::Instant;
 
 use super::MatchedRoute;
@@ -11,6 +11,7 @@ use crate::codec::attributes::Attributes;
 use crate::codec::deadlines::{Deadlines, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
+use crate::codec::sanitize::remove_header;
 use crate::codec::{RequestHeader, upgrade};
 use crate::filters::compression::Compression;
 use crate::filters::traffic::Traffic;
@@ -54,6 +55,11 @@ fn without_credentials(
     let mut cleaned = None;
     for methods in chain.policies.iter().filter_map(|it| it.authenticator.as_ref()) {
         methods.remove_credentials(cleaned.get_or_insert_with(|| head.clone()), None);
+    }
+    // A service that replaces a header, such as `Authorization`, keeps the client's value from the backend.
+    let checks = chain.policies.iter().flat_map(|it| &it.settings.external);
+    for name in checks.flat_map(ExternalCheck::response_headers).filter_map(|name| name.parse().ok()) {
+        remove_header(cleaned.get_or_insert_with(|| head.clone()), &name);
     }
     cleaned
 }

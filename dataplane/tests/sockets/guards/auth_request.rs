@@ -153,3 +153,70 @@ fn backend_gets_the_listed_headers_that_have_a_value() {
         assert!(request.header(name).is_empty(), "{name}");
     }
 }
+
+#[test]
+fn client_cannot_leave_the_path_of_the_service() {
+    let (auth, backend) = (service(ALLOWED), Backend::echo());
+    let gateway = guarded(
+        json!({ "path": "/realms/%{http.request.header.x-realm|escape}/verify?a=/../" }),
+        &auth,
+        &backend,
+    );
+    for (realm, status) in [("..", 500), (".", 500), ("../healthz", 500), ("a..b", 200)] {
+        assert_eq!(send(&gateway, "GET /a", &format!("X-Realm: {realm}\r\n")).status, status, "{realm}");
+    }
+    assert_eq!((auth.received().len(), backend.received().len()), (1, 1));
+}
+
+#[test]
+fn client_cannot_change_the_host_of_the_sign_in_page() {
+    for (page, target, location) in [
+        ("/%{url.query.to}", "/?to=/other.test", Some("/other.test")),
+        ("%{url.path}/login", "//other.test", Some("/other.test/login")),
+        ("https://login.test%{url.query.to}", "/?to=.other.test", None),
+        ("https://login.test%{url.query.to}", "/?to=@other.test", None),
+        ("https://login.test%{url.query.to}", "/?to=/start", Some("https://login.test/start")),
+        ("https://%{url.query.to}.login.test/", "/?to=other.test/", None),
+        ("https://%{url.query.to}.login.test%{url.target}", "/?to=eu", Some("https://eu.login.test/?to=eu")),
+        ("%{url.scheme}://%{server.address}:%{url.query.to}/", "/?to=81", Some("http://a:81/")),
+    ] {
+        let (auth, backend) = (responding(401, ""), Backend::echo());
+        let answer = send(&guarded(json!({ "signIn": page }), &auth, &backend), &format!("GET {target}"), "");
+        assert_eq!(
+            (answer.status, answer.header("location")),
+            (location.map_or(500, |_| 302), location),
+            "{page}"
+        );
+    }
+}
+
+#[test]
+fn sign_in_page_gets_the_scheme_that_a_trusted_proxy_reports() {
+    for (trusted, location) in [(vec![], "/login?http"), (vec!["127.0.0.0/8"], "/login?https")] {
+        let auth = responding(401, "");
+        let settings = json!({ "backend": "shop/auth:80", "path": "/", "signIn": "/login?%{url.scheme}" });
+        let config = config(&[rule("/", WEB)], &[("shop/auth:80", auth.address())]);
+        let config = on_listener(config, "shop/login", json!({ "external": { "authRequest": settings } }));
+        let gateway = Gateway::with(
+            |it| it.trusted_proxies = trusted.iter().map(|it| it.parse().unwrap()).collect(),
+            config,
+        );
+        assert_eq!(
+            send(&gateway, "GET /", "X-Forwarded-Proto: https\r\n").header("location"),
+            Some(location)
+        );
+    }
+}
+
+#[test]
+fn computed_headers_never_reveal_a_header_that_the_service_replaces() {
+    let (auth, backend) = (service(ALLOWED), Backend::echo());
+    let settings = json!({ "backend": "shop/auth:80", "path": "/", "responseHeaders": ["authorization"] });
+    let config = config(&[rule("/", WEB)], &[(WEB, backend.address()), ("shop/auth:80", auth.address())]);
+    let mut config = on_listener(config, "shop/login", json!({ "external": { "authRequest": settings } }));
+    let computed = json!([{ "name": "x-seen", "value": "<%{http.request.header.authorization}>" }]);
+    config["trafficPolicies"] = json!({ "shop/t": { "responseHeaders": {}, "computedHeaders": computed } });
+    config["listenerPolicies"] = json!({ "http": [["shop/t"]] });
+    let answer = send(&Gateway::with(|_| (), config), "GET /", "Authorization: Bearer secret\r\n");
+    assert_eq!((answer.status, answer.header("x-seen")), (200, Some("<>")));
+}

@@ -138,9 +138,7 @@ fn spellings(path: &str) -> impl Iterator<Item = Cow<'_, str>> {
 /// Fails if any server could find a dot segment in it. Resolving the segment would let it remove a prefix that the template adds.
 fn absolute(text: &str) -> Result<String, RewriteError> {
     let absolute = format!("/{}", path::normalize_escapes(text.trim_start_matches('/')));
-    let is_unsafe = path::has_dot_segments(&absolute)
-        || path::other_readings(&absolute).iter().any(|reading| path::has_dot_segments(reading));
-    if is_unsafe { Err(RewriteError::Unsafe) } else { Ok(absolute) }
+    if path::may_have_dot_segments(&absolute) { Err(RewriteError::Unsafe) } else { Ok(absolute) }
 }
 
 fn bounded(result: String) -> Result<String, RewriteError> {
