@@ -34,7 +34,11 @@ impl<'a> Attributes<'a> {
             }),
             RequestAttribute::ServerPort => Some(owned(self.port.to_string())),
             RequestAttribute::Scheme => Some(text(self.scheme.as_str())),
-            RequestAttribute::Path => target.split('?').next().map(text),
+            // With the client's spelling, `/public/../admin` could pass for a public path.
+            RequestAttribute::Path => Some(match target::normalize(target.split('?').next()?) {
+                Cow::Borrowed(path) => text(path),
+                Cow::Owned(path) => owned(path),
+            }),
             RequestAttribute::Query => query().map(text),
             RequestAttribute::Target => Some(text(target)),
             RequestAttribute::QueryParameter(name) => {

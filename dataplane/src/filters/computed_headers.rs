@@ -1,11 +1,16 @@
 //! Headers whose values are computed from the request, for SetHeaders filters and for TrafficPolicies.
 
+use std::borrow::Cow;
+
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
-use postern_config::routing::{TextMatcher, TextPattern};
+use postern_config::routing::{TextMatcher, TextPattern, path};
 use postern_config::{ComputedHeader, RequestAttribute, StatusRange, Template};
 
 use super::header_modifier::is_changeable;
 use crate::codec::attributes::Attributes;
+
+/// The most bytes that one list takes from a request. Each filter could otherwise multiply the headers of the one before it.
+const MAX_COMPUTED: usize = 128 << 10;
 
 /// A compiled list of entries.
 #[derive(Debug, Default)]
@@ -33,7 +38,7 @@ enum Source {
 pub(crate) struct ComputedValues {
     /// The entries that change something, by index. One without a value removes its header.
     changes: Vec<(usize, Option<HeaderValue>)>,
-    /// Whether an entry is left out because the request is too large for its condition.
+    /// Whether an entry is left out because the request is too large for its condition or for [`MAX_COMPUTED`].
     pub(super) is_undecided: bool,
 }
 
@@ -106,15 +111,25 @@ impl ComputedHeaders {
     /// Evaluates the conditions and the values for a request.
     pub(crate) fn read(&self, request: Attributes<'_>) -> ComputedValues {
         let (mut values, mut matcher) = (ComputedValues::default(), TextMatcher::default());
+        let mut size = 0;
         for (index, entry) in self.0.iter().enumerate() {
             if let Some((attribute, pattern)) = &entry.when {
-                let matched = matcher.matches(pattern, &request.get(attribute).unwrap_or_default());
-                values.is_undecided |= matched.is_err();
-                if !matched.unwrap_or(false) {
+                let holds = spellings(attribute, request).any(|text| {
+                    let matched = matcher.matches(pattern, &text);
+                    values.is_undecided |= matched.is_err();
+                    matched.unwrap_or(false)
+                });
+                if !holds {
                     continue;
                 }
             }
-            let value = entry.value(request);
+            let mut value = entry.value(request);
+            if let (Some(computed), false) = (&value, matches!(entry.source, Source::Fixed(_))) {
+                size += computed.len();
+                if size > MAX_COMPUTED {
+                    (value, values.is_undecided) = (None, true);
+                }
+            }
             if !entry.appends || value.as_ref().is_some_and(|it| !it.is_empty()) {
                 values.changes.push((index, value));
             }
@@ -140,4 +155,29 @@ impl ComputedHeaders {
             }
         }
     }
+}
+
+/// Returns the texts of which a condition has to match one. A path is read as routing reads it, so that no other spelling of it
+/// reaches a rule and evades the condition.
+fn spellings<'a>(
+    attribute: &RequestAttribute,
+    request: Attributes<'a>,
+) -> impl Iterator<Item = Cow<'a, [u8]>> {
+    let read = |attribute| request.get(attribute).unwrap_or_default();
+    let (first, second) = match attribute {
+        RequestAttribute::Path | RequestAttribute::Target => {
+            let query =
+                request.get(&RequestAttribute::Query).filter(|_| *attribute == RequestAttribute::Target);
+            let with_query = |path: &str| match &query {
+                Some(query) => Cow::Owned([path.as_bytes(), b"?", query].concat()),
+                None => Cow::Owned(path.into()),
+            };
+            let normalized = read(&RequestAttribute::Path);
+            let normalized = String::from_utf8_lossy(&normalized);
+            let merged = path::merge_slashes(&normalized);
+            (with_query(&normalized), (merged != normalized).then(|| with_query(&merged)))
+        }
+        _ => (read(attribute), None),
+    };
+    std::iter::once(first).chain(second)
 }

@@ -43,7 +43,7 @@ impl HttpFilter for SetHeaders {
             request.extensions.get_or_insert_default::<ResponseValues>().0.push((self.id(), values));
         }
         let values = self.request.read(request.attributes());
-        // Otherwise a client could keep a header of its own by making the attribute of a condition long.
+        // Otherwise a client could keep a header of its own by making an attribute long.
         if values.is_undecided {
             return Some(refuse(&Fault::HeadTooLarge, request));
         }

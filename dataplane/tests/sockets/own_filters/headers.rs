@@ -183,3 +183,39 @@ fn host_is_matched_and_read_in_http2_and_in_absolute_form() {
     let hosts = Vec::from_iter(backend.received().iter().map(|it| it.header("x-host").join(",")));
     assert_eq!(hosts, ["A.test:80 a.test"; 2]);
 }
+
+#[test]
+fn no_spelling_of_a_path_evades_or_meets_a_condition() {
+    let backend = Backend::echo();
+    let request = json!([
+        { "name": "x-path", "from": "url.path" },
+        { "name": "x-admin", "value": "path", "when": { "attribute": "url.path", "pattern": "/admin.*" } },
+        { "name": "x-admin", "value": "target", "append": true, "when": { "attribute": "url.target", "pattern": "/admin.q" } },
+    ]);
+    let gateway = serve(json!([{ "type": "setHeaders", "request": request }]), &backend);
+    let cases = [
+        ("/%61dmin?q", "/admin", "path,target"),
+        ("/x/../admin?q", "/admin", "path,target"),
+        ("//admin?q", "//admin", "path,target"),
+        ("/admin/../x?q", "/x", ""),
+    ];
+    for (index, (target, path, met)) in cases.into_iter().enumerate() {
+        gateway.ask(&get(target));
+        let received = &backend.received()[index];
+        assert_eq!(
+            ["x-path", "x-admin"].map(|name| received.header(name).join(",")),
+            [path, met],
+            "{target}"
+        );
+    }
+}
+
+#[test]
+fn filters_cannot_multiply_a_header_without_bound() {
+    let backend = Backend::echo();
+    let entry = json!({ "name": "x-a", "from": "http.request.header.x-a", "append": true });
+    let filter = json!({ "type": "setHeaders", "request": vec![entry; 64] });
+    let answer = serve(json!([filter, filter]), &backend)
+        .ask(&format!("GET / HTTP/1.1\r\nHost: a\r\nX-A: {}\r\n\r\n", "a".repeat(100)));
+    assert_eq!((answer.status, backend.connections()), (431, 0));
+}

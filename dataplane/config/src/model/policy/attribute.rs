@@ -20,7 +20,7 @@ pub enum RequestAttribute {
     ServerPort,
     /// `url.scheme`
     Scheme,
-    /// `url.path`: the path as the client sent it.
+    /// `url.path`: the normalized path, before any rewrite.
     Path,
     /// `url.query`: the query without its `?`.
     Query,
