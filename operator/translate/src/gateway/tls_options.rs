@@ -44,6 +44,11 @@ pub(crate) fn read(spec: &Listener, keys: &[bool], validates: bool) -> Result<Tl
     let refuse = |name: &str, problem: String| {
         Reason::UnsupportedValue.because(format!("`{name}` in `tls.options` {problem}"))
     };
+    let mut names = spec.tls.iter().flat_map(|tls| tls.options.keys());
+    if let Some(name) = names.find(|name| is_misspelled_guard(name)) {
+        let known = one_of([CLIENT_CA_SECRET, CLIENT_CERTIFICATE, CLIENT_CRL]);
+        return Err(refuse(name, format!("is not known, so clients would not be checked: use {known}")));
+    }
     let alpn = option(ALPN).map(|value| alpn(spec, value)).transpose();
     let starttls = option(STARTTLS).map(|value| starttls(spec, value)).transpose();
     let client_crl = option(CLIENT_CRL).map(|value| client_crl(value, validates)).transpose();
@@ -56,6 +61,13 @@ pub(crate) fn read(spec: &Listener, keys: &[bool], validates: bool) -> Result<Tl
         alpn: alpn.map_err(|problem| refuse(ALPN, problem))?.unwrap_or_default(),
         starttls: starttls.map_err(|problem| refuse(STARTTLS, problem))?,
     })
+}
+
+/// Returns whether an option seems meant to check clients, but is none of ours.
+fn is_misspelled_guard(name: &str) -> bool {
+    name.to_ascii_lowercase().starts_with("postern.dev/client")
+        && name != CLIENT_CRL
+        && !OF_CLIENTS.contains(&name)
 }
 
 fn alpn(spec: &Listener, value: &str) -> Result<Vec<String>, String> {

@@ -25,6 +25,11 @@ spec:
     protocol: HTTPS
     hostname: not-granted.example
     tls: {certificateRefs: [{name: a}], options: {postern.dev/client-ca-secret: platform/other}}
+  - name: misspelled
+    port: 443
+    protocol: HTTPS
+    hostname: misspelled.example
+    tls: {certificateRefs: [{name: a}], options: {postern.dev/client-ca: plain}}
   - name: missing
     port: 443
     protocol: HTTPS

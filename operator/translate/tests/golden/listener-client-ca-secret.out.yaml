@@ -61,6 +61,15 @@ configs:
         protocol:
           certificates: []
           type: https
+      misspelled:
+        guards:
+          levels:
+          - - shop/partners
+        hostname: misspelled.example
+        port: 443
+        protocol:
+          certificates: []
+          type: https
       no-ca:
         guards:
           levels:
@@ -151,7 +160,7 @@ gateways:
   shop/web:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "True/ListenersNotValid: Listeners `not-granted`, `missing`, `no-ca`, `broken-list`, `no-list`, `bad-name`, `bad-mode`, `no-secret`, `covered`, `not-https` are not valid: see their conditions"
+      Accepted: "True/ListenersNotValid: Listeners `not-granted`, `misspelled`, `missing`, `no-ca`, `broken-list`, `no-list`, `bad-name`, `bad-mode`, `no-secret`, `covered`, `not-https` are not valid: see their conditions"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "False/ListenersNotResolved: Listeners `not-granted`, `missing`, `no-ca`, `broken-list`, `no-list` have unresolved references: see their conditions"
       postern.dev/AccessPolicyAffected: "True/PolicyAffected: AccessPolicy `shop/partners` applies"
@@ -195,6 +204,14 @@ gateways:
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "False/InvalidCACertificateRef: Secret `shop/gone` does not exist: create it"
+        supportedKinds: GRPCRoute, HTTPRoute
+      misspelled:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "False/UnsupportedValue: `postern.dev/client-ca` in `tls.options` is not known, so clients would not be checked: use postern.dev/client-ca-secret, postern.dev/client-certificate or postern.dev/client-crl"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       no-ca:
         attachedRoutes: 0
@@ -260,6 +277,8 @@ gateways:
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
+notes:
+- "Gateway shop/web: `tls.options` of listener `misspelled` have no effect: postern.dev/client-ca. Postern supports `postern.dev/starttls`, and on listeners that terminate TLS `postern.dev/alpn`, `postern.dev/tls-min-version`, `postern.dev/tls-cipher-suites`, `postern.dev/tls-groups`, `postern.dev/client-crl`, `postern.dev/client-ca-secret`, `postern.dev/client-certificate`"
 policies:
   AccessPolicy shop/partners:
   - ancestor: Gateway shop/web
