@@ -10,7 +10,7 @@ use postern_dataplane::Applied;
 use postern_translate::api::GatewayStatusAddress;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{CONTROLLER_NAME, Observed, ObservedGateway, Snapshot};
-use postern_translate::{LastGood, Plan, Statuses, Translation, listener_set_of};
+use postern_translate::{LastGood, Plan, Statuses, Translation, ingress_of, listener_set_of};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
@@ -231,7 +231,7 @@ fn serve_messages(translation: &Translation, served: &AppliedPlans) -> Vec<Strin
     lines
 }
 
-/// Formats one line per open listener: URL, name, hostname and number of routes.
+/// Formats one line per open listener: URL, name, hostname and number of routes and Ingresses.
 fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
     let mut columns = Columns::new(0);
     for (gateway, status) in &translation.statuses.gateways {
@@ -239,6 +239,7 @@ fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
         else {
             continue;
         };
+        let ingresses = ingresses_by_listener(plan);
         let of_sets = plan.config.listeners.keys().filter(|name| listener_set_of(name).is_some());
         for name in status.listeners.iter().map(|listener| &listener.name).chain(of_sets) {
             let Some(spec) = plan.config.listeners.get(name) else { continue };
@@ -254,14 +255,34 @@ fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
                 Protocol::Udp => "udp",
             };
             let hostname = spec.hostname.as_ref().map_or("*".into(), ToString::to_string);
-            let routes = match attached_routes {
-                1 => "(1 route)".into(),
-                count => format!("({count} routes)"),
+            let mut routes = match attached_routes {
+                1 => "1 route".into(),
+                count => format!("{count} routes"),
             };
+            match ingresses.get(name.as_str()).map(BTreeSet::len) {
+                None => {}
+                Some(1) => routes += ", 1 Ingress",
+                Some(count) => routes += &format!(", {count} Ingresses"),
+            }
+            let routes = format!("({routes})");
             columns.row([&format!("{scheme}://{address}"), &format!("{gateway} {name}"), &hostname, &routes]);
         }
     }
     columns.render()
+}
+
+/// Returns the Ingresses that each listener serves. The status of a listener does not count them.
+fn ingresses_by_listener(plan: &Plan) -> BTreeMap<&str, BTreeSet<ObjectKey>> {
+    let mut all = BTreeMap::<_, BTreeSet<_>>::new();
+    for (name, route) in &plan.config.routes {
+        let Some(ingress) = ingress_of(&name.key) else { continue };
+        for attachment in &route.attachments {
+            // An Ingress's host has a listener of its own, which is named `LISTENER:HOST` after the one whose port it shares.
+            let listener = attachment.listener.split(':').next().unwrap_or_default();
+            all.entry(listener).or_default().insert(ingress.clone());
+        }
+    }
+    all
 }
 
 /// Returns the number of routes that are attached to a listener, by its name in the configuration of its Gateway.

@@ -48,6 +48,13 @@ fn serve_needs_nothing_but_the_ingresses_and_follows_their_edits() {
 }
 
 #[test]
+fn serve_counts_the_ingresses_of_each_listener() {
+    let folder = Folder::with("counted-ingresses", &[("all.yaml", &changed(FIXTURE, &[]))]);
+    let line = format!("-f all.yaml --dev {ON} --bind 80=127.0.0.1:0 --bind 443=127.0.0.1:0");
+    assert_has(&Server::start_in(&folder.0, words(&line)).line(), &["(0 routes, 2 Ingresses)"]);
+}
+
+#[test]
 fn status_lists_ingresses_with_their_warnings_and_none_of_the_converted_objects() {
     insta::assert_snapshot!("status", ask(&format!("status -f {FIXTURE} {ON}"), ""));
     let without = ask(&format!("status -f {FIXTURE} --ingress ingress/admin -q"), "");
