@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, Service, ServiceSpec};
 use k8s_openapi::api::networking::v1::Ingress;
 use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
-use postern_translate::ingress::Cluster;
+use postern_translate::ingress::{self, Cluster};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::{self, ManifestError, Placed};
 
@@ -14,9 +14,6 @@ use crate::input;
 use crate::input::origin::Origin;
 use crate::output;
 use crate::output::failure::Failure;
-
-/// The ends of the annotations that name a ConfigMap.
-const NAMING_CONFIG_MAPS: [&str; 2] = ["/auth-proxy-set-headers", "/custom-headers"];
 
 /// The objects of files or of a cluster.
 pub struct Input {
@@ -41,9 +38,7 @@ impl Input {
         ];
         let (mut sources, mut is_incomplete) = origin.sources(&kinds)?;
         let (ingresses, errors) = ingresses(&sources);
-        let annotations = ingresses.iter().flat_map(|it| it.metadata.annotations.iter().flatten());
-        let mut names = annotations.map(|(name, _)| name);
-        let is_named = names.any(|name| NAMING_CONFIG_MAPS.iter().any(|end| name.ends_with(end)));
+        let is_named = ingresses.iter().any(ingress::names_config_map);
         if origin.files().is_empty() && (names_config_map || is_named) {
             let kind = (ApiResource::erase::<ConfigMap>(&()), "other ConfigMaps are not found");
             let (more, is_failing) = origin.sources(&[kind])?;

@@ -10,4 +10,5 @@ pub use convert::{
 };
 pub use postern_api::ingress as fields;
 
+pub use crate::inputs::annotated::names_config_map;
 pub use live::is_foreign_guard;

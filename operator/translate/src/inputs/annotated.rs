@@ -11,7 +11,7 @@ use super::grants::{CONFIG_MAP, SECRET, SERVICE, TargetKind};
 /// Stands before the name of an Ingress in those of the objects that are made from it. No other object has a colon in its name.
 pub(crate) const PREFIX: &str = "ingress:";
 /// The prefix of ingress-nginx's annotations.
-const NGINX: &str = "nginx.ingress.kubernetes.io/";
+pub(crate) const NGINX: &str = "nginx.ingress.kubernetes.io/";
 
 /// The annotations whose value is `[NAMESPACE/]NAME`, each with the kind that it names.
 const REFERENCES: [(&str, TargetKind); 5] = [
@@ -37,7 +37,21 @@ pub(crate) fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str
 
 /// Returns whether an annotation is true, in any spelling that ingress-nginx accepts.
 pub(crate) fn is_set(ingress: &Ingress, name: &str) -> bool {
-    annotation(ingress, name).is_some_and(|it| ["1", "t", "T", "true", "TRUE", "True"].contains(&it))
+    annotation(ingress, name).and_then(boolean).unwrap_or(false)
+}
+
+/// Parses a boolean as Go does.
+pub(crate) fn boolean(value: &str) -> Option<bool> {
+    match value {
+        "1" | "t" | "T" | "true" | "TRUE" | "True" => Some(true),
+        "0" | "f" | "F" | "false" | "FALSE" | "False" => Some(false),
+        _ => None,
+    }
+}
+
+/// Returns whether an annotation of an Ingress names a ConfigMap.
+pub fn names_config_map(ingress: &Ingress) -> bool {
+    named(ingress).iter().any(|(kind, _)| *kind == CONFIG_MAP)
 }
 
 /// Returns the Secrets and ConfigMaps that the annotations of an Ingress name.

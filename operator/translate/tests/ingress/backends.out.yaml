@@ -21,12 +21,12 @@
 # shop/moved: nginx.ingress.kubernetes.io/relative-redirects: kept
 # shop/passthrough: nginx.ingress.kubernetes.io/ssl-passthrough: kept
 # shop/sessions: nginx.ingress.kubernetes.io/affinity: kept
-# shop/sessions: nginx.ingress.kubernetes.io/affinity-canary-behavior: kept
+# shop/sessions: nginx.ingress.kubernetes.io/affinity-canary-behavior: not needed: no canary gets a share of the requests
 # shop/sessions: nginx.ingress.kubernetes.io/affinity-mode: not needed: sessions always stay with their pod when others are added
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-host: kept
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-request-body: changed: mirrored requests have the body
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-target: kept
-# shop/sessions: nginx.ingress.kubernetes.io/session-cookie-change-on-failure: kept
+# shop/sessions: nginx.ingress.kubernetes.io/session-cookie-change-on-failure: changed: a session moves when its endpoint keeps failing, whatever the annotation says
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-conditional-samesite-none: changed: the session cookie has SameSite=Lax for all browsers
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-expires: kept
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-max-age: kept

@@ -53,6 +53,14 @@ impl TranslatedFilter {
     }
 }
 
+/// Fails if a filter would be refused for its own settings, whatever other objects there are.
+pub(crate) fn check_settings(spec: &OwnFilterSpec) -> Result<(), Refusal> {
+    spec.regex_rewrite.as_ref().map(rewrite).transpose()?;
+    spec.regex_redirect.as_ref().map(redirect).transpose()?;
+    spec.set_headers.as_ref().map(headers::translate).transpose()?;
+    spec.response_rewrite.as_ref().map(response::rewrite).transpose().map(drop)
+}
+
 /// Refuses a filter with unknown fields or with the settings of another type, and one beyond the quota of expressions.
 fn check(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Result<(), Refusal> {
     if let Some(field) = spec.unknown.keys().next() {

@@ -5,8 +5,7 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
-/// Stands before the names of all annotations of ingress-nginx.
-pub(super) const PREFIX: &str = "nginx.ingress.kubernetes.io/";
+pub(super) use crate::inputs::annotated::{NGINX as PREFIX, boolean};
 
 /// The annotations that ingress-nginx ignores on an Ingress without rules, whose backend is for all hosts that no Ingress names.
 const OF_RULES: [&str; 13] = [
@@ -57,15 +56,6 @@ impl<'a> Annotations<'a> {
     /// Returns all names with their values.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&'a str, &'a str)> + '_ {
         self.0.iter().map(|(name, value)| (*name, *value))
-    }
-}
-
-/// Parses a boolean as Go does.
-pub(super) fn boolean(value: &str) -> Option<bool> {
-    match value {
-        "1" | "t" | "T" | "true" | "TRUE" | "True" => Some(true),
-        "0" | "f" | "F" | "false" | "FALSE" | "False" => Some(false),
-        _ => None,
     }
 }
 

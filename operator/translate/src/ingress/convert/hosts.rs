@@ -63,12 +63,9 @@ impl Hosts<'_, '_> {
         let mut rules = Rules::default();
         if let Some(location) = &server.start {
             let mut draft = Draft::new((self.options, self.cluster), server, location, false);
-            let policies = behavior::of_early_redirect(&mut Draft::new(
-                (self.options, self.cluster),
-                server,
-                location,
-                false,
-            ));
+            // The verdicts about the headers are given for the locations, so those of this draft are dropped.
+            let mut early = Draft::new((self.options, self.cluster), server, location, false);
+            let policies = behavior::of_early_redirect(&mut early);
             let rule = |filter| Rule {
                 source: location.source,
                 paths: vec![PathMatch::Exact("/".into())],

@@ -39,6 +39,9 @@ use self::report::Report;
 pub use self::report::{Finding, Verdict};
 use self::source::Source;
 
+/// The beginning of the name of an Ingress that stands for the controller's default backend. No real Ingress can have it.
+pub(crate) const OF_CONTROLLER: &str = "_default-backend.";
+
 /// The result of a conversion.
 #[derive(Clone, Debug, Default)]
 pub struct Conversion {
@@ -74,9 +77,12 @@ fn oldest_first<'a>(ingresses: &[&'a Ingress], report: &mut Report) -> Vec<(Obje
         }
     }
     let mut sorted: Vec<_> = latest.into_iter().collect();
-    sorted.sort_by_key(|(key, Ingress { metadata, .. })| {
-        // The names are compared as text: `shop-next/web` comes after `shop/web`.
-        (metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(key.to_string()))
-    });
+    sorted.sort_by_cached_key(|(key, ingress)| preference(key, ingress));
     sorted
+}
+
+/// Returns what sorts Ingresses as ingress-nginx prefers them: the oldest first, and then the last by name.
+pub(super) fn preference(key: &ObjectKey, ingress: &Ingress) -> impl Ord + use<> {
+    // The names are compared as text: `shop-next/web` comes after `shop/web`.
+    (ingress.metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(key.to_string()))
 }

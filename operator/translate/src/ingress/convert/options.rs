@@ -86,7 +86,7 @@ impl Options {
     /// Returns whether an annotation may name a Secret of another namespace. A ReferenceGrant then decides, which only somebody with
     /// rights in that namespace can create.
     pub(super) fn shares_secrets(&self) -> bool {
-        self.is_live() || !self.knows_config_map
+        !self.knows_config_map
     }
 
     /// Fails with what to do if annotations may not have snippets. As in ingress-nginx, a ConfigMap has to allow them.

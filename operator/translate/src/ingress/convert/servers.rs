@@ -81,7 +81,8 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
             let everywhere =
                 servers.entry(String::new()).or_insert_with(|| Server::new(String::new(), source));
             if everywhere.locations.is_empty() {
-                let default = Location { is_default: false, ..Location::for_all_others(source) };
+                let is_default = source.key.name.starts_with(super::OF_CONTROLLER);
+                let default = Location { is_default, ..Location::for_all_others(source) };
                 everywhere.locations.extend(default.backend.is_some().then_some(default));
             }
             everywhere.add_certificate(source);
@@ -376,15 +377,16 @@ fn add_redirects(servers: &mut BTreeMap<String, Server<'_>>) {
     servers.extend(added.into_iter().map(|server| (server.host.clone(), server)));
 }
 
-/// Gives hosts without a certificate that of the wildcard for them, as ingress-nginx does.
+/// Gives hosts without a certificate that of the wildcard for them, as ingress-nginx does. If that is the default certificate, they
+/// are still redirected to HTTPS.
 fn share_wildcards(servers: &mut BTreeMap<String, Server<'_>>) {
-    let wildcards =
-        servers.values().filter_map(|server| Some((server.host.strip_prefix('*')?, server.secret?)));
+    let secure = servers.values().filter(|server| server.is_secure());
     let wildcards: BTreeMap<String, _> =
-        wildcards.map(|(domain, secret)| (domain.to_owned(), secret)).collect();
+        secure.filter_map(|it| Some((it.host.strip_prefix('*')?.to_owned(), it.secret))).collect();
     for server in servers.values_mut().filter(|server| server.secret.is_none()) {
-        let domain = server.host.find('.').map(|dot| &server.host[dot..]);
-        server.secret = domain.and_then(|domain| wildcards.get(domain).copied());
+        if let Some(secret) = server.host.find('.').and_then(|dot| wildcards.get(&server.host[dot..])) {
+            (server.secret, server.has_tls) = (*secret, true);
+        }
     }
 }
 

@@ -12,6 +12,7 @@ use super::others::{self, Place};
 use super::report::Report;
 use super::snippet::{self, Level, Snippet};
 use super::{Options, Verdict, catalog};
+use crate::inputs::annotated;
 
 const OTHER_GUARD: &str = "another Ingress controller keeps clients out with it: replace it with an AccessPolicy, or remove it if \
                            it protects nothing";
@@ -145,7 +146,7 @@ impl<'a> Source<'a> {
     }
 
     /// Returns the object that `[NAMESPACE/]NAME` in an annotation refers to. Fails with what to do if it is in another namespace,
-    /// unless `may_leave` or the ConfigMap allows that.
+    /// unless `may_leave` or the ConfigMap allows that. For served Ingresses, ReferenceGrants decide later.
     pub(super) fn reference(
         &self,
         text: &str,
@@ -153,15 +154,16 @@ impl<'a> Source<'a> {
         may_leave: bool,
     ) -> Result<ObjectKey, String> {
         let own = self.key.namespace.as_str();
-        let (namespace, name) = text.split_once('/').unwrap_or((own, text));
-        let namespace = if namespace.is_empty() { own } else { namespace };
-        if namespace != own && !may_leave && !options.is_on("allow-cross-namespace-resources", false) {
+        let key = annotated::reference(text, own).ok_or_else(|| format!("`{text}` has no name: add one"))?;
+        let may_leave =
+            may_leave || options.is_live() || options.is_on("allow-cross-namespace-resources", false);
+        if key.namespace != own && !may_leave {
             return Err(format!(
                 "`{text}` is in another namespace, which ingress-nginx refuses unless its ConfigMap has \
                  `allow-cross-namespace-resources`: pass that ConfigMap, or copy the object to namespace {own}"
             ));
         }
-        Ok(ObjectKey::new(namespace, name))
+        Ok(key)
     }
 
     pub(super) fn rules(&self) -> impl Iterator<Item = &'a IngressRule> + use<'a> {

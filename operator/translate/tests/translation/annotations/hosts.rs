@@ -147,6 +147,27 @@ fn repeated_path_belongs_to_the_older_ingress() {
 }
 
 #[test]
+fn warning_about_a_repeated_path_goes_to_the_ingress_that_does_not_serve_it() {
+    // As text, `a/shop` is the later name, and as a key the earlier one.
+    let all = [ingress("a/shop", "shop.test/", "web", &[]), ingress("a-next/shop", "shop.test/", "web", &[])];
+    let mut snapshot = cluster(&[&all[..], &[service("a-next/web")]].concat());
+    snapshot.settings.hosts.cross_namespace_paths = true;
+    let translation = translate(&snapshot);
+    assert_eq!(answer(&translation, 80, "shop.test/"), "a/web");
+    assert_eq!(
+        [problems(&translation, "a/shop"), problems(&translation, "a-next/shop")],
+        [vec![], vec!["PathConflict"]]
+    );
+}
+
+#[test]
+fn host_below_a_wildcard_with_the_default_certificate_is_redirected_to_https() {
+    let wildcard = with_tls(ingress("a/all", "*.shop.test/", "web", &[]), "");
+    let translation = translated(&[wildcard, ingress("a/www", "www.shop.test/", "next", &[])]);
+    assert_eq!([80, 443].map(|port| answer(&translation, port, "www.shop.test/")), ["redirect", "a/next"]);
+}
+
+#[test]
 fn solvers_follow_their_host_to_a_listener_set_of_their_namespace() {
     const TOKEN: &str = "shop.test/.well-known/acme-challenge/token";
     const API: &str = "gateway.networking.k8s.io/v1";
@@ -225,6 +246,20 @@ fn default_backend_gets_unknown_hosts_and_unmatched_paths_without_a_grant() {
     let answers = ["shop.test/cart", "shop.test/", "unknown.test/", "own.test/"]
         .map(|url| answer(&translation, 80, url));
     assert_eq!(answers, ["a/web", "b/next", "b/next", "500"]);
+}
+
+#[test]
+fn default_backend_of_unknown_hosts_has_no_guards_of_the_config_map() {
+    let settings = config_map("a/controller", &json!({ "whitelist-source-range": OFFICE.1 }));
+    let mut snapshot = cluster(&[ingress("a/shop", "shop.test/", "web", &[]), settings]);
+    let annotations = snapshot.settings.annotations.as_mut().expect("they are on");
+    (annotations.default_backend, annotations.config_map) =
+        (Some((key("b/next"), 80)), Some(key("a/controller")));
+    let translation = translate(&snapshot);
+    assert_eq!(
+        ["shop.test/", "unknown.test/"].map(|url| answer(&translation, 80, url)),
+        ["guarded a/web", "b/next"]
+    );
 }
 
 #[test]

@@ -27,14 +27,8 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
         );
         policy.extend(external::settings(draft).map(|external| ("external".into(), external)));
     }
-    if policy.contains_key("authentication")
-        && policy.get("external").is_some_and(|it| it["forwardAuth"].get("signIn").is_some())
-    {
-        let what = "clients without a valid password get 401 with a prompt, instead of the redirect to the sign-in page";
-        draft.change(
-            if draft.peek("auth-url").is_some() { "auth-signin" } else { "global-auth-signin" },
-            what,
-        );
+    if policy.get("external").is_some_and(|it| it["forwardAuth"].get("signIn").is_some()) {
+        report_sign_in(draft, policy.contains_key("authentication"));
     }
     if draft.get("satisfy") == Some("any") && !policy.is_empty() {
         // A client that the list does not allow can still log in, so only the allowed networks matter.
@@ -53,6 +47,28 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
         policy.extend(addresses(draft, &rules).map(|addresses| ("addresses".into(), addresses)));
     }
     draft.policies.access.extend((!policy.is_empty()).then_some(policy.into()));
+}
+
+/// Reports what else leads to the sign-in page in nginx, where that page is the location's `error_page` for any 401.
+fn report_sign_in(draft: &mut Draft<'_>, has_password: bool) {
+    let name = if draft.peek("auth-url").is_some() { "auth-signin" } else { "global-auth-signin" };
+    if has_password {
+        draft.change(name, "clients without a valid password get 401 with a prompt, instead of the redirect to the sign-in page");
+    }
+    let has_own_pages = draft.location.source.annotations.has("custom-http-errors");
+    if has_own_pages || draft.options.setting("custom-http-errors").is_some() {
+        let pages = if has_own_pages {
+            ""
+        } else {
+            ", and the error pages of the ConfigMap apply to this Ingress, too"
+        };
+        draft.change(name, format!("a 401 of the backend does not lead to the sign-in page{pages}"));
+    }
+}
+
+/// Returns whether the location has Basic authentication.
+pub(super) fn asks_for_password(draft: &Draft<'_>) -> bool {
+    draft.peek("auth-type").is_some() && !draft.options.exempts("no-auth-locations", &draft.location.path)
 }
 
 /// Adds the checks of a `location` in a snippet. The snippets are its own, that of the location around it, and the server's.
@@ -175,6 +191,9 @@ fn basic(draft: &mut Draft<'_>) -> Option<Value> {
     let mut basic = json!({ "secretRef": reference });
     if let Some(realm) = draft.get("auth-realm") {
         basic["realm"] = realm.into();
+    }
+    if draft.reads_password {
+        basic["forwardCredential"] = true.into();
     }
     Some(basic)
 }

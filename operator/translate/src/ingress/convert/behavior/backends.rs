@@ -189,8 +189,17 @@ fn verification(draft: &mut Draft<'_>, secret: &str, tls: &mut Value) -> Option<
 /// Returns `sessionPersistence`.
 fn session(draft: &mut Draft<'_>, is_split: bool) -> Option<Value> {
     draft.parsed("affinity", |kind| (kind == "cookie").then_some(()))?;
-    if draft.get("affinity-canary-behavior") != Some("legacy") && is_split {
-        draft.change("affinity", "a session does not keep its client on one side of the canary's weights");
+    // Even with `legacy`, ingress-nginx keeps a client that has a session with the main Service away from the canary.
+    let sides = "a session does not keep its client on one side of the canary's weights";
+    if is_split {
+        draft.change("affinity", sides);
+    }
+    if draft.get("affinity-canary-behavior").is_some() {
+        let unneeded = Verdict::Unneeded("no canary gets a share of the requests".into());
+        draft.judge(
+            "affinity-canary-behavior",
+            if is_split { Verdict::Changed(sides.into()) } else { unneeded },
+        );
     }
     if draft.get("affinity-mode").is_some() {
         draft.judge(
@@ -198,8 +207,9 @@ fn session(draft: &mut Draft<'_>, is_split: bool) -> Option<Value> {
             Verdict::Unneeded("sessions always stay with their pod when others are added".into()),
         );
     }
-    if draft.parsed("session-cookie-change-on-failure", boolean) == Some(false) {
-        draft.change("session-cookie-change-on-failure", "a session moves when its endpoint keeps failing");
+    if draft.parsed("session-cookie-change-on-failure", boolean).is_some() {
+        let what = "a session moves when its endpoint keeps failing, whatever the annotation says";
+        draft.change("session-cookie-change-on-failure", what);
     }
     match draft.get("session-cookie-samesite") {
         Some(value) if value.eq_ignore_ascii_case("lax") => {}

@@ -67,6 +67,8 @@ pub(in crate::ingress::convert) struct Draft<'a> {
     pub(in crate::ingress::convert) to_https: Option<Filter>,
     /// The header matches of OPTIONS requests that get 204 at once.
     pub(in crate::ingress::convert) preflight: Option<Vec<Value>>,
+    /// Whether a header for the backend is made from `Authorization`, which Basic authentication then has to leave.
+    pub(super) reads_password: bool,
     /// The filters of requests that go to a backend.
     pub(in crate::ingress::convert) filters: Vec<Filter>,
     /// The backendRefs, each list with the header match that chooses it. The last one has none.
@@ -95,6 +97,7 @@ impl<'a> Draft<'a> {
             response: None,
             to_https: None,
             preflight: None,
+            reads_password: false,
             filters: Vec::new(),
             choices: Vec::new(),
             session: None,

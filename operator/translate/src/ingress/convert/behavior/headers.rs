@@ -13,14 +13,17 @@ use crate::ingress::convert::snippet::{Header, Snippet};
 /// The values of `upstream-vhost` that leave the host as it is.
 pub(in crate::ingress::convert) const OWN_HOST: [&str; 3] = ["$best_http_host", "$host", "$http_host"];
 
-/// The headers in which ingress-nginx and Postern differ, with their templates. An empty one removes the header.
+/// The headers in which ingress-nginx and Postern differ, with their values. An empty one removes the header.
 const FORWARDED: [(&str, &str); 5] = [
-    ("X-Real-IP", "%{client.address}"),
-    ("X-Forwarded-Scheme", "%{url.scheme}"),
-    ("X-Scheme", "%{url.scheme}"),
+    ("X-Real-IP", "$remote_addr"),
+    ("X-Forwarded-Scheme", "$pass_access_scheme"),
+    ("X-Scheme", "$pass_access_scheme"),
     ("Proxy", ""),
     ("Forwarded", ""),
 ];
+
+/// The reference to the header that has a password.
+const AUTHORIZATION: &str = "%{http.request.header.authorization}";
 
 /// The other headers that ingress-nginx sends. A snippet that sets one of them adds a second line.
 const ALSO_FORWARDED: [&str; 4] =
@@ -29,6 +32,9 @@ const ALSO_FORWARDED: [&str; 4] =
 /// The headers that belong to one connection. Postern sets them itself, also for WebSocket.
 const OF_CONNECTIONS: [&str; 5] =
     ["connection", "content-length", "keep-alive", "transfer-encoding", "upgrade"];
+
+/// The response headers that Postern may set before a TrafficPolicy removes them.
+const OF_PROXIES: [&str; 3] = ["location", "set-cookie", "www-authenticate"];
 
 /// Returns whether a header belongs to one connection.
 pub(super) fn is_of_connection(name: &str) -> bool {
@@ -41,8 +47,7 @@ pub(super) fn of_responses(
     snippets: &[(Origin<'_>, Option<&Snippet>)],
     is_of_ingress: bool,
 ) {
-    let hidden = items(draft.options.setting("hide-headers").unwrap_or_default());
-    let mut entries: Vec<Value> = hidden.map(|name| entry(name, "")).collect();
+    let mut entries = hidden(draft, snippets);
     entries.extend(hsts(draft).filter(|_| is_of_ingress));
     for (name, value) in draft.global_config_map("add-headers") {
         entries.extend(of_directive(
@@ -73,6 +78,25 @@ pub(super) fn of_responses(
     if !entries.is_empty() {
         draft.policies.traffic.insert("responseHeaders".into(), json!({ "computed": entries }));
     }
+}
+
+/// Returns the entries that remove the backend's headers. They come first, because nginx does not hide the headers that it adds.
+fn hidden(draft: &mut Draft<'_>, snippets: &[(Origin<'_>, Option<&Snippet>)]) -> Vec<Value> {
+    let (options, global) = (draft.options, draft.origin("hide-headers"));
+    let of_snippets = snippets.iter().flat_map(|(origin, snippet)| {
+        snippet.iter().flat_map(|it| &it.hidden_headers).map(|name| (*origin, name.as_str()))
+    });
+    let all = items(options.setting("hide-headers").unwrap_or_default()).map(|name| (global, name));
+    let hide = |(origin, name): (Origin<'_>, &str)| {
+        if OF_PROXIES.iter().any(|own| own.eq_ignore_ascii_case(name)) {
+            let what = format!(
+                "`{name}` is also removed where a redirect, a login or an affinity sets it, not only the backend"
+            );
+            draft.judge_at(origin, Verdict::Changed(what));
+        }
+        entry(name, "")
+    };
+    all.chain(of_snippets).filter(|(_, name)| !is_of_connection(name)).map(hide).collect()
 }
 
 /// Returns the entry that sets a header to a template.
@@ -140,7 +164,13 @@ fn custom_headers(draft: &mut Draft<'_>) -> Vec<Value> {
 /// Adds the filters that change the headers of requests to the backend, and the URLs and cookies in its responses.
 pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
     let defaults = FORWARDED.iter().filter(|_| draft.options.has_defaults);
-    let mut entries: Vec<Value> = defaults.map(|(name, value)| entry(name, value)).collect();
+    // Postern keeps a trusted proxy's X-Forwarded-Proto, and sets the listener's scheme otherwise.
+    let trusts_proxies = draft.options.is_on("use-forwarded-headers", false);
+    let scheme = if trusts_proxies { "http_x_forwarded_proto" } else { "scheme" };
+    let with_scheme = |text: &str| text.replace("$pass_access_scheme", &format!("${{{scheme}}}"));
+    let mut entries: Vec<Value> = defaults
+        .filter_map(|(name, text)| Some(entry(name, &draft.template(&with_scheme(text)).ok()?)))
+        .collect();
     if draft.options.is_on("proxy-add-original-uri-header", false) {
         entries.push(entry("X-Original-URI", "%{url.target}"));
     }
@@ -157,7 +187,7 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
         if name.eq_ignore_ascii_case("host") {
             let what = "backends get one Host header instead of two: to change it, use the annotation upstream-vhost";
             draft.judge_at(origin, Verdict::Changed(what.into()));
-        } else if let Some(value) = value(draft, origin, &text) {
+        } else if let Some(value) = value(draft, origin, &with_scheme(&text)) {
             let is_same =
                 |other: &Value| other["name"].as_str().is_some_and(|it| it.eq_ignore_ascii_case(&name));
             let mut entry = entry(&name, &value);
@@ -166,6 +196,12 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
             }
             entries.push(entry);
         }
+    }
+    let reads_password = |it: &Value| it["value"].as_str().is_some_and(|it| it.contains(AUTHORIZATION));
+    draft.reads_password = entries.iter().any(reads_password) && super::access::asks_for_password(draft);
+    if draft.reads_password {
+        // The login leaves the header for these entries, and the backend still gets it only if one of them sets it.
+        entries.insert(0, entry("Authorization", ""));
     }
     if !entries.is_empty() {
         // It comes first, because it reads the host and the path that the client sent.
@@ -229,7 +265,22 @@ fn response_rewrite(draft: &mut Draft<'_>) {
     for (name, field) in [("proxy-cookie-domain", "cookieDomain"), ("proxy-cookie-path", "cookiePath")] {
         let Some(text) = draft.get(name).filter(|text| *text != "off") else { continue };
         match text.split_once(char::is_whitespace) {
-            Some((from, to)) => add(draft, name, field, from.trim_matches('"'), to.trim().trim_matches('"')),
+            Some((from, to)) => {
+                let to = to.trim().trim_matches('"');
+                if to.contains(';') {
+                    draft.change(
+                        name,
+                        "the attributes after `;` are not added to cookies: have the backend set them",
+                    );
+                }
+                add(
+                    draft,
+                    name,
+                    field,
+                    from.trim_matches('"'),
+                    to.split(';').next().unwrap_or(to).trim_end(),
+                );
+            }
             None => draft.change(
                 name,
                 "cookies are not rewritten: write the old and the new value with a space between",

@@ -3,9 +3,11 @@
 use postern_api::manifest::{self, FieldError};
 use postern_api::types::{GROUP, OWN_GROUP};
 use postern_config::{ObjectKey, PathMatch};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{Objects, annotate, object, own_name};
+use crate::filters::own;
 use crate::ingress::convert::annotations::PREFIX;
 use crate::ingress::convert::behavior::{Filter, Need, Policies};
 use crate::ingress::convert::others::Place;
@@ -21,7 +23,7 @@ const MAX_RULES: usize = 16;
 const MAX_TARGETS: usize = 16;
 
 impl Objects<'_> {
-    /// Checks that the API server would accept the objects of a location, and adds what it needs.
+    /// Checks that the API server and translation would accept the objects of a location, and adds what it needs.
     ///
     /// Returns what changes because its backends are shared with other locations. Fails with what to do.
     pub(in crate::ingress::convert) fn admit<'r>(
@@ -51,6 +53,7 @@ impl Objects<'_> {
         for wanted in &objects {
             if !checked.contains(&wanted) {
                 check(wanted.0, wanted.1.clone())?;
+                check_settings(wanted.0, &wanted.1)?;
                 checked.push(wanted);
             }
         }
@@ -273,4 +276,14 @@ pub(super) fn check(kind: &str, spec: Value) -> Result<(), String> {
     let Some(FieldError { path, message, hint }) = errors.into_iter().next() else { return Ok(()) };
     let hint = hint.map(|hint| format!(" ({hint})")).unwrap_or_default();
     Err(format!("the API server would reject {path} of its {kind}: {message}{hint}"))
+}
+
+/// Fails with the reason if translation would refuse a filter or computed headers, so that the verdict tells what requests get.
+fn check_settings(kind: &str, spec: &Value) -> Result<(), String> {
+    let checked = match kind {
+        "HTTPFilter" => Deserialize::deserialize(spec).ok().map(|it| own::check_settings(&it)),
+        _ => (Vec::deserialize(&spec["responseHeaders"]["computed"]).ok())
+            .map(|it| own::headers::computed_headers("responseHeaders.computed", &it).map(drop)),
+    };
+    checked.unwrap_or(Ok(())).map_err(|refusal| format!("its {kind} would be refused: {}", refusal.message))
 }

@@ -61,7 +61,9 @@ pub(super) struct Snippet {
     pub(super) steps: Vec<Step>,
     /// `allow` and `deny`, in order: a network, and whether it is allowed.
     pub(super) addresses: Vec<(IpNet, bool)>,
-    /// `proxy_hide_header`, `more_set_headers` and `more_clear_headers`, in order. An empty value removes a header.
+    /// The names in `proxy_hide_header`.
+    pub(super) hidden_headers: Vec<String>,
+    /// `more_set_headers` and `more_clear_headers`, in order. An empty value removes a header.
     pub(super) set_headers: Vec<Header>,
     /// `add_header`
     pub(super) added_headers: Vec<Header>,
@@ -181,7 +183,7 @@ impl Snippet {
             ("allow" | "deny", [text]) => self.addresses.push((network(text)?, name == "allow")),
             ("add_header", [name, value]) => self.added_headers.push(header(name, value, &SUCCESSES)),
             ("add_header", [name, value, "always"]) => self.added_headers.push(header(name, value, &[])),
-            ("proxy_hide_header", [name]) => self.set_headers.insert(0, header(name, "", &[])),
+            ("proxy_hide_header", [name]) => self.hidden_headers.push((*name).into()),
             ("proxy_set_header", [name, value]) => self.request_headers.push(header(name, value, &[])),
             ("more_set_headers" | "more_clear_headers", [_, ..]) => {
                 self.set_headers

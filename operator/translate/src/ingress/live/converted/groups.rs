@@ -41,7 +41,7 @@ struct Links {
     scope: Scope,
     /// The hosts that it may get routes for. An empty one is all hosts.
     hosts: BTreeSet<String>,
-    /// The domains of its wildcard hosts that have a certificate, each with the dot before it.
+    /// The domains of its wildcard hosts that may be served with TLS, each with the dot before it.
     certified: Vec<String>,
     /// The Services of its paths.
     services: BTreeSet<ObjectKey>,
@@ -96,7 +96,7 @@ impl Links {
     fn new(scope: Scope, namespace: &str, ingress: &Ingress) -> Option<Self> {
         let spec = ingress.spec.as_ref()?;
         let mut hosts = BTreeSet::from_iter(hosts(ingress));
-        let certified = hosts.iter().filter(|host| fields::secret(spec, host).is_some());
+        let certified = hosts.iter().filter(|_| spec.tls.as_ref().is_some_and(|tls| !tls.is_empty()));
         let certified = certified.filter_map(|host| host.strip_prefix('*').map(Into::into)).collect();
         if is_set(ingress, "from-to-www-redirect") {
             hosts.extend(Vec::from_iter(hosts.iter().map(|host| counterpart(host))));
@@ -177,7 +177,7 @@ fn groups(gateway: &ObjectKey, all: &[(&ObjectKey, &Links)]) -> BTreeSet<Group> 
     let links = || all.iter().map(|(_, links)| *links).enumerate();
     let mut sets = DisjointSets::new(all.len());
     let by_host = grouped(links().flat_map(|(index, it)| it.hosts.iter().map(move |host| (host, index))));
-    let certified = BTreeMap::from_iter(
+    let certified = grouped(
         links().flat_map(|(index, it)| it.certified.iter().map(move |domain| (domain.as_str(), index))),
     );
     // The Services whose users affect each other, whichever hosts they have: by the protocol, or by a canary, which gets a share of
@@ -186,7 +186,7 @@ fn groups(gateway: &ObjectKey, all: &[(&ObjectKey, &Links)]) -> BTreeSet<Group> 
         BTreeSet::from_iter(links().filter(|(_, it)| it.sets_protocol).flat_map(|(_, it)| &it.services));
     for (host, sharing) in &by_host {
         let wildcard = host.find('.').and_then(|dot| certified.get(&host[dot..]));
-        sets.join(sharing.iter().chain(wildcard).copied());
+        sets.join(sharing.iter().chain(wildcard.into_iter().flatten()).copied());
         if sharing.iter().any(|index| all[*index].1.is_canary) {
             shared.extend(sharing.iter().flat_map(|index| &all[*index].1.services));
         }

@@ -1,6 +1,5 @@
 //! What the hosts of a group need beyond their routes: certificates, and the warnings about paths that several Ingresses have.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -9,6 +8,7 @@ use postern_api::types::{HttpRoute, Ingress};
 use postern_config::ObjectKey;
 
 use super::groups::{Members, counterpart, hosts};
+use crate::ingress::convert::preference;
 use crate::ingress::live::clients::ClientCa;
 use crate::ingress::live::{paths, secret};
 use crate::inputs::annotated::is_set;
@@ -91,8 +91,7 @@ pub(super) fn host_of(route: &HttpRoute) -> &str {
 /// Returns the Ingresses of a group in the order in which the converter prefers them.
 fn oldest_first<'m>(members: &'m Members<'_>) -> Vec<(&'m ObjectKey, &'m Ingress)> {
     let mut sorted = Vec::from_iter(members.iter().map(|(key, ingress)| (*key, &**ingress)));
-    sorted
-        .sort_by_key(|(key, it)| (it.metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(*key)));
+    sorted.sort_by_cached_key(|(key, ingress)| preference(key, ingress));
     sorted
 }
 

@@ -26,6 +26,7 @@ use self::groups::{Group, Partition};
 pub(super) use self::hosts::Host;
 pub(crate) use self::shares::Share;
 use self::shares::Shares;
+use crate::ingress::convert::OF_CONTROLLER;
 use crate::inputs::merged::{Merged, for_conversion};
 use crate::inputs::{Changes, Inputs, Memo, Previous};
 use crate::snapshot::{Settings, Snapshot};
@@ -177,7 +178,7 @@ fn for_unknown_hosts(class: &str, service: &ObjectKey, port: u16) -> Ingress {
     Ingress {
         metadata: ObjectMeta {
             namespace: Some(service.namespace.clone()),
-            name: Some(format!("_default-backend.{class}")),
+            name: Some(format!("{OF_CONTROLLER}{class}")),
             creation_timestamp: Some(Time(Timestamp::MAX)),
             ..ObjectMeta::default()
         },

@@ -83,9 +83,7 @@ fn routes(objects: &[Object]) -> impl Iterator<Item = &Arc<HttpRoute>> {
 
 /// Runs the converter. Fails if nothing of the group can be served.
 fn converted(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>) -> Result<Read, Refusal> {
-    let mut config_map = cluster::settings(inputs)?;
-    // ReferenceGrants decide about other namespaces here, and `Visible` enforces them for ConfigMaps.
-    config_map.insert("allow-cross-namespace-resources".into(), "true".into());
+    let config_map = cluster::settings(inputs)?;
     let visible = Visible::new(inputs, members.iter().map(|(key, ingress)| (*key, &**ingress)), &config_map);
     let default_backend = inputs.settings.annotations.as_ref().and_then(|it| it.default_backend.clone());
     // Any other host has listeners to itself, on which no other route gets the requests that its paths leave.
