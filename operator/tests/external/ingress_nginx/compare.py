@@ -14,8 +14,9 @@ OF_CONNECTIONS = {"connection", "content-length", "date", "keep-alive", "server"
 SPELLED_TARGETS = {"location", "x-auth-request-redirect", "x-original-uri", "x-original-url", "x-uri"}
 
 
-def differences(request, theirs, ours):
+def differences(theirs, ours):
     """Returns nginx's and Postern's value of each aspect that differs."""
+    request = theirs.request
     if theirs.is_unmatched and ours.status == 404 and not ours.calls and not is_answered_by_choice(theirs):
         # A path that no Ingress has gets 404 at once, without the headers and guards of the host's first Ingress.
         return {}
@@ -25,7 +26,13 @@ def differences(request, theirs, ours):
     if theirs.is_unmatched and theirs.status == 204 and 300 < ours.status < 400:
         # Nor does it get that Ingress's response to a preflight.
         return {}
+    if not theirs.ingress and is_redirect(theirs) and request.method == "OPTIONS" and ours.status == 204 and not ours.calls:
+        # A preflight gets its response before a server-snippet can redirect it.
+        return {}
     path = request.target.partition("?")[0]
+    if "%2F" in path and is_redirect(theirs) and is_redirect(ours) and theirs.status != ours.status:
+        # The pattern of a redirect matches only if %2F is a slash, so the next redirect applies.
+        return {}
     if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
         # nginx reads %2F as a slash. Postern does not, and refuses the request if that would choose another rule.
         return {}
@@ -75,6 +82,10 @@ def is_general(aspect, before, after, theirs, path):
     if aspect == "certificate":
         # A host gets the certificate that any of its Ingresses names, not only the first that has a `tls` section.
         return (before, after) == ("default", "own")
+    is_for_slash = theirs.status == 301 and normal(theirs.headers["location"][0].partition("?")[0]).endswith(normal(path) + "/")
+    if (is_for_slash or theirs.status == 413) and aspect.startswith("response access-control-") and before is None:
+        # nginx sends these before it reaches the directives for CORS.
+        return True
     if theirs.is_unmatched and role == "response" and rest != "location" and not theirs.calls:
         # The redirect of a path that no Ingress has lacks the headers of the host's first Ingress.
         return after is None
@@ -89,6 +100,11 @@ def is_general(aspect, before, after, theirs, path):
 def is_answered_by_choice(exchange):
     """Returns whether a default backend or a redirect that an Ingress has asked for was the response, and no guard."""
     return exchange.body.startswith("pod ") or (300 <= exchange.status < 400 and not is_signing_in(exchange))
+
+
+def is_redirect(exchange):
+    """Returns whether the proxy has redirected the request without asking any service."""
+    return 300 < exchange.status < 400 and not exchange.calls
 
 
 def is_signing_in(exchange):
@@ -123,7 +139,7 @@ def masked(name, values):
         # Postern keeps shared caches from storing the cookies of a login.
         return [value for value in values if value != 'private="set-cookie"'] or None
     if name == "location":
-        values = [re.sub(r"^(https://[^/:]*):443/|^(http://[^/:]*):80/", r"\1\2/", value) for value in values]
+        values = [re.sub(r"^(?:(https://[^/:]*):443|(http://[^/:]*):80)(?=/|$)", r"\1\2", value) for value in values]
     if name in SPELLED_TARGETS:
         return [re.sub(r"^(\w+://[^/]*)?(/.*)", lambda it: (it[1] or "") + normal(it[2]), value) for value in values]
     if name == "set-cookie":
@@ -150,14 +166,18 @@ def normal(target):
     return "/" + "/".join(segments + [""] * (parts[-1:] in ([""], ["."], [".."]))) + mark + query
 
 
-def announcements(running, request, theirs):
+def announcements(running, theirs):
     """Returns the verdicts `changed` and `unsupported` about the Ingress or the host that nginx has given a request to."""
+    request = theirs.request
     server = re.sub(r"^~\^.*?\)\\", "*", theirs.server or request.host).replace("\\", "").removesuffix("$")
     hosts = {"" if server == "_" else running.controller.www_redirects().get(server, server)}
     neighbors = {it.key for it in running.cluster.ingresses if hosts & set(it.hosts)}
 
     def is_about(verdict):
         if verdict["subject"].startswith("host *.") and request.host.endswith(verdict["subject"].removeprefix("host *")):
+            return True
+        if server == "_" and not theirs.ingress and verdict["subject"].endswith(" of /"):
+            # The oldest Ingress gets the verdicts about the default backend, whichever hosts it has.
             return True
         is_of_host = verdict["subject"].startswith("host ") or bool(re.search(OF_HOSTS, verdict["subject"]))
         is_responsible = verdict["ingress"] in (theirs.ingress, f"{EDGE}/controller")
@@ -195,6 +215,13 @@ def unannounced(found, verdicts, theirs, ours):
     if not theirs.is_served and not ours.status and any("auth-tls-" in it for it in subjects):
         # Postern ends the handshake where nginx responds with 400.
         excused.append("")
+    if is_to_https and not ours.calls and any("use-forwarded-headers" in it for it in subjects):
+        # The Gateways of the test trust no proxy.
+        excused += [""] * (dict(ours.request.headers).get("X-Forwarded-Proto") == "https")
+    if is_redirect(theirs) and any(it.startswith("redirects of") for it in subjects):
+        # A guard comes before the redirect. It either refuses the request, or leaves the same redirect with its cookies.
+        is_refused = ours.status in (401, 403, 500, 503) or is_signing_in(ours)
+        excused.append("" if is_refused else "auth calls|response (set-cookie|cache-control)")
     is_page = any(call.role == "errors" for call in theirs.calls) or (theirs.status >= 400 and not theirs.body.startswith("pod "))
     if is_page and any(re.search("custom-http-errors|default-backend", it) for it in subjects):
         # The Service with the pages gets another request, so it may give another response.
@@ -208,6 +235,8 @@ def unannounced(found, verdicts, theirs, ours):
         excused.append("certificate")
         if is_to_https and ours.request.scheme == "http" and any("server-alias" in it for it in subjects):
             return {}
+    if theirs.status >= 400 and any("error pages of the ConfigMap apply" in it for it in messages):
+        excused.append("errors |response |body|status")
     if found.get("status") == (302, 401) and any(it.endswith("auth-signin") for it in subjects):
         excused.append("status|response location")
     return {name: values for name, values in found.items() if not any(re.match(aspect, name) for aspect in excused)}

@@ -142,6 +142,13 @@ CASES = [
         statuses(delayed(0.2), delayed(5)),
         [200, 504],
     ),
+    Case(
+        "relative",
+        {"relative-redirects": "true", "configuration-snippet": "return 302 /there;"},
+        lambda client, host: client.send(Request(host)).headers["location"],
+        ["/there"],
+    ),
+    Case("keep-alive", {"connection-proxy-header": "keep-alive"}, statuses({}, {}), [200, 200], is_exact=True),
     # ingress-nginx ignores a timeout with a unit.
     Case("timeout-unit", {"proxy-read-timeout": "1s"}, statuses(delayed(2)), [200]),
     Case(

@@ -181,6 +181,7 @@ class Locations:
         lines += set_headers(config_map(self.settings.text("proxy-set-headers")), setter) + proxy_settings(annotations)
         lines += [annotations.text("configuration-snippet"), self.settings.text("location-snippet")]
         lines += [f"more_set_headers {quoted(f'{name}: {value}')};" for name, value in custom.items()]
+        lines += ["absolute_redirect off;"] * location.rewriting().is_on("relative-redirects")
         if location.upstream.startswith("custom-"):
             lines += set_headers({"X-Code": "503"} | ABOUT_INGRESS)
         if annotations.text("satisfy") in ("any", "all"):

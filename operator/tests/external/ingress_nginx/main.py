@@ -6,6 +6,7 @@ that is reported as kept without having been compared.
 
 import argparse
 import contextlib
+import re
 import sys
 import tempfile
 import time
@@ -20,18 +21,19 @@ from client import Client
 from cluster import PREFIX
 from processes import PROXIES, Network, Running
 
+REFERENCE = Path(__file__).parents[4] / "docs/reference/ingress-nginx.md"
+
 
 class Comparison:
     def __init__(self, arguments, folder):
         self.arguments, self.folder, self.network = arguments, folder, Network(folder)
         self.proxies = ["nginx", *(arguments.proxy or ["converted", "live"])] if not arguments.nginx_alone else ["nginx"]
-        self.counts, self.statuses, self.failures, self.examples = Counter(), Counter(), Counter(), {}
+        self.counts, self.statuses, self.failures = Counter(), Counter(), {}
         # The annotations that the conversion has kept, and those that had directives in a location of nginx which was compared.
         self.kept, self.compared = set(), set()
 
     def fail(self, kind, example):
-        self.failures[kind] += 1
-        self.examples.setdefault(kind, example)
+        self.failures.setdefault(kind, []).append(example)
 
     @contextlib.contextmanager
     def started(self, cluster):
@@ -63,20 +65,21 @@ class Comparison:
         place = f"{running.cluster.name}, {theirs.ingress or theirs.server}: {request}"
         if not theirs.status:
             self.fail("nginx does not respond", f"{place}\n{theirs.body}")
-        verdicts = compare.announcements(running, request, theirs)
+        verdicts = compare.announcements(running, theirs)
         for proxy, ours in exchanges.items():
-            found = compare.differences(request, theirs, ours)
+            found = compare.differences(theirs, ours)
             left = compare.unannounced(found, verdicts, theirs, ours)
             if proxy == "live" and left.get("certificate") == ("own", "default") and running.lacks_certificate(request.host):
                 del left["certificate"]
             self.counts[f"{proxy}: {'not announced' if left else 'announced' if found else 'the same'}"] += 1
             if not found and theirs.ingress:
                 self.note_compared(running, theirs)
-            for aspect, (before, after) in left.items():
-                kind = f"{proxy}: {aspect}" + f" {before} -> {after}" * (aspect == "status")
+            if left:
                 annotations = running.controller.annotations.get(theirs.ingress)
-                lines = [place, f"nginx:   {before}", f"Postern: {after}", f"annotations: {annotations and annotations.values}"]
-                self.fail(kind, "\n".join(lines + [f"{it['verdict']}: {it['subject']}: {it['message']}" for it in verdicts]))
+                lines = [place, *(f"{aspect}: nginx {before}, Postern {after}" for aspect, (before, after) in left.items())]
+                lines += [f"annotations: {annotations and annotations.values}", f"settings: {running.cluster.settings}"]
+                lines += [f"{it['verdict']}: {it['subject']}: {it['message']}" for it in verdicts]
+                self.fail(f"{proxy}: {theirs.status} -> {ours.status}: {', '.join(left)}", "\n".join(lines))
 
     def note_compared(self, running, theirs):
         for key in (theirs.ingress, f"{theirs.ingress}-canary"):
@@ -114,16 +117,27 @@ class Comparison:
                 self.judge(running, exchanges[0].request, dict(zip(clients, exchanges, strict=True)))
 
     def check_coverage(self):
-        if missing := (self.kept | set(self.arguments.keepable)) - self.compared:
+        if missing := (self.kept | documented()) - self.compared:
             self.fail("annotations that can be kept, and were not compared", ", ".join(sorted(missing)))
 
     def report(self):
-        for kind, count in sorted(self.failures.items()):
-            print(f"FAILED {count} times: {kind}\n    " + self.examples[kind].replace("\n", "\n    "))
+        for kind, examples in sorted(self.failures.items()):
+            print(f"FAILED {len(examples)} times: {kind}")
+            for example in examples[: self.arguments.examples]:
+                print("  " + example.replace("\n", "\n    "))
         for name, count in sorted(self.counts.items()):
             print(f"{count:8} {name}")
         print(f"{len(self.compared):8} annotations compared")
         print("statuses of nginx:", ", ".join(f"{status}: {count}" for status, count in sorted(self.statuses.items())))
+
+
+def documented():
+    """Returns the annotations for which the table of converted annotations in the manual names a result."""
+    table = REFERENCE.read_text().partition("### Converted")[2].partition("###")[0]
+    rows = [line.split("|") for line in table.splitlines() if line.startswith("| `")]
+    if not rows:
+        raise SystemExit(f"{REFERENCE} has no table below the heading Converted")
+    return {name for row in rows if row[2].strip() for name in re.findall(r"`(.*?)`", row[1])}
 
 
 def settle(running, clients):
@@ -149,9 +163,7 @@ def main():
     parser.add_argument(
         "--keep", type=Path, metavar="FOLDER", help="leave the manifests, configurations and logs in this new folder"
     )
-    parser.add_argument(
-        "--keepable", nargs="*", default=[], metavar="ANNOTATION", help="more annotations that have to be compared"
-    )
+    parser.add_argument("--examples", type=int, default=1, help="how many examples to print for each kind of failure")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory() as temporary:
         if arguments.keep:
