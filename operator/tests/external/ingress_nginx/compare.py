@@ -40,6 +40,9 @@ def differences(theirs, ours):
     if theirs.status in (413, 503) and not theirs.calls and is_guarded:
         # nginx checks Content-Length and the Service's pods before guards and redirects, and Postern after them.
         return {}
+    if theirs.status == 403 and not theirs.calls and "x-code=403 " in ours.body and not ours.calls:
+        # An address that is denied for the whole host or controller is denied nginx's error pages, too.
+        return {}
     before, after = aspects(theirs), aspects(ours)
     for role in ("auth", "errors", "mirror"):
         if (f"{role} calls" in before) != (f"{role} calls" in after):
@@ -79,6 +82,9 @@ def is_general(aspect, before, after, theirs, path):
             return normal("/" + before[0].replace("%2F", "/")) == normal("/" + after[0].replace("%2F", "/"))
         case "target" if "%2F" in path and before and after:
             return normal(before.replace("%2F", "/")) == normal(after.replace("%2F", "/"))
+    if aspect == "mirror calls" and theirs.is_unmatched:
+        # A path that no Ingress has is not mirrored for the host's first Ingress.
+        return after is None
     if aspect == "certificate":
         # A host gets the certificate that any of its Ingresses names, not only the first that has a `tls` section.
         return (before, after) == ("default", "own")
@@ -102,6 +108,11 @@ def is_answered_by_choice(exchange):
     return exchange.body.startswith("pod ") or (300 <= exchange.status < 400 and not is_signing_in(exchange))
 
 
+def is_page(exchange):
+    """Returns whether the body is an error page of a Service. It names the pod, and the error that the pod was told."""
+    return exchange.body.startswith("pod ") and " x-code=" in exchange.body
+
+
 def is_redirect(exchange):
     """Returns whether the proxy has redirected the request without asking any service."""
     return 300 < exchange.status < 400 and not exchange.calls
@@ -116,7 +127,7 @@ def aspects(exchange):
     # The proxies' own error pages differ.
     is_of_pod = exchange.body.startswith("pod ")
     ignored = OF_CONNECTIONS | (set() if is_of_pod else {"content-type"})
-    found["body"] = is_of_pod
+    found["body"] = exchange.body if is_page(exchange) else is_of_pod
     found |= {f"response {name}": masked(name, values) for name, values in exchange.headers.items() if name not in ignored}
     for role in {call.role for call in exchange.calls}:
         calls = [call for call in exchange.calls if call.role == role]
@@ -143,7 +154,7 @@ def masked(name, values):
     if name in SPELLED_TARGETS:
         return [re.sub(r"^(\w+://[^/]*)?(/.*)", lambda it: (it[1] or "") + normal(it[2]), value) for value in values]
     if name == "set-cookie":
-        values = [re.sub(r"^(INGRESSCOOKIE|route)=[^;]*|(Expires)=[^;]*", r"\1\2=", value) for value in values]
+        values = [re.sub(rf"^{SESSION_COOKIES}[^;]*|(Expires)=[^;]*", r"\1\2=", value) for value in values]
         return sorted([pair, *sorted(it.lower() for it in attributes)] for pair, *attributes in (it.split("; ") for it in values))
     return values
 
@@ -188,17 +199,31 @@ def announcements(running, theirs):
 
 # Annotations that act on the paths of other Ingresses, too.
 OF_HOSTS = r"server-snippet|server-alias|auth-tls-|ssl-passthrough|app-root|canary"
+SESSION_COOKIES = r"(INGRESSCOOKIE|route)="
 # What a verdict `changed` can announce, by its subject. A verdict about a cookie excuses no other status.
 ANNOUNCED = {
-    r"affinity|session-cookie-": r"response set-cookie",
     r"cors": r"response (access-control-|vary)",
-    r"use-forwarded-headers": r"(backend|auth|mirror) header x-(forwarded-|real-ip|scheme|original-url)|response location",
-    r"mirror-": r"mirror ",
+    r"mirror-target": r"mirror (sni|header (host|authorization|x-forwarded-[a-z]+|x-real-ip|x-user|x-email))$",
+    r"mirror-request-body": r"mirror size$",
     r"proxy-cookie-": r"response set-cookie",
     r"proxy-redirect-|-redirect$|app-root|use-port-in-redirects": r"response location",
-    r"auth-tls-": r"(backend|auth) header ssl-client-",
     r"x-forwarded-prefix": r"backend header x-forwarded-prefix",
 }
+
+
+def of_error_pages(found, messages, theirs, ours):
+    """Returns the aspects that the verdicts about error pages announce. The Service and the error that it is told must be the same."""
+    if theirs.status >= 400 and not theirs.body.startswith("pod ") and not is_page(ours):
+        # Without a default backend, nginx replaces errors with one of its own.
+        return ["response |body|status"] * any(it.startswith("error responses are not replaced") for it in messages)
+    asked = [call for call in theirs.calls if call.role == "errors"]
+    # nginx has no names yet when it refuses a body, and may name a Service for a path that no Ingress has.
+    compared = 3 if theirs.is_unmatched or not theirs.ingress else None
+    if not asked or theirs.body.split()[:compared] != ours.body.split()[:compared]:
+        return []
+    # The backend's headers stay. The Service does not get those of the client, one of which chooses the status.
+    kept = [f"{name}$" for name, (before, _) in found.items() if name.startswith("response ") and before is None]
+    return ["body", "errors calls", "response (cache-control|vary)$", *kept] + ["status"] * ("x-page-status" in asked[-1].headers)
 
 
 def unannounced(found, verdicts, theirs, ours):
@@ -212,21 +237,27 @@ def unannounced(found, verdicts, theirs, ours):
         return {}
     subjects = [it["subject"] for it in verdicts if it["verdict"] == "changed"]
     excused = [aspect for subject, aspect in ANNOUNCED.items() if any(re.search(subject, it) for it in subjects)]
-    if not theirs.is_served and not ours.status and any("auth-tls-" in it for it in subjects):
-        # Postern ends the handshake where nginx responds with 400.
-        excused.append("")
-    if is_to_https and not ours.calls and any("use-forwarded-headers" in it for it in subjects):
+    if any("auth-tls-" in it for it in subjects):
+        # Postern ends the handshake where nginx responds with 400, and sends none of these headers.
+        excused += [""] * (theirs.status == 400 and not theirs.calls and not ours.status)
+        excused += [f"{name}$" for name, (_, after) in found.items() if " header ssl-client-" in name and after is None]
+    if any(re.search("affinity|session-cookie-", it) for it in subjects) and "response set-cookie" in found:
+        before, after = ([it for it in cookies or [] if not re.match(SESSION_COOKIES, it[0])] for cookies in found["response set-cookie"])
+        excused += ["response set-cookie"] * (before == after)
+    if theirs.status == 503 and found.get("mirror calls") == (None, 1):
+        excused += ["mirror calls"] * any("mirror-target" in it for it in subjects)
+    sent = {name.lower(): value for name, value in ours.request.headers}
+    if any("use-forwarded-headers" in it for it in subjects) and any(it.startswith("x-forwarded-") for it in sent):
         # The Gateways of the test trust no proxy.
-        excused += [""] * (dict(ours.request.headers).get("X-Forwarded-Proto") == "https")
+        excused.append(r"(backend|auth|mirror|errors) header x-(forwarded-|real-ip|scheme|original-url)|response location")
+        excused += [""] * (is_to_https and not ours.calls and sent.get("x-forwarded-proto") == "https")
     if is_redirect(theirs) and any(it.startswith("redirects of") for it in subjects):
         # A guard comes before the redirect. It either refuses the request, or leaves the same redirect with its cookies.
         is_refused = ours.status in (401, 403, 500, 503) or is_signing_in(ours)
         excused.append("" if is_refused else "auth calls|response (set-cookie|cache-control)")
-    is_page = any(call.role == "errors" for call in theirs.calls) or (theirs.status >= 400 and not theirs.body.startswith("pod "))
-    if is_page and any(re.search("custom-http-errors|default-backend", it) for it in subjects):
-        # The Service with the pages gets another request, so it may give another response.
-        excused.append("errors |response |body|status")
     messages = [it["message"] for it in verdicts if it["verdict"] == "changed"]
+    if any(re.search("custom-http-errors|default-backend", it) for it in subjects):
+        excused += of_error_pages(found, messages, theirs, ours)
     domains = [it.removeprefix("host *") for it in subjects if it.startswith("host *.")]
     is_nested = any("." in ours.request.host.removesuffix(it) for it in domains if ours.request.host.endswith(it))
     if is_nested and ours.status == 404 and not ours.calls and any(it.startswith("nested subdomains") for it in messages):
