@@ -101,7 +101,9 @@ pub(super) fn resolve<'a>(
         )));
     };
     let object = ObjectKey::new(reference.namespace.as_deref().unwrap_or(from.namespace), name.as_str());
-    inputs.permit(from, target, &object)?;
+    if !inputs.is_default_backend(target, &object, reference.port) {
+        inputs.permit(from, target, &object)?;
+    }
     let service = ServiceView::get(inputs, kind, &object).ok_or_else(|| missing(inputs, kind, &object))?;
     // An external name may lead anywhere, also to where the author of the route may not go.
     if service.is_external_name {

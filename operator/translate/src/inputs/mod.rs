@@ -252,13 +252,18 @@ impl<'a> Inputs<'a> {
         if !self.is_for_ingress.get() {
             return self.require_grant(Reference::new(from, kind, target));
         }
-        let default_backend = self.settings.annotations.as_ref().and_then(|it| it.default_backend.as_ref());
-        if kind == SERVICE && default_backend.is_some_and(|(service, _)| service == target) {
-            return Ok(());
-        }
         let ingress = Referrer { kind: <types::Ingress as Input>::KIND, ..from };
         let require = |from| self.require_grant(Reference::new(from, kind, target));
         require(from).or_else(|_| require(ingress))
+    }
+
+    /// Returns whether an object that an Ingress has been converted into refers to the controller's default backend. Other ports
+    /// of that Service may be for its administration, so they need a grant.
+    pub(crate) fn is_default_backend(&self, kind: TargetKind, target: &ObjectKey, port: Option<u16>) -> bool {
+        let default_backend = self.settings.annotations.as_ref().and_then(|it| it.default_backend.as_ref());
+        let is_named =
+            default_backend.is_some_and(|(service, number)| service == target && Some(*number) == port);
+        self.is_for_ingress.get() && kind == SERVICE && is_named
     }
 
     /// Computes the result of an object. If an Ingress has been converted into it, a ReferenceGrant for Ingresses permits its

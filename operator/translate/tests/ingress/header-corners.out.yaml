@@ -7,7 +7,7 @@
 # shop/hidden: nginx.ingress.kubernetes.io/server-snippet: kept
 # shop/pages: nginx.ingress.kubernetes.io/auth-signin: changed: a 401 of the backend does not lead to the sign-in page
 # shop/pages: nginx.ingress.kubernetes.io/auth-url: kept
-# shop/pages: nginx.ingress.kubernetes.io/custom-http-errors: changed: error responses are not replaced, because the Service with the pages is not known: name it in the annotation default-backend, or as the default backend of the controller
+# shop/pages: nginx.ingress.kubernetes.io/custom-http-errors: changed: error responses are not replaced, because the Service with the pages is not known: name it in the annotations default-backend and custom-http-errors, or as the default backend of the controller
 # shop/password: nginx.ingress.kubernetes.io/auth-secret: kept
 # shop/password: nginx.ingress.kubernetes.io/auth-type: kept
 # shop/password: nginx.ingress.kubernetes.io/configuration-snippet: kept

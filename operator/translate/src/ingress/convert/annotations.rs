@@ -30,7 +30,7 @@ pub(super) struct Annotations<'a>(BTreeMap<&'a str, &'a str>);
 impl<'a> Annotations<'a> {
     pub(super) fn new(all: Option<&'a BTreeMap<String, String>>) -> Self {
         let all = all.into_iter().flatten();
-        Self(all.filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value.trim()))).collect())
+        Self(all.filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value.as_str()))).collect())
     }
 
     /// Takes out what is ignored on an Ingress without rules, and returns the names.
@@ -40,12 +40,17 @@ impl<'a> Annotations<'a> {
 
     /// Returns the value of an annotation that is there and not empty.
     pub(super) fn get(&self, name: &str) -> Option<&'a str> {
-        self.0.get(name).copied().filter(|value| !value.is_empty())
+        self.0.get(name).map(|value| value.trim()).filter(|value| !value.is_empty())
     }
 
     /// Returns whether an annotation is there, even with an empty value.
     pub(super) fn has(&self, name: &str) -> bool {
         self.0.contains_key(name)
+    }
+
+    /// Returns whether the value of an annotation is not empty, but has only white space.
+    pub(super) fn is_blank(&self, name: &str) -> bool {
+        self.0.get(name).is_some_and(|value| !value.is_empty() && value.trim().is_empty())
     }
 
     /// Returns whether an annotation is true. As in ingress-nginx, a value that is no boolean means the default.
@@ -55,7 +60,7 @@ impl<'a> Annotations<'a> {
 
     /// Returns all names with their values.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&'a str, &'a str)> + '_ {
-        self.0.iter().map(|(name, value)| (*name, *value))
+        self.0.iter().map(|(name, value)| (*name, value.trim()))
     }
 }
 

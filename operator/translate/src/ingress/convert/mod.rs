@@ -26,7 +26,7 @@ mod source;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::networking::v1::Ingress;
+use k8s_openapi::api::networking::v1::{Ingress, IngressSpec};
 use postern_api::kinds;
 use postern_config::ObjectKey;
 
@@ -85,4 +85,22 @@ fn oldest_first<'a>(ingresses: &[&'a Ingress], report: &mut Report) -> Vec<(Obje
 pub(super) fn preference(key: &ObjectKey, ingress: &Ingress) -> impl Ord + use<> {
     // The names are compared as text: `shop-next/web` comes after `shop/web`.
     (ingress.metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(key.to_string()))
+}
+
+/// Returns the hosts of Ingresses, which are given from the oldest on. The first entry of a host decides on its client certificates.
+///
+/// ingress-nginx skips a rule with a host and without `http`, so such a rule must not override the others. It still counts where no
+/// other asks for certificates, because its author expects the host to be protected.
+pub(crate) fn by_right_to_client_ca<'a, T: Copy>(
+    ingresses: impl Iterator<Item = (&'a IngressSpec, T)>,
+) -> impl Iterator<Item = (String, T)> {
+    let mut all = Vec::new();
+    for (spec, ingress) in ingresses {
+        for rule in spec.rules.iter().flatten() {
+            let host = postern_api::ingress::host(rule);
+            all.push((rule.http.is_none() && !host.is_empty(), host, ingress));
+        }
+    }
+    all.sort_by_key(|(is_skipped, _, _)| *is_skipped);
+    all.into_iter().map(|(_, host, ingress)| (host, ingress))
 }

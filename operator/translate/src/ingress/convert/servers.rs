@@ -8,9 +8,9 @@ use postern_api::ingress as fields;
 use postern_api::ingress::host;
 use postern_config::ObjectKey;
 
-use super::Options;
 use super::snippet::Snippet;
 use super::source::Source;
+use super::{Options, by_right_to_client_ca};
 
 /// The most aliases of a host, and the most paths of all of them together. Each alias gets a copy of all routes.
 pub(super) const MAX_ALIASES: usize = 64;
@@ -105,12 +105,11 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
         }
     }
     add_canaries(&mut servers, &canaries);
-    for source in all.iter().filter(|source| source.annotations.get("auth-tls-secret").is_some()) {
-        for host in source.rules().map(host) {
-            if let Some(server) = servers.get_mut(&host) {
-                let first = *server.clients_of.get_or_insert(source);
-                server.note_rival(first, source, "auth-tls-secret");
-            }
+    let asking = all.iter().filter(|source| source.annotations.get("auth-tls-secret").is_some());
+    for (host, source) in by_right_to_client_ca(asking.map(|source| (source.spec, source))) {
+        if let Some(server) = servers.get_mut(&host) {
+            let first = *server.clients_of.get_or_insert(source);
+            server.note_rival(first, source, "auth-tls-secret");
         }
     }
     // With a default backend, ingress-nginx also responds for the hosts that no Ingress names.

@@ -238,6 +238,22 @@ fn client_certificates_are_required_on_all_paths_and_aliases_of_a_host() {
 }
 
 #[test]
+fn rule_without_paths_does_not_turn_off_the_client_certificates_of_its_host() {
+    let mut older = ingress(
+        "a/old",
+        "shop.test/",
+        "web",
+        &[("auth-tls-secret", "a/tls"), ("auth-tls-verify-client", "off")],
+    );
+    older["spec"]["rules"] = json!([{ "host": "shop.test" }]);
+    let admin =
+        with_tls(ingress("a/admin", "shop.test/admin", "next", &[("auth-tls-secret", "a/tls")]), "tls");
+    let translation = translated(&[older, younger(admin), certificate("a/tls")]);
+    assert_eq!(answer(&translation, 443, "shop.test/admin"), "guarded a/next");
+    assert!(tls(&translation, "shop.test").1);
+}
+
+#[test]
 fn default_backend_gets_unknown_hosts_and_unmatched_paths_without_a_grant() {
     let mut snapshot =
         cluster(&[ingress("a/shop", "shop.test/cart", "web", &[]), route("a/own", "own.test", "b/next")]);

@@ -181,3 +181,20 @@ fn nothing_is_served_while_the_settings_are_missing() {
     put(&mut snapshot, &config_map("nginx/settings", &json!({ "whitelist-source-range": "192.0.2.0/24" })));
     assert_eq!(answer(&translate(&snapshot), 80, "shop.test/"), "guarded a/web");
 }
+
+#[test]
+fn only_the_named_port_of_the_default_backend_needs_no_grant() {
+    let ports = json!([{ "name": "http", "port": 80 }, { "name": "admin", "port": 9090 }]);
+    let pages = named("v1", "Service", "b/pages", json!({ "spec": { "ports": ports } }));
+    let reached = |port: u16| {
+        let url = format!("http://pages.b.svc:{port}/reload");
+        let mut snapshot =
+            cluster(&[ingress("a/shop", "shop.test/", "web", &[("auth-url", &url)]), pages.clone()]);
+        snapshot.settings.annotations.as_mut().expect("they are on").default_backend =
+            Some((key("b/pages"), 80));
+        let translation = translate(&snapshot);
+        let has_port = config(&translation).backends.keys().any(|it| it.port.number == port);
+        (has_port, problems(&translation, "a/shop").is_empty())
+    };
+    assert_eq!([80, 9090].map(reached), [(true, true), (false, false)]);
+}

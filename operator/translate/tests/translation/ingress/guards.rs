@@ -43,6 +43,8 @@ fn backend_is_not_served_when_its_guard_is_uncertain() {
     let snippet = |text: &str| web(&[("server-snippet", text)]);
     let cases = [
         ("an empty list", web(&[("allowlist-source-range", "")])),
+        ("a blank list under the old name", web(&[("whitelist-source-range", " \n")])),
+        ("a list of one comma", web(&[("denylist-source-range", ",")])),
         ("a forgotten semicolon", web(&[("configuration-snippet", "proxy_buffering off\ndeny all;")])),
         ("a match that is too long", snippet(&format!("location ~ /{} {{ deny all; }}", "a".repeat(1020)))),
         ("the same path without timestamps", web(&[]) + &ingress("admin", "/", &[OFFICE])),
@@ -119,4 +121,42 @@ fn aliases_beyond_the_limit_are_reported_and_not_served() {
         (specs(&conversion, "HTTPRoute").count(), conversion.findings.iter().all(|it| it.verdict.is_same()))
     };
     assert_eq!([routes(64), routes(65)], [(65, true), (1, false)]);
+}
+
+/// Returns the text of the verdict `Changed` about an annotation of an Ingress.
+fn change<'a>(conversion: &'a Conversion, ingress: &str, annotation: &str) -> Option<&'a str> {
+    let mut all = conversion.findings.iter().filter(|it| it.ingress.name == ingress);
+    match &all.find(|it| it.subject.ends_with(annotation))?.verdict {
+        Verdict::Changed(what) => Some(what),
+        _ => None,
+    }
+}
+
+#[test]
+fn empty_list_under_the_old_name_is_ignored_and_an_empty_entry_is_reported() {
+    let web = |list| converted(ingress("web", "/", &[("whitelist-source-range", list)]));
+    assert!(reaches(&web(""), "HTTPRoute", "web"));
+    let with_comma = web("192.0.2.0/24,");
+    assert_eq!(specs(&with_comma, "AccessPolicy").count(), 1);
+    assert!(
+        change(&with_comma, "web", "whitelist-source-range").is_some_and(|it| it.contains("empty entry"))
+    );
+}
+
+#[test]
+fn client_ca_that_loses_to_another_ingress_is_reported() {
+    let older =
+        ingress("web", "/", &[("auth-tls-secret", "shop/ca"), ("auth-tls-verify-client", "optional")])
+            .replace(r#""metadata":{"#, r#""metadata":{"creationTimestamp":"2020-01-01T00:00:00Z","#);
+    let with = |annotations: &[(&str, &str)]| {
+        let younger = ingress("admin", "/admin", annotations)
+            .replace(r#""metadata":{"#, r#""metadata":{"creationTimestamp":"2024-01-01T00:00:00Z","#);
+        converted(older.clone() + &younger)
+    };
+    for secret in ["shop/ca", "shop/other"] {
+        let conversion = with(&[("auth-tls-secret", secret)]);
+        assert!(change(&conversion, "admin", "auth-tls-secret").is_some_and(|it| it.contains("shop/web")));
+    }
+    let same = with(&[("auth-tls-secret", "shop/ca"), ("auth-tls-verify-client", "optional")]);
+    assert_eq!(change(&same, "admin", "auth-tls-secret"), None);
 }

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 
 use super::draft::Origin;
 use super::{Draft, external};
-use crate::ingress::convert::annotations::{everywhere, networks};
+use crate::ingress::convert::annotations::{everywhere, items, networks};
 use crate::ingress::convert::snippet::Snippet;
 use crate::ingress::convert::{Verdict, controller};
 
@@ -86,14 +86,13 @@ pub(super) fn of_block(draft: &mut Draft<'_>, [own, nest, server]: &[Option<&Sni
 fn of_annotations(draft: &mut Draft<'_>) -> Rules {
     let has_new_name = draft.location.source.annotations.get("allowlist-source-range").is_some();
     let allowing = if has_new_name { "allowlist-source-range" } else { "whitelist-source-range" };
-    for name in ["allowlist-source-range", "denylist-source-range"] {
-        let annotations = &draft.location.source.annotations;
-        if annotations.has(name) && annotations.get(name).is_none() {
-            draft.refuse(
-                name,
-                "ingress-nginx refuses all requests while the list is empty: add networks, or remove it",
-            );
-        }
+    for name in ["denylist-source-range", "allowlist-source-range"] {
+        check_entries(draft, name);
+    }
+    // ingress-nginx reads the old name unless its value is the empty string.
+    let annotations = &draft.location.source.annotations;
+    if !has_new_name && (annotations.is_blank(allowing) || annotations.get(allowing).is_some()) {
+        check_entries(draft, allowing);
     }
     let mut rules = Rules::new();
     for (name, is_allowed) in [("denylist-source-range", false), (allowing, true)] {
@@ -105,6 +104,26 @@ fn of_annotations(draft: &mut Draft<'_>) -> Rules {
         }
     }
     rules
+}
+
+/// Reports a list with an empty entry, which ingress-nginx cannot parse. One without any network must not admit everybody.
+fn check_entries(draft: &mut Draft<'_>, name: &'static str) {
+    let annotations = &draft.location.source.annotations;
+    if !annotations.has(name) {
+        return;
+    }
+    let list = annotations.get(name).unwrap_or_default();
+    if items(list).next().is_none() {
+        draft.refuse(
+            name,
+            "ingress-nginx refuses all requests while the list is empty: add networks, or remove it",
+        );
+    } else if items(list).count() != list.split(',').count() {
+        draft.change(
+            name,
+            "the list applies, while ingress-nginx refuses all requests because of its empty entry",
+        );
+    }
 }
 
 /// Returns the rules that apply: nginx uses those of an outer level only if there are no others.
@@ -208,6 +227,16 @@ pub(super) fn client_certificates(draft: &mut Draft<'_>) {
         }
     };
     let mode = get("auth-tls-verify-client").unwrap_or("on");
+    let own = &draft.location.source.annotations;
+    let own_settings = (own.get("auth-tls-secret"), own.get("auth-tls-verify-client").unwrap_or("on"));
+    if own_settings.0.is_some() && own_settings != (get("auth-tls-secret"), mode) {
+        let what = format!(
+            "the host has the client certificate settings of Ingress {}, and this Secret is not read: while it cannot be used, \
+             ingress-nginx refuses all requests for the host",
+            source.key
+        );
+        draft.change("auth-tls-secret", what);
+    }
     if get("auth-tls-match-cn").is_some() {
         let fix = "check the subject with `authorization` rules in an AccessPolicy";
         judge(draft, "auth-tls-match-cn", Verdict::Unsupported(fix.into()));

@@ -105,26 +105,68 @@ fn compression(draft: &Draft<'_>) -> Option<Value> {
 }
 
 fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
-    let codes =
-        draft.parsed("custom-http-errors", |list| items(list).map(|code| code.parse().ok()).collect());
-    let mut codes: Vec<u16> = codes.unwrap_or_default();
+    let parse = |list| items(list).map(|code| code.parse().ok()).collect::<Option<Vec<u16>>>();
+    let has_own_codes = draft.location.source.annotations.get("custom-http-errors").and_then(parse).is_some();
+    let mut codes = draft.parsed("custom-http-errors", parse).unwrap_or_default();
     if codes.iter().any(|code| !(400..600).contains(code)) {
         draft.change("custom-http-errors", "only statuses from 400 to 599 are replaced");
         codes.retain(|code| (400..600).contains(code));
     }
-    let own = draft.get("default-backend");
-    let service = match own {
-        Some(name) => own_service(draft, name)?,
-        None if codes.is_empty() => return None,
-        None => draft.options.default_backend.clone().or_else(|| {
-            let what = "error responses are not replaced, because the Service with the pages is not known: name it in the \
-                        annotation default-backend, or as the default backend of the controller";
+    let own = draft.get("default-backend").and_then(|name| own_service(draft, name));
+    let mut rules = Vec::new();
+    // The codes of the ConfigMap, and the errors of paths that no Ingress has, lead to the controller's default backend.
+    let uses_own = has_own_codes && draft.location.backend.is_some();
+    let pages = own.clone().filter(|_| uses_own).or_else(|| draft.options.default_backend.clone());
+    match pages {
+        _ if codes.is_empty() => {}
+        Some(service) => {
+            let what = "the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of \
+                        the client; the response keeps the backend's headers and is not cached; if that Service fails, the client \
+                        gets the original response";
             draft.change("custom-http-errors", what);
-            None
-        })?,
-    };
-    let mut backend = draft.refer("TrafficPolicy", "Service", &service.0);
-    backend["port"] = service.1.into();
+            let from = if intercepts(draft, has_own_codes) { "Any" } else { "Gateway" };
+            let backend = page_service(draft, &service);
+            rules.extend(
+                codes.chunks(32).map(|it| json!({ "statuses": it, "from": from, "backendRef": backend })),
+            );
+        }
+        None => {
+            let what = "error responses are not replaced, because the Service with the pages is not known: name it in the \
+                        annotations default-backend and custom-http-errors, or as the default backend of the controller";
+            draft.change("custom-http-errors", what);
+        }
+    }
+    if let Some(service) = own {
+        let what = "while the Service has no ready pod, and for any other 503 of the Gateway, the default backend gets a GET for \
+                    `/` with `X-Code: 503` and `X-Original-URI`, instead of the request itself";
+        draft.change("default-backend", what);
+        let mut backend = page_service(draft, &service);
+        // A rate limit responds with 503, too, and the page must not turn that into a success.
+        if ["limit-connections", "limit-rpm", "limit-rps"].iter().any(|name| draft.peek(name).is_some()) {
+            backend["useStatus"] = false.into();
+        }
+        if rules.is_empty() || !codes.contains(&503) {
+            rules.push(json!({ "statuses": [503], "from": "Gateway", "backendRef": backend }));
+        }
+    }
+    (!rules.is_empty()).then(|| rules.into())
+}
+
+/// Returns whether the errors of backends are replaced, too. The ConfigMap and the Ingress can each turn that on with their codes, and
+/// neither can turn it off for the other.
+fn intercepts(draft: &mut Draft<'_>, has_own_codes: bool) -> bool {
+    const DISABLE: &str = "disable-proxy-intercept-errors";
+    let options = draft.options;
+    // Gives the annotation its verdict.
+    draft.is_on(DISABLE, false);
+    (options.setting("custom-http-errors").is_some() && !options.is_on(DISABLE, false))
+        || (has_own_codes && !draft.location.source.annotations.is_on(DISABLE, false))
+}
+
+/// Returns the `backendRef` for a Service with error pages.
+fn page_service(draft: &mut Draft<'_>, (service, port): &(ObjectKey, u16)) -> Value {
+    let mut backend = draft.refer("TrafficPolicy", "Service", service);
+    backend["port"] = (*port).into();
     backend["useStatus"] = true.into();
     let names = [
         ("X-Namespace", "namespace"),
@@ -133,29 +175,7 @@ fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
         ("X-Service-Port", "service_port"),
     ];
     backend["headers"] = names.iter().filter_map(|(name, it)| Some(entry(name, &draft.value(it)?))).collect();
-    let mut rules = Vec::new();
-    if !codes.is_empty() {
-        let what = "the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the \
-                    client, and the response keeps the backend's headers";
-        draft.change("custom-http-errors", what);
-        let from = if draft.is_on("disable-proxy-intercept-errors", false) { "Gateway" } else { "Any" };
-        rules.extend(
-            codes.chunks(32).map(|it| json!({ "statuses": it, "from": from, "backendRef": backend })),
-        );
-    }
-    if own.is_some() {
-        let what = "while the Service has no ready pod, the default backend gets a GET for `/` with `X-Code: 503` and \
-                    `X-Original-URI`, instead of the request itself";
-        draft.change("default-backend", what);
-        // A rate limit responds with 503, too, and the page must not turn that into a success.
-        if ["limit-connections", "limit-rpm", "limit-rps"].iter().any(|name| draft.peek(name).is_some()) {
-            backend["useStatus"] = false.into();
-        }
-        if !codes.contains(&503) {
-            rules.push(json!({ "statuses": [503], "from": "Gateway", "backendRef": backend }));
-        }
-    }
-    Some(rules.into())
+    backend
 }
 
 /// Returns the Service of the annotation `default-backend`, with its first port.
@@ -164,7 +184,7 @@ fn own_service(draft: &mut Draft<'_>, name: &str) -> Option<(ObjectKey, u16)> {
     let ports = draft.cluster.service(&key).and_then(|spec| spec.ports).unwrap_or_default();
     let port = ports.first().and_then(|port| u16::try_from(port.port).ok());
     if port.is_none() {
-        let what = format!("error responses are not replaced, because Service {key} was not found");
+        let what = format!("it is not used, because Service {key} was not found");
         draft.judge("default-backend", Verdict::Changed(what));
     }
     Some((key, port?))

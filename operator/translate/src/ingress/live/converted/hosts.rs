@@ -8,7 +8,7 @@ use postern_api::types::{HttpRoute, Ingress};
 use postern_config::ObjectKey;
 
 use super::groups::{Members, counterpart, hosts};
-use crate::ingress::convert::preference;
+use crate::ingress::convert::{by_right_to_client_ca, preference};
 use crate::ingress::live::clients::ClientCa;
 use crate::ingress::live::{paths, secret};
 use crate::inputs::annotated::is_set;
@@ -38,11 +38,15 @@ impl Hosts {
     /// Collects the settings of a group.
     pub(super) fn new(members: &Members<'_>) -> Self {
         let mut all = Self::default();
-        for (key, ingress) in oldest_first(members) {
+        let members = oldest_first(members);
+        let specs = members.iter().filter_map(|member| Some((member.1.spec.as_ref()?, member)));
+        for (host, (key, ingress)) in by_right_to_client_ca(specs) {
+            if let Some(wanted) = ClientCa::new(key, ingress) {
+                all.client_cas.entry(host).or_insert(wanted);
+            }
+        }
+        for (key, ingress) in members {
             for host in hosts(ingress) {
-                if let Some(wanted) = ClientCa::new(key, ingress) {
-                    all.client_cas.entry(host.clone()).or_insert(wanted);
-                }
                 if let Some(secret) = ingress.spec.as_ref().and_then(|spec| secret(key, spec, &host)) {
                     all.secrets.entry(host).or_insert(secret);
                 }
