@@ -49,7 +49,7 @@ end
 local body = "pod " .. var.server_addr
 if network == "1" and asked["x-code"] then
   -- Postern's request for a page lacks X-Probe like all headers of the client, so the page shows what the service was told.
-  for _, name in ipairs({ "x-code", "x-namespace", "x-ingress-name", "x-service-name", "x-service-port" }) do
+  for _, name in ipairs({ "x-code", "x-namespace", "x-ingress-name" }) do
     body = body .. " " .. name .. "=" .. (asked[name] or "")
   end
 end

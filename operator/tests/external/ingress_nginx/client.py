@@ -60,6 +60,8 @@ class Exchange:
     server: str = ""
     ingress: str = ""
     is_unmatched: bool = False
+    # nginx only: whether the Service of the location has no pod.
+    lacks_pods: bool = False
 
     @property
     def is_served(self):
@@ -142,6 +144,7 @@ class Client:
                 headers = grouped(header.split(":", 1) for header in fields[7:])
                 self.exchanges[probe].calls.append(Call(roles.get(pod.rpartition(".")[0], "backend"), pod, facts, headers))
         for line in (self.running.folder / "proxy.log").read_text().split("\n")[:-1]:
-            probe, server, ingress, is_unmatched, *_ = [*line.split("|"), ""]
+            probe, upstream, server, ingress, is_unmatched, *_ = [*line.split("|"), ""]
             if exchange := self.exchanges.get(probe):
+                exchange.lacks_pods = "-empty-" in upstream
                 exchange.server, exchange.ingress, exchange.is_unmatched = server, ingress, bool(is_unmatched)

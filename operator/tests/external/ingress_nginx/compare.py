@@ -5,6 +5,7 @@ Everything counts, including every header, except for what this file names. docs
 """
 
 import re
+from dataclasses import replace
 
 from cluster import EDGE
 
@@ -12,6 +13,17 @@ from cluster import EDGE
 OF_CONNECTIONS = {"connection", "content-length", "date", "keep-alive", "server", "transfer-encoding", "x-probe"}
 # They have the target of the request, which Postern normalizes before anything reads it.
 SPELLED_TARGETS = {"location", "x-auth-request-redirect", "x-original-uri", "x-original-url", "x-uri"}
+
+
+def without_page_calls(exchange):
+    """Returns nginx's exchange with the status of the error, and without the request for its page, which the body describes.
+
+    Postern's request for a page has no header of the client. So the log cannot match it, and X-Page-Status cannot choose its status.
+    """
+    # The error of a mirror also causes such a request.
+    calls = [call for call in exchange.calls if call.role != "errors" or "x-code" not in call.headers]
+    status = int(re.search(r" x-code=(\d+)", exchange.body)[1]) if is_page(exchange) else exchange.status
+    return replace(exchange, calls=calls, status=status)
 
 
 def differences(theirs, ours):
@@ -36,11 +48,13 @@ def differences(theirs, ours):
     if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
         # nginx reads %2F as a slash. Postern does not, and refuses the request if that would choose another rule.
         return {}
+    if is_canary_alone(theirs, ours):
+        return {}
     is_guarded = not ours.is_served and (300 < ours.status < 404 or (ours.status == 500 and ours.calls))
     if theirs.status in (413, 503) and not theirs.calls and is_guarded:
         # nginx checks Content-Length and the Service's pods before guards and redirects, and Postern after them.
         return {}
-    if theirs.status == 403 and not theirs.calls and "x-code=403 " in ours.body and not ours.calls:
+    if theirs.status == 403 and not theirs.calls and not is_page(theirs) and "x-code=403 " in ours.body and not ours.calls:
         # An address that is denied for the whole host or controller is denied nginx's error pages, too.
         return {}
     before, after = aspects(theirs), aspects(ours)
@@ -97,7 +111,7 @@ def is_general(aspect, before, after, theirs, path):
         return after is None
     if theirs.server == "_" and not theirs.ingress:
         # For a host that no Ingress names, the default backend is asked once, without nginx's headers, limit and error pages.
-        return role == "errors" or (role == "response" and rest != "location") or theirs.status == 413
+        return role in ("errors", "body") or (role == "response" and rest != "location") or theirs.status == 413
     # nginx adds fewer headers to 413, to the redirect to the sign-in page, and to what a server-snippet responds before any location.
     is_bare = theirs.status == 413 or is_signing_in(theirs) or not theirs.ingress
     return role == "response" and is_bare and before is None and rest not in ("location", "set-cookie")
@@ -106,6 +120,16 @@ def is_general(aspect, before, after, theirs, path):
 def is_answered_by_choice(exchange):
     """Returns whether a default backend or a redirect that an Ingress has asked for was the response, and no guard."""
     return exchange.body.startswith("pod ") or (300 <= exchange.status < 400 and not is_signing_in(exchange))
+
+
+def is_canary_alone(theirs, ours):
+    """Returns whether a canary has served a request for a Service without pods, for which nginx has nothing but 503.
+
+    With a default backend, nginx uses the canary too, and gives it the headers that describe the error.
+    """
+    services = {call.facts["service"] for call in ours.calls if call.role == "backend"}
+    is_of_canary = bool(services) and all(service.endswith("-canary") for service in services)
+    return theirs.lacks_pods and is_of_canary and (theirs.is_served or theirs.status == 503)
 
 
 def is_page(exchange):
@@ -213,22 +237,24 @@ ANNOUNCED = {
 
 def of_error_pages(found, messages, theirs, ours):
     """Returns the aspects that the verdicts about error pages announce. The Service and the error that it is told must be the same."""
-    if theirs.status >= 400 and not theirs.body.startswith("pod ") and not is_page(ours):
+    if not is_page(theirs):
         # Without a default backend, nginx replaces errors with one of its own.
-        return ["response |body|status"] * any(it.startswith("error responses are not replaced") for it in messages)
-    asked = [call for call in theirs.calls if call.role == "errors"]
-    # nginx has no names yet when it refuses a body, and may name a Service for a path that no Ingress has.
-    compared = 3 if theirs.is_unmatched or not theirs.ingress else None
-    if not asked or theirs.body.split()[:compared] != ours.body.split()[:compared]:
-        return []
-    # The backend's headers stay. The Service does not get those of the client, one of which chooses the status.
+        is_replaced = theirs.status >= 400 and not theirs.body.startswith("pod ") and not is_page(ours)
+        return ["response |body|status"] * (is_replaced and any(it.startswith("error responses are not replaced") for it in messages))
+    # The backend's headers stay.
     kept = [f"{name}$" for name, (before, _) in found.items() if name.startswith("response ") and before is None]
-    return ["body", "errors calls", "response (cache-control|vary)$", *kept] + ["status"] * ("x-page-status" in asked[-1].headers)
+    if not theirs.ingress and not ours.calls and not is_page(ours):
+        # A server-snippet has returned the status.
+        return ["body", "response content-type$", *kept]
+    # nginx has no names yet when it refuses a body.
+    compared = None if theirs.ingress else 3
+    is_same = theirs.body.split()[:compared] == ours.body.split()[:compared]
+    return ["body", "response (cache-control|vary)$", *kept] * is_same
 
 
 def unannounced(found, verdicts, theirs, ours):
     """Returns those of the differences that no verdict has announced."""
-    if ours.is_served and not theirs.is_served:
+    if ours.is_served and not theirs.is_served and not is_canary_alone(theirs, ours):
         # No verdict excuses this.
         return {"SERVED, though nginx refuses": (theirs.status, ours.status)}
     is_to_https = ours.status in (301, 308) and ours.headers["location"][0].startswith("https://")
@@ -244,8 +270,10 @@ def unannounced(found, verdicts, theirs, ours):
     if any(re.search("affinity|session-cookie-", it) for it in subjects) and "response set-cookie" in found:
         before, after = ([it for it in cookies or [] if not re.match(SESSION_COOKIES, it[0])] for cookies in found["response set-cookie"])
         excused += ["response set-cookie"] * (before == after)
-    if theirs.status == 503 and found.get("mirror calls") == (None, 1):
-        excused += ["mirror calls"] * any("mirror-target" in it for it in subjects)
+    if any("mirror-target" in it for it in subjects):
+        excused += ["mirror calls"] * (theirs.status == 503 and found.get("mirror calls") == (None, 1))
+        # The snippets of the test set this header.
+        excused += ["mirror header x-tenant"] * (found.get("mirror header x-tenant", (None, []))[1] is None)
     sent = {name.lower(): value for name, value in ours.request.headers}
     if any("use-forwarded-headers" in it for it in subjects) and any(it.startswith("x-forwarded-") for it in sent):
         # The Gateways of the test trust no proxy.

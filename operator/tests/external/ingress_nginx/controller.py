@@ -252,7 +252,10 @@ class Controller:
             location.error_upstream = "custom-" + service.replace("/", "-")
             self.upstreams[location.error_upstream] = Upstream(self.peers(service))
             if is_empty:
-                location.upstream = location.error_upstream
+                # It is a copy of the empty upstream, with its canary.
+                copy = replace(self.upstreams[location.upstream], peers=self.peers(service))
+                location.upstream = f"{location.error_upstream}-{location.upstream}"
+                self.upstreams[location.upstream] = copy
 
     def www_redirects(self):
         """BuildRedirects: returns the host that each redirected host leads to."""

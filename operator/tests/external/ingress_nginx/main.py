@@ -58,7 +58,7 @@ class Comparison:
                 self.judge(running, request, {proxy: made[number] for proxy, made in exchanges.items()})
 
     def judge(self, running, request, exchanges):
-        theirs = exchanges.pop("nginx")
+        theirs = compare.without_page_calls(exchanges.pop("nginx"))
         self.counts["requests"] += 1
         self.counts["requests that nginx serves"] += theirs.is_served
         self.statuses[theirs.status] += 1

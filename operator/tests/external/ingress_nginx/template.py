@@ -37,7 +37,7 @@ def http(controller):
     lines = [
         "init_by_lua_block { proxy = dofile('proxy.lua')(dofile('settings.lua')) }",
         # The comparison learns from the log who was responsible for a request.
-        "log_format probes escape=none '$http_x_probe|$server_name|$owner';",
+        "log_format probes escape=none '$http_x_probe|$proxy_upstream_name|$server_name|$owner';",
         "access_log proxy.log probes;",
         "server_names_hash_bucket_size 128; server_names_hash_max_size 4096; map_hash_bucket_size 128;",
         "variables_hash_bucket_size 256; variables_hash_max_size 2048; proxy_headers_hash_bucket_size 128;",

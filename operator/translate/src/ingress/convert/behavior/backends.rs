@@ -258,8 +258,8 @@ fn mirror(draft: &mut Draft<'_>) {
     let has_own_host = draft.get("mirror-host").is_some_and(|host| super::OWN_HOST.contains(&host));
     let host = if has_own_host { "" } else { "the Host that the client sent, " };
     let what = format!(
-        "mirrored requests have {host}the forwarding headers and the login's headers as the backend gets them, are sent with SNI, \
-         and are also sent while the Service has no ready pod"
+        "mirrored requests have {host}the forwarding headers and the login's headers as the backend gets them, may lack other \
+         headers that the Ingress sets, are sent with SNI, and are also sent while the Service has no ready pod"
     );
     draft.change("mirror-target", what);
     if draft.get("mirror-request-body") == Some("off") {

@@ -121,8 +121,8 @@ fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
         _ if codes.is_empty() => {}
         Some(service) => {
             let what = "the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of \
-                        the client; the response keeps the backend's headers and is not cached; if that Service fails, the client \
-                        gets the original response";
+                        the client; the response keeps the backend's headers and is not cached; if that Service fails, or a snippet \
+                        returns the status, the client gets the original response";
             draft.change("custom-http-errors", what);
             let from = if intercepts(draft, has_own_codes) { "Any" } else { "Gateway" };
             let backend = page_service(draft, &service);
