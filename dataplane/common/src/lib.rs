@@ -1,12 +1,14 @@
 //! Small tools that the operator and the data plane share. None of them knows about Gateways.
 
 mod backoff;
+mod key_exchange;
 mod log_filter;
 mod process;
 mod sockets;
 mod token_bucket;
 
 pub use backoff::Backoff;
+pub use key_exchange::with_post_quantum;
 pub use log_filter::{MOVED_MODULES, log_filter, log_variable};
 pub use process::ProcessStats;
 pub use sockets::{file_limit, raise_file_limit, with_ipv4_fallback};

@@ -17,7 +17,10 @@ use super::trust::Trust;
 
 /// What is loaded for the current configuration. Keeps what did not change.
 pub(crate) struct Credentials {
+    /// For backends, some of which fail on the large ClientHello of a post-quantum key exchange.
     pub(crate) provider: Arc<CryptoProvider>,
+    /// The same with that key exchange, for listeners.
+    pub(super) listener_provider: Arc<CryptoProvider>,
     certificates: Entries<CertificateKey, Certificate, Result<Loaded<CertifiedKey>, String>>,
     authorities: Entries<AuthorityKey, Authority, Loaded<Trust>>,
     revocation_lists: Entries<AuthorityKey, Authority, Option<Loaded<RevocationLists>>>,
@@ -65,10 +68,12 @@ impl Credentials {
         provider
             .cipher_suites
             .sort_by_key(|it| !it.suite().as_str().is_some_and(|name| name.ends_with("AES_128_GCM_SHA256")));
+        let listener_provider = Arc::new(postern_common::with_post_quantum(provider.clone()));
         let provider = Arc::new(provider);
         let (certificates, authorities) = (Entries::new(), Entries::new());
         Self {
             provider,
+            listener_provider,
             certificates,
             authorities,
             revocation_lists: Entries::new(),
@@ -194,9 +199,6 @@ pub(super) fn system_roots() -> Trust {
 }
 
 /// Installs ring as the process-wide crypto provider. Call it once, first thing in `main`.
-///
-/// ring was chosen over aws-lc-rs because it needs nothing but a C compiler, and the published benchmarks use
-/// it.
 pub fn install_crypto() {
     // Fails only if a provider is installed already, which is fine: the embedding program chose it.
     let _ = rustls::crypto::ring::default_provider().install_default();

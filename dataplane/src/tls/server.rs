@@ -185,7 +185,7 @@ impl ServerConfigs {
             Some(validation) => (validation.verifier(), &validation.tickets),
             None => (WebPkiClientVerifier::no_client_auth(), &self.tickets),
         };
-        let config = parameters::builder(parameters, &credentials.provider);
+        let config = parameters::builder(parameters, &credentials.listener_provider);
         let config = config.ok()?.with_client_cert_verifier(verifier);
         let mut config = config.with_cert_resolver(Arc::new(selector));
         config.alpn_protocols = alpn.map(Vec::from).collect();

@@ -47,11 +47,15 @@ impl World {
         version: &'static rustls::SupportedProtocolVersion,
         group: NamedGroup,
     ) -> Arc<ClientConfig> {
-        let mut provider = rustls::crypto::ring::default_provider();
+        let mut provider = provider();
         provider.kx_groups.retain(|it| it.name() == group);
         let config = ClientConfig::builder_with_provider(provider.into()).with_protocol_versions(&[version]);
         Arc::new(config.expect("a version").with_root_certificates(self.ca.roots()).with_no_client_auth())
     }
+}
+
+fn provider() -> rustls::crypto::CryptoProvider {
+    postern_common::with_post_quantum(rustls::crypto::ring::default_provider())
 }
 
 fn tls13() -> TlsParameters {
@@ -144,6 +148,36 @@ async fn only_listed_groups_exchange_keys() {
         let group = stream.get_ref().1.negotiated_key_exchange_group();
         assert_eq!(group.map(|it| it.name()), Some(NamedGroup::secp384r1));
     }
+}
+
+#[tokio::test]
+async fn post_quantum_key_exchange_is_used_until_a_listener_lists_its_groups() {
+    let world = World::new().await;
+    let with = |parameters| world.builder(&[(443, "a.test", parameters)]).build();
+    let (plane, applied) = serve(settings([443]), with(TlsParameters::default())).await;
+    let address = applied.open[&443.into()];
+    let browser =
+        ClientConfig::builder_with_provider(provider().into()).with_safe_default_protocol_versions();
+    let browser =
+        Arc::new(browser.expect("versions").with_root_certificates(world.ca.roots()).with_no_client_auth());
+    let negotiated = async || {
+        let stream = within("a handshake", client::tls(address, &browser, "a.test")).await.expect("accepted");
+        let group = stream.get_ref().1.negotiated_key_exchange_group().map(|it| it.name());
+        (group, Http1::over(stream))
+    };
+    let (group, mut open) = negotiated().await;
+    assert_eq!((group, status(&mut open).await), (Some(NamedGroup::X25519MLKEM768), 200));
+    // Neither side's X25519 is ring's above, so this checks it against another implementation.
+    for version in [&TLS12, &TLS13] {
+        let answer = ask_once(address, &world.ca.client_of(&[version], &[]), "a.test", "/").await;
+        assert_eq!(answer.ok(), Some((200, false)), "{version:?}");
+    }
+
+    apply(&plane, with(tls13())).await;
+    assert_eq!((negotiated().await.0, status(&mut open).await), (Some(NamedGroup::X25519MLKEM768), 200));
+
+    apply(&plane, with(groups(&[KeyExchangeGroup::X25519]))).await;
+    assert_eq!((negotiated().await.0, status(&mut open).await), (Some(NamedGroup::X25519), 421));
 }
 
 #[tokio::test]
