@@ -9,6 +9,7 @@ static_resources:
           "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
           stat_prefix: in
           codec_type: AUTO
+          $manager
           route_config:
             virtual_hosts:
             - name: all
@@ -18,7 +19,9 @@ static_resources:
               routes:
               - match: { prefix: / }
                 route: { cluster: backend }
+            $hosts
           http_filters:
+          $filters
           - name: router
             typed_config: { "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router }
   - name: tls
@@ -30,6 +33,8 @@ static_resources:
         typed_config:
           "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.DownstreamTlsContext
           common_tls_context:
+            # BoringSSL has no setting for the ciphers of TLS 1.3, and follows the client.
+            tls_params: { tls_minimum_protocol_version: TLSv1_3, ecdh_curves: [X25519MLKEM768, X25519] }
             alpn_protocols: [h2, http/1.1]
             tls_certificates:
             - certificate_chain: { filename: $folder/server.pem }

@@ -1,5 +1,6 @@
 """The scenarios: what the load generators do, and what they saw."""
 
+import json
 import os
 import re
 import select
@@ -9,7 +10,9 @@ import subprocess
 import tempfile
 import time
 
-from proxies import LOAD_CORE, SIZES, path
+import peers
+import tls
+from proxies import HERE, LOAD_CORE, SIZES, path
 
 CONNECTIONS = 1000
 # Requests a second that leave room on both cores, also with a mirrored request for each.
@@ -48,7 +51,7 @@ def repeated(seconds, run):
 
 
 def h2load(url, *options):
-    out = generate(["h2load", "-t1", *options, url])
+    out = generate(["h2load", "-t1", f"--groups={tls.GROUP}", f"--tls13-ciphers={tls.CIPHER}", *options, url])
     failed = re.search(r"requests:.*, ([1-9]\d*) failed.*\nstatus codes:.*", out)
     return dict(
         requests=int(re.search(r"(\d+) succeeded", out).group(1)),
@@ -102,21 +105,10 @@ def paced(proxy, seconds, pace=PACE):
     return dict(percentiles(sorted(latencies)), errors=f"{len(sent)} without an answer" if sent else "")
 
 
-def handshakes(proxy, seconds, resume):
+def handshakes(proxy, seconds, resume, group=tls.GROUP):
     """One request on each connection over TLS 1.3. Load generators do not tell whether a session was resumed."""
-    session = None
-
-    def once():
-        nonlocal session
-        tcp = socket.create_connection(("127.0.0.1", proxy.tls))
-        tcp.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        with asked(TLS.wrap_socket(tcp, server_hostname="bench.example.com", session=session)) as connection:
-            if (connection.version(), connection.session_reused) != ("TLSv1.3", bool(session)):
-                raise SystemExit(f"a handshake was of {connection.version()}, resumed: {connection.session_reused}")
-            session = connection.session if resume else None
-        return dict(requests=1, errors="")
-
-    return repeated(seconds, once)
+    client = [peers.program("python3"), os.path.join(HERE, "handshakes.py"), str(proxy.tls), str(seconds)]
+    return json.loads(generate(client + ["--resume"] * resume, group))
 
 
 def posts(seconds, size, url, *options):
@@ -162,6 +154,7 @@ SCENARIOS = {
     "5000/s": lambda proxy, seconds: paced(proxy, seconds, 5000),
     "connect": lambda proxy, seconds: SCENARIOS["h1"](proxy.at("/", ["Connection: close"]), seconds),
     "handshake": lambda proxy, seconds: handshakes(proxy, seconds, resume=False),
+    "mlkem": lambda proxy, seconds: handshakes(proxy, seconds, resume=False, group=tls.HYBRID_GROUP),
     "resumed": lambda proxy, seconds: handshakes(proxy, seconds, resume=True),
     "1 MiB": lambda proxy, seconds: SCENARIOS["h1"](proxy.at(path("1 MiB")), seconds),
     "1 MiB+tls": lambda proxy, seconds: SCENARIOS["h1+tls"](proxy.at(path("1 MiB")), seconds),
@@ -196,8 +189,8 @@ def asked(connection):
     return connection
 
 
-def generate(command):
-    done = subprocess.run(["taskset", "-c", LOAD_CORE] + command, capture_output=True, text=True)
+def generate(command, group=tls.GROUP):
+    done = subprocess.run(["taskset", "-c", LOAD_CORE] + command, capture_output=True, text=True, env=tls.environment(group))
     if done.returncode:
         raise SystemExit(f"{' '.join(command)} failed: {done.stderr or done.stdout}")
     return done.stdout

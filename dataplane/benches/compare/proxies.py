@@ -12,10 +12,12 @@ import sys
 import tempfile
 import time
 
+import peers
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 NAMES = ["postern", "postern-quiet", "nginx", "nginx-log", "haproxy", "envoy"]
-# Debian has nginx's module for connections in a package of its own. Others build it in.
-STREAM_MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so"
+# What setups.py adds to the templates.
+PARTS = ["production", "manager", "hosts", "filters"]
 SIZES = {"1 KiB": 1 << 10, "16 KiB": 1 << 14, "64 KiB": 1 << 16, "1 MiB": 1 << 20}
 PROXY_CORE, LOAD_CORE = (str(core) for core in sorted(os.sched_getaffinity(0))[:2])
 
@@ -57,6 +59,7 @@ class Started:
     def start_all(self):
         certificate(self.folder)
         files(self.folder)
+        os.makedirs(os.path.join(self.folder, peers.NGINX_TEMPORARY))
         self.backend = self.start_backend()
         self.spawn("sockets", LOAD_CORE, [sys.executable, os.path.join(HERE, "websocket.py"), str(self.backend)])
         if self.args.only:
@@ -69,35 +72,36 @@ class Started:
     def start_backend(self, *prefix):
         port = free_port()
         config = self.written("backend.conf", body="x" * 1023 + "\\n", backend=port)
-        self.spawn(f"backend-{port}", LOAD_CORE, [*prefix, "nginx", "-p", self.folder, "-c", config])
-        wait_for(port)
+        self.spawn(f"backend-{port}", LOAD_CORE, [*prefix, peers.program("nginx"), "-p", self.folder, "-c", config])
+        wait_for(port, self.log(f"backend-{port}"))
         return port
 
-    def start(self, name, *options, **infrastructure):
-        """A proxy with these options more, or None if its program is not there. Keywords are for the Gateway."""
+    def start(self, name, *options, parts=None, **infrastructure):
+        """A proxy with these options more, or None if its program is not there. Parts fill its template, and keywords are for the Gateway."""
         plain, tls = free_port(), free_port()
-        command = self.command(name, plain, tls, infrastructure)
+        command = self.command(name, plain, tls, parts or {}, infrastructure)
         if not shutil.which(command[0]):
             print(f"{name} is left out: {command[0]} is not there", file=sys.stderr)
             return None
         process = self.spawn(name, ",".join([PROXY_CORE, LOAD_CORE][: self.args.workers]), [*command, *options])
-        wait_for(plain)
-        wait_for(tls)
+        wait_for(plain, self.log(name))
+        wait_for(tls, self.log(name))
         return Proxy(plain, tls, process)
 
-    def command(self, name, plain, tls, infrastructure):
+    def command(self, name, plain, tls, parts, infrastructure):
         ports = dict(plain=plain, tls=tls, workers=self.args.workers)
+        ports |= {part: string.Template(parts.get(part, "")).safe_substitute(ports) for part in PARTS}
         templates = "layer4/" if self.args.only == "layer4" else ""
         if name.startswith("nginx"):
-            module = f"load_module {STREAM_MODULE};" if os.path.exists(STREAM_MODULE) else ""
+            module = f"load_module {peers.stream_module()};"
             log = f"include {os.path.join(HERE, 'nginx-log.conf')};" if name == "nginx-log" else "access_log off;"
             level = name.partition("-gzip-")[2]
             gzip = f"gzip on; gzip_types *; gzip_vary on; gzip_comp_level {level};" if level else ""
             config = self.written(templates + "nginx.conf", module=module, access_log=log, gzip=gzip, **ports)
-            return ["nginx", "-p", self.folder, "-c", config]
+            return [peers.program("nginx-layer4" if templates else "nginx"), "-p", self.folder, "-c", config]
         if name in ("haproxy", "haproxy-splice"):
             splice = "option splice-auto" if name == "haproxy-splice" else ""
-            return ["haproxy", "-db", "-f", self.written(templates + "haproxy.cfg", splice=splice, **ports)]
+            return [peers.program("haproxy"), "-db", "-f", self.written(templates + "haproxy.cfg", splice=splice, **ports)]
         if name == "envoy":
             config = self.written("envoy.yaml", **ports)
             return [self.args.envoy or "envoy", "-c", config, "--concurrency", str(self.args.workers), "-l", "error", "--disable-hot-restart"]
@@ -123,8 +127,11 @@ class Started:
         with open(os.path.join(self.folder, file), "rb") as file:
             return base64.b64encode(file.read()).decode()
 
+    def log(self, name):
+        return os.path.join(self.folder, f"{name}.log")
+
     def spawn(self, name, core, command):
-        log = open(os.path.join(self.folder, f"{name}.log"), "w")
+        log = open(self.log(name), "w")
         null = open(os.devnull, "w")
         process = subprocess.Popen(["taskset", "-c", core] + command, stdout=null, stderr=log, cwd=self.folder)
         self.processes.append(process)
@@ -184,11 +191,12 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def wait_for(port):
+def wait_for(port, log):
     for _ in range(100):
         try:
             socket.create_connection(("127.0.0.1", port), 1).close()
             return
         except OSError:
             time.sleep(0.1)
-    raise SystemExit(f"nothing listens at 127.0.0.1:{port} after 10 s")
+    with open(log) as file:
+        raise SystemExit(f"nothing listens at 127.0.0.1:{port} after 10 s, and {os.path.basename(log)} has:\n{file.read()}")

@@ -7,7 +7,7 @@ def table(samples):
     """One table for each scenario that has load, one for memory."""
     scenarios = list(dict.fromkeys(sample["scenario"] for sample in samples))
     loads = [name for name in scenarios if any("us" in sample for sample in samples if sample["scenario"] == name)]
-    memory = [name for name in scenarios if name not in loads]
+    memory = list(dict.fromkeys(sample["scenario"] for sample in samples if "mib" in sample))
     proxies = list(dict.fromkeys(sample["proxy"] for sample in samples))
     lines = []
     for title, field, unit in (("us/req", "us", 1), ("kreq/s", "rate", 1000)):
@@ -30,7 +30,7 @@ def table(samples):
 def compared(samples, difference):
     """Medians, and how each proxy compares with the first one in the same round: median of the ratios or differences, and its
     95 % confidence interval."""
-    samples = [sample for sample in samples if "round" in sample]
+    samples = [sample for sample in samples if "round" in sample or "unsupported" in sample]
     names = list(dict.fromkeys(sample["proxy"] for sample in samples))
     columns = list(dict.fromkeys((s["scenario"], field) for s in samples for field in ("us", "p50", "p99") if field in s))
     titles = dict(us="us/req", p50="p50 us", p99="p99 us")
@@ -42,7 +42,10 @@ def compared(samples, difference):
         for column in columns:
             own, first = values(samples, name, *column), values(samples, names[0], *column)
             if not own:
-                cells += ["-", ""]
+                cells += [absent(samples, name, column[0]), ""]
+                continue
+            if not first:
+                cells += [f"{statistics.median(own):.1f}", "-"]
                 continue
             pairs = sorted(a - b if difference else a / b for a, b in zip(own, first))
             outside = max(int(len(pairs) / 2 - 0.98 * len(pairs) ** 0.5), 0)
@@ -56,14 +59,22 @@ def spread(samples, proxy, scenario, field, digits, unit=1):
     """min/**median**/max, or the one value."""
     seen = [value / unit for value in values(samples, proxy, scenario, field)]
     if not seen:
-        return "-"
+        return absent(samples, proxy, scenario)
     if len(seen) == 1:
         return f"{seen[0]:.{digits}f}"
     return f"{min(seen):.{digits}f}/**{statistics.median(seen):.{digits}f}**/{max(seen):.{digits}f}"
 
 
+def absent(samples, proxy, scenario):
+    return "unsupported" if values(samples, proxy, scenario, "unsupported") else "-"
+
+
 def values(samples, proxy, scenario, field):
     return [s[field] for s in samples if s["proxy"] == proxy and s["scenario"] == scenario and field in s]
+
+
+def unsupported(samples):
+    return "\n".join(f"Unsupported: {s['proxy']} {s['scenario']}: {s['unsupported']}" for s in samples if "unsupported" in s)
 
 
 def errors(samples):
