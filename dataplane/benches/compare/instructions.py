@@ -1,167 +1,97 @@
 #!/usr/bin/env python3
-"""Counts the instructions that Postern executes for a request, with and without guards: see README.md."""
+"""Counts Postern's instructions, allocations, system calls and clock reads for a request or a connection: see README.md."""
 
 import argparse
-import base64
-import hmac
 import json
-import re
-import socket
-import subprocess
+import shutil
+import sys
 import tempfile
-import time
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
-from string import Template
-from typing import NamedTuple
 
-REQUESTS = 10_000
-SECRET = b"a key for the benchmark, and for nothing else"
-Manifest = dict[str, object]
+from counting import cases, clock, measure
+from counting.profile import FIGURES
 
-
-class Case(NamedTuple):
-    """Objects that are added to the plain Gateway, and the headers that requests need to pass them."""
-
-    objects: list[Manifest]
-    headers: list[str]
+RECORD = Path(__file__).with_name("counts.json")
+TOLERANCE = 0.02
+# The tolerance of figures near zero, such as one allocation in a hundred requests.
+LEAST = 0.02
+Figures = dict[str, float]
 
 
-def manifest(version: str, kind: str, **fields: object) -> Manifest:
-    """An object named `bench`."""
-    return {"apiVersion": version, "kind": kind, "metadata": {"name": "bench", "namespace": "bench"}, **fields}
+def arguments(names: list[str]) -> argparse.Namespace:
+    """Parses the command line, and checks that the programs are there."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("postern", help="the program, with its symbols")
+    parser.add_argument("--case", action="append", choices=names, help="count only this case; repeatable")
+    parser.add_argument("--profiles", type=Path, metavar="DIR", help="keep the profiles in this folder, for callgrind_annotate")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--record", action="store_true", help=f"write the figures of the counted cases to {RECORD.name}")
+    mode.add_argument("--check", action="store_true", help=f"fail if a figure is more than 2 %% above that in {RECORD.name}")
+    args = parser.parse_args()
+    if missing := [it for it in (args.postern, "valgrind", "vgdb", "nm", "objdump", "openssl", "taskset") if not shutil.which(it)]:
+        parser.error(f"missing: {' '.join(missing)}")
+    return args
 
 
-def policy(kind: str, **spec: object) -> Manifest:
-    """A policy for the whole Gateway."""
-    target = {"group": "gateway.networking.k8s.io", "kind": "Gateway", "name": "bench"}
-    return manifest("postern.dev/v1alpha1", kind, spec={"targetRefs": [target], **spec})
+def shown(value: float) -> str:
+    """A figure with the digits that matter."""
+    return f"{value:,.0f}" if value >= 1000 else f"{value:.2f}"
 
 
-def base64url(data: bytes) -> str:
-    """The encoding of JOSE."""
-    return base64.urlsafe_b64encode(data).decode().rstrip("=")
+def cell(value: float, recorded: float | None) -> str:
+    """A figure, with its change if that is above the noise."""
+    change = (value / recorded - 1) * 100 if recorded else 0
+    return shown(value) + (f" ({change:+.1f} %)" if abs(change) >= 0.5 else "")
 
 
-def token() -> str:
-    """A token of 800 bytes. Its algorithm does not matter, since only the first request verifies it."""
-    claims = {"iss": "bench", "sub": "ada", "aud": "bench", "exp": int(time.time()) + 3600, "padding": "x" * 474}
-    signed = ".".join(base64url(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
-    return f"{signed}.{base64url(hmac.digest(SECRET, signed.encode(), 'sha256'))}"
+def grown(name: str, counted: Figures, recorded: Figures) -> list[str]:
+    """A line for each figure of a case that is too high, or has no record."""
+    lines = []
+    for figure, value in counted.items():
+        if figure not in recorded:
+            lines.append(f"{name}: {figure} are not recorded")
+        elif value > recorded[figure] + max(recorded[figure] * TOLERANCE, LEAST):
+            lines.append(f"{name}: {figure} have grown from {shown(recorded[figure])} to {cell(value, recorded[figure])}")
+    return lines
 
 
-def authenticated(method: Manifest, entries: dict[str, str], header: str) -> Case:
-    """A case with one method of authentication, and its Secret."""
-    secret = manifest("v1", "Secret", stringData=entries)
-    return Case([policy("AccessPolicy", authentication={"anyOf": [method]}), secret], [header])
-
-
-def cases() -> dict[str, Case]:
-    """Every case by its name. The first one is the baseline."""
-    networks = ["127.0.0.0/8", *(f"10.{n // 100}.{n % 100 * 2}.0/24" for n in range(9_999))]
-    limit = {"name": "client", "key": ["client.address"], "requests": 1_000_000, "per": "1s"}
-    jwt = {"issuer": "bench", "audiences": ["bench"], "keys": {"secretRef": {"name": "bench"}}}
-    key_set = json.dumps({"keys": [{"kty": "oct", "alg": "HS256", "k": base64url(SECRET)}]})
-    bearer, key = f"Authorization: Bearer {token()}", SECRET.hex()[:40]
-    return {
-        "plain": Case([], []),
-        "addresses": Case([policy("AccessPolicy", addresses={"allow": networks})], []),
-        "limit": Case([policy("RateLimitPolicy", limits=[limit])], []),
-        "api-key": authenticated({"apiKey": {"secretRefs": [{"name": "bench"}]}}, {"ada": key}, f"X-API-Key: {key}"),
-        "jwt": authenticated({"jwt": jwt}, {"jwks": key_set}, bearer),
-        "unchecked-token": Case([], [bearer]),
-    }
-
-
-def gateway() -> list[Manifest]:
-    """The route of the other benchmarks: a path prefix, and one added header."""
-    listener = {"name": "plain", "port": 80, "protocol": "HTTP"}
-    added = {"type": "RequestHeaderModifier", "requestHeaderModifier": {"set": [{"name": "X-Bench", "value": "yes"}]}}
-    rule = {"filters": [added], "backendRefs": [{"name": "web", "port": 80}]}
-    api = "gateway.networking.k8s.io/v1"
-    return [
-        manifest(api, "Gateway", spec={"gatewayClassName": "postern", "listeners": [listener]}),
-        manifest(api, "HTTPRoute", spec={"parentRefs": [{"name": "bench"}], "rules": [rule]}),
-        manifest("v1", "Service", spec={"ports": [{"port": 80}]}, metadata={"name": "web", "namespace": "bench"}),
-    ]
-
-
-def free_port() -> int:
-    """A port of the loopback address."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
-
-
-@contextmanager
-def listening(command: list[str], port: int) -> Iterator[int]:
-    """Runs a server until the end of the block, and yields its process ID once it accepts connections."""
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-        try:
-            deadline = time.monotonic() + 120
-            while True:
-                with socket.socket() as probe:
-                    if probe.connect_ex(("127.0.0.1", port)) == 0:
-                        break
-                if process.poll() is not None or time.monotonic() > deadline:
-                    raise SystemExit(f"{command[0]} does not listen on port {port}")
-                time.sleep(0.1)
-            yield process.pid
-        finally:
-            process.kill()
-
-
-def send(port: int, requests: int, headers: list[str]) -> None:
-    """Sends requests over 32 connections. All must succeed."""
-    command = ["h2load", "--h1", "-c32", f"-n{requests}", *(f"--header={it}" for it in headers), f"http://127.0.0.1:{port}/"]
-    output = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    if f"status codes: {requests} 2xx" not in output:
-        raise SystemExit(f"not all requests succeeded:\n{output}")
-
-
-def count(postern: str, case: Case, backend: int, profile: Path) -> float:
-    """The instructions of all threads for each request, after a warm-up. Callgrind writes its result to `profile`.1."""
-    port = free_port()
-    # A folder of its own, since Postern reads its files again when anything changes beside them.
-    with tempfile.TemporaryDirectory() as folder:
-        file = Path(folder, "bench.yaml")
-        file.write_text("\n---\n".join(json.dumps(it) for it in gateway() + case.objects))
-        # One processor gives one worker.
-        valgrind = ["taskset", "-c", "0", "valgrind", "-q", "--tool=callgrind", f"--callgrind-out-file={profile}"]
-        places = [f"--backend=bench/web=http://127.0.0.1:{backend}", f"--bind=80=127.0.0.1:{port}"]
-        with listening([*valgrind, postern, "serve", "-f", str(file), "--access-log", *places], port) as pid:
-            for requests, action in ((1000, "--zero"), (REQUESTS, "--dump")):
-                send(port, requests, case.headers)
-                subprocess.run(["callgrind_control", action, str(pid)], check=True, capture_output=True)
-    return int(re.findall(r"^totals: (\d+)", Path(f"{profile}.1").read_text(), re.MULTILINE)[0]) / REQUESTS
+def count(postern: str, chosen: dict[str, cases.Case], recorded: dict[str, Figures], profiles: Path | None) -> dict[str, Figures]:
+    """Counts the cases, and prints a row of a Markdown table after each."""
+    guards = cases.guards()
+    print(f"| case | per | {' | '.join(FIGURES)} | instructions added to plain |\n{'|---' * (3 + len(FIGURES))}|", flush=True)
+    counted: dict[str, Figures] = {}
+    for name, case in chosen.items():
+        exact = measure.count(postern, case, profiles / name.replace(" ", "") if profiles else None)
+        counted[name] = {figure: round(value, None if value >= 1000 else 2) for figure, value in exact.items()}
+        cells = [cell(value, recorded.get(name, {}).get(figure)) for figure, value in counted[name].items()]
+        plain = counted.get("plain") if name in guards else None
+        added = f"{(exact['instructions'] / plain['instructions'] - 1) * 100:+.1f} %" if plain else ""
+        print(f"| {name} | {case.unit} | {' | '.join(cells)} | {added} |", flush=True)
+    return counted
 
 
 def main() -> None:
-    """Prints a Markdown table."""
-    known = cases()
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("postern", help="the program")
-    parser.add_argument("--case", action="append", choices=list(known), help="count only this case; repeatable")
-    parser.add_argument("--profiles", type=Path, help="keep the profiles in this folder, for callgrind_annotate")
-    args = parser.parse_args()
-    with tempfile.TemporaryDirectory() as folder:
-        backend, config = free_port(), Path(folder, "nginx.conf")
-        config.write_text(Template(BACKEND).substitute(folder=folder, port=backend, body="x" * 1024))
-        with listening(["nginx", "-p", folder, "-c", str(config)], backend):
-            print("| Case | Instructions per request | Added |\n|---|---|---|")
-            baseline = 0.0
-            for name in args.case or known:
-                counted = count(args.postern, known[name], backend, (args.profiles or Path(folder)) / name)
-                baseline = baseline or counted
-                print(f"| {name} | {counted:,.0f} | {(counted / baseline - 1) * 100:+.1f} % |", flush=True)
+    """Counts, and records or checks the figures."""
+    known = cases.scenarios() | cases.guards()
+    args = arguments(list(known))
+    recorded: dict[str, Figures] = json.loads(RECORD.read_text()) if RECORD.exists() else {}
+    if args.profiles:
+        args.profiles.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="postern-counts-") as folder:
+        postern = clock.stopped(args.postern, Path(folder))
+        if not postern:
+            message = "the clock can be stopped only in a program for x86-64 that has its symbols and is linked statically"
+            if args.record or args.check:
+                sys.exit(f"{message}\nhint: `.ci/run programs` builds one")
+            print(f"note: {message}, so these figures include timers", file=sys.stderr)
+        counted = count(postern or args.postern, {it: known[it] for it in args.case or known}, recorded, args.profiles)
+    if args.record:
+        merged = recorded | counted
+        lines = [f"  {json.dumps(name)}: {json.dumps(merged[name])}" for name in known if name in merged]
+        RECORD.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+    if args.check and (lines := [it for name in counted for it in grown(name, counted[name], recorded.get(name, {}))]):
+        sys.exit("\n".join([*lines, "hint: --profiles shows where. If the cost is intended, run --record and commit the result"]))
 
-
-BACKEND = """
-daemon off; master_process off; pid $folder/nginx.pid; error_log stderr crit;
-events {}
-http { access_log off; keepalive_requests 1000000; server { listen 127.0.0.1:$port; return 200 "$body"; } }
-"""
 
 if __name__ == "__main__":
     main()

@@ -1,0 +1,102 @@
+"""Runs Postern under callgrind with the load of one case."""
+
+import base64
+import json
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from pathlib import Path
+from string import Template
+
+import manifests
+
+from counting import profile, turns
+from counting.backend import Backend
+from counting.cases import Case
+from counting.clients import Ports
+
+WARM_UP = 3
+CALLGRIND = [
+    "valgrind", "-q", "--tool=callgrind", "--instr-atstart=no", "--collect-systime=yes", "--separate-threads=yes",
+    "--compress-strings=no", "--compress-pos=no",
+]
+
+
+def configure(folder: Path, case: Case) -> Path:
+    """Writes the Gateway of the comparison with a new certificate, and the objects of the case."""
+    command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=bench.example.com"
+    more = "-addext subjectAltName=DNS:bench.example.com -addext basicConstraints=CA:FALSE -keyout key -out certificate"
+    subprocess.run(f"{command} {more}".split(), cwd=folder, check=True, capture_output=True)
+    pair = {it: base64.b64encode((folder / it).read_bytes()).decode() for it in ("certificate", "key")}
+    template = Template((Path(__file__).parents[1] / "postern.yaml").read_text())
+    gateway = template.substitute(pair, infrastructure=json.dumps(manifests.infrastructure(case.objects)))
+    # A folder of its own, since Postern reads its files again when anything changes beside them.
+    file = folder / "manifests/bench.yaml"
+    file.parent.mkdir()
+    file.write_text(gateway + manifests.text(case.objects))
+    return file
+
+
+def free_ports() -> Ports:
+    """Two ports of the loopback address."""
+    with socket.create_server(("127.0.0.1", 0)) as plain, socket.create_server(("127.0.0.1", 0)) as tls:
+        return Ports(plain.getsockname()[1], tls.getsockname()[1])
+
+
+def listens(port: int) -> bool:
+    """Whether a port accepts connections."""
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+@contextmanager
+def serving(command: list[str], ports: Ports) -> Iterator[int]:
+    """Runs Postern until the end of the block, and yields its process ID once it accepts connections."""
+    cores = os.sched_getaffinity(0)
+    # One processor gives one worker.
+    with subprocess.Popen(["taskset", "-c", str(min(cores)), *command], stdout=subprocess.DEVNULL) as process:
+        try:
+            deadline = time.monotonic() + turns.PATIENCE
+            while not all(map(listens, ports)):
+                if process.poll() is not None or time.monotonic() > deadline:
+                    raise SystemExit(f"Postern does not listen on the ports {ports.plain} and {ports.tls}")
+                time.sleep(0.1)
+            # The workers are there, and may now use any processor that is free.
+            for thread in os.listdir(f"/proc/{process.pid}/task"):
+                with suppress(ProcessLookupError):
+                    os.sched_setaffinity(int(thread), cores)
+            yield process.pid
+        finally:
+            process.kill()
+
+
+def count(postern: str, case: Case, keep: Path | None) -> dict[str, float]:
+    """The figures of the worker thread for each response, after a warm-up. Its profile is copied to `keep`."""
+    with tempfile.TemporaryDirectory(prefix="postern-counts-") as folder, closing(Backend(case.request)) as backend:
+        ports, pipes = free_ports(), f"--vgdb-prefix={folder}/vgdb"
+        command = [
+            *CALLGRIND, pipes, f"--callgrind-out-file={folder}/profile",
+            postern, "serve", "-f", str(configure(Path(folder), case)), "--access-log",
+            f"--backend=bench/web=http://127.0.0.1:{backend.port}", f"--bind=80=127.0.0.1:{ports.plain}",
+            f"--bind=443=127.0.0.1:{ports.tls}", *["--all-parameters"] * bool(manifests.infrastructure(case.objects)),
+        ]
+        with serving(command, ports) as pid:
+            clients = [case.client(ports, case.request) for _ in range(case.clients)]
+            # A dump ends the warm-up, since the command `zero` keeps the counts of system calls.
+            for rounds, action in ((1, "instrumentation on"), (WARM_UP, "dump"), (case.rounds, "dump")):
+                responses = turns.play(pid, backend, clients, rounds)
+                subprocess.run(["vgdb", pipes, f"--pid={pid}", *action.split()], check=True, capture_output=True)
+        threads = {it: profile.read(it) for it in Path(folder).glob("profile.2-*")}
+        worker = max(threads, key=lambda it: threads[it]["instructions"])
+        if threads[worker]["instructions"] < 0.95 * sum(it["instructions"] for it in threads.values()):
+            raise SystemExit("the worker has executed less than 95 % of the instructions, and only the worker is counted")
+        if not threads[worker]["allocations"]:
+            raise SystemExit("the profile has no call of an allocator: the program needs its symbols")
+        if keep:
+            shutil.copy(worker, keep)
+    return {figure: threads[worker][figure] / responses for figure in profile.FIGURES}
