@@ -17,6 +17,9 @@ use crate::codec::target::{Rewrites, routed};
 #[derive(Clone, Copy)]
 pub(crate) struct CountedRequest<'a> {
     pub(crate) attributes: Attributes<'a>,
+    /// The head before it lost the headers that the AccessPolicies of its route write; `None` if no limit needs it. The limits of the
+    /// listener read this one, or a route could escape them by naming a header that they match.
+    pub(crate) at_listener: Option<&'a RequestHeader>,
     pub(crate) rewrites: &'a Rewrites,
     pub(crate) clients: Clients<'a>,
 }
@@ -30,6 +33,14 @@ pub(super) enum Value<'a> {
 }
 
 impl<'a> CountedRequest<'a> {
+    /// Returns the request as the limits of an attachment see it.
+    pub(super) fn seen_by(mut self, attached: &Attached) -> Self {
+        if let Some(head) = self.at_listener.filter(|_| attached.is_of_listener) {
+            self.attributes.head = head;
+        }
+        self
+    }
+
     pub(super) fn is_counted_by(&self, limit: &CompiledLimit) -> bool {
         limit.counted.counts_all() || self.routed(|it| limit.counted.counts(it, self.attributes.client.ip))
     }

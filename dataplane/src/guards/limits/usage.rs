@@ -53,6 +53,7 @@ impl<'t> Usage<'t> {
         let mut has_remote = false;
         for attached in self.covering.iter() {
             for limit in attached.policy.limits(phase) {
+                let request = &request.seen_by(attached);
                 if limit.is_remote {
                     has_remote = true;
                 } else if request.is_counted_by(limit) {
@@ -78,7 +79,7 @@ impl<'t> Usage<'t> {
         refusal: &mut Refusal,
     ) -> Result<(), Fault> {
         for attached in self.covering.iter() {
-            let policy = &*attached.policy;
+            let (policy, request) = (&*attached.policy, &request.seen_by(attached));
             let mut limits =
                 Vec::from_iter(policy.limits(phase).filter(|it| it.is_remote && request.is_counted_by(it)));
             if limits.is_empty() {

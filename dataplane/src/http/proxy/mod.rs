@@ -198,7 +198,8 @@ async fn route(
             let (listener, chain) = guarded.ok_or(Fault::NoRoute)?;
             record.listener = Some(listener);
             let state = &without_slot(state);
-            let request = Guarded { downstream, context, state, deadlines, filters, record };
+            let request =
+                Guarded { downstream, context, state, deadlines, filters, record, at_listener: None };
             tokio::select! {
                 biased;
                 reply = request.without_rule(&chain, &rewrites) => reply.map(ControlFlow::Break),
@@ -231,7 +232,8 @@ async fn forward<'a>(
         Some(chain) => {
             let may_wait = chain.may_wait || state.limits.as_ref().is_some_and(|it| it.may_wait);
             state = if may_wait { without_slot(state) } else { state };
-            let request = Guarded { downstream, context, state: &state, deadlines, filters, record };
+            let request =
+                Guarded { downstream, context, state: &state, deadlines, filters, record, at_listener: None };
             match request.of_rule(chain, matched).await? {
                 ControlFlow::Continue(rewrites) => rewrites,
                 ControlFlow::Break(reply) => return Ok(Some(reply)),

@@ -36,6 +36,8 @@ pub(in crate::http::proxy) struct Guarded<'r, 'f> {
     pub(in crate::http::proxy) deadlines: &'r Deadlines,
     pub(in crate::http::proxy) filters: &'r mut PassedFilters<'f>,
     pub(in crate::http::proxy) record: &'r mut RequestRecord,
+    /// `None` at first: see [`crate::guards::limits::CountedRequest::at_listener`].
+    pub(in crate::http::proxy) at_listener: Option<Box<RequestHeader>>,
 }
 
 /// The head as authorization services have left it, with what replaces parts of it.
@@ -89,6 +91,10 @@ impl<'r, 'f> Guarded<'r, 'f> {
         chain: &Chain,
         matched: &'f MatchedRoute,
     ) -> Result<ControlFlow<LocalReply, Rewrites>, Fault> {
+        let of_listener = || self.state.limits.as_ref()?.covering(&matched.listener, None);
+        if !chain.written_by_rule.is_empty() && of_listener().is_some() {
+            self.at_listener = Some(Box::new(self.downstream.request().clone()));
+        }
         chain.written_by_rule.iter().for_each(|name| remove_header(self.downstream.request_mut(), name));
         let mut preflight = None;
         // A refusal has to pass the filters of the rule, or a browser could not read it.

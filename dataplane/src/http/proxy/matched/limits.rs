@@ -31,7 +31,7 @@ impl<'r> Guarded<'r, '_> {
         rewrites: &Rewrites,
         clients: Clients<'_>,
     ) -> Result<(), Fault> {
-        let request = self.counted(self.downstream.request(), rewrites, clients);
+        let request = self.counted(self.downstream.request(), self.at_listener.as_deref(), rewrites, clients);
         let limited = match usage.take(phase, &request, &mut self.record.refusal) {
             // Boxed: few policies have a service, and this future would enlarge that of every connection.
             Ok(true) => Box::pin(self.ask_services(usage, phase, rewrites, clients)).await,
@@ -55,7 +55,7 @@ impl<'r> Guarded<'r, '_> {
     ) -> Result<(), Fault> {
         // A copy, because watching the client takes all of its session.
         let head = self.downstream.request().clone();
-        let request = self.counted(&head, rewrites, clients);
+        let request = self.counted(&head, self.at_listener.as_deref(), rewrites, clients);
         let context = self.context.for_filters(self.state, Bytes::new(), &self.record.trace);
         let limited = tokio::select! {
             biased;
@@ -69,12 +69,13 @@ impl<'r> Guarded<'r, '_> {
     fn counted<'a>(
         &self,
         head: &'a RequestHeader,
+        at_listener: Option<&'a RequestHeader>,
         rewrites: &'a Rewrites,
         clients: Clients<'a>,
     ) -> CountedRequest<'a> {
         let inbound = &self.context.inbound;
         let client = self.filters.identity().map_or_else(|| inbound.client.into(), |it| it.client);
         let attributes = Attributes { head, client, scheme: inbound.scheme(), port: inbound.port };
-        CountedRequest { attributes, rewrites, clients }
+        CountedRequest { attributes, at_listener, rewrites, clients }
     }
 }

@@ -186,3 +186,20 @@ fn limit_of_a_route_takes_the_identity_from_its_own_namespace() {
         assert_eq!(["GET /a", "GET /b", "GET /b"].map(|it| send(&gateway, it, &keys).status), statuses);
     }
 }
+
+#[test]
+fn policy_of_a_route_hides_no_header_from_the_limits_of_its_listener() {
+    let backend = Backend::echo();
+    let writing =
+        on_rule(two_rules(&backend), 0, "shop/own", json!({ "writtenHeaders": ["x-plan"], "audits": true }));
+    let (gold, free) = ("X-Plan: gold\r\n", "X-Plan: free\r\n");
+    let by_plan = || hourly("one", &["http.request.header.x-plan"], 1);
+    let matches = json!([{ "headers": [{ "name": "x-plan", "type": "Exact", "value": "gold" }] }]);
+    for limit in [by_plan(), with(hourly("one", &[], 1), "matches", matches)] {
+        let gateway = Gateway::with(|_| (), limiting_listener(writing.clone(), "shop/p", policy([limit])));
+        assert_eq!(get_with(&gateway, [gold, free, gold]), [200, 200, 429]);
+    }
+    // A client cannot choose its counter in a limit of the route itself.
+    let gateway = Gateway::with(|_| (), limiting_route(writing, None, "shop/p", policy([by_plan()])));
+    assert_eq!(get_with(&gateway, [gold, free]), [200, 429]);
+}
