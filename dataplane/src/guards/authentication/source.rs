@@ -96,7 +96,11 @@ impl Source {
         };
         let credential = match self {
             Self::Scheme(scheme) => after(scheme).filter(|it| it.first().is_none_or(u8::is_ascii_whitespace)),
-            Self::Header(_, prefix) => after(prefix),
+            // Backends may split at any white space, so a tab must not hide a credential from the check.
+            Self::Header(_, prefix) => match prefix.strip_suffix(' ') {
+                Some(word) => after(word).filter(|it| it.first().is_some_and(u8::is_ascii_whitespace)),
+                None => after(prefix),
+            },
             Self::Cookie(name) => {
                 text.trim_ascii_start().strip_prefix(name.as_bytes())?.trim_ascii_start().strip_prefix(b"=")
             }

@@ -62,6 +62,7 @@ fn claim_selects_the_rule_and_cannot_be_forged() {
         (bearer(None), 200),
         (String::new(), 200),
         (format!("Authorization: Bearer {of_stranger}\r\n"), 401),
+        (format!("Authorization: Bearer\t{of_stranger}\r\n"), 401),
         (bearer(Some("gold")).repeat(2), 401),
     ] {
         assert_eq!(send(&gateway, "/", &(token.clone() + forged)).status, status, "{token}");
