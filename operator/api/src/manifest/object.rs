@@ -233,9 +233,35 @@ fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
     };
     for field in [text, binary] {
         empty_nulls(node, field);
+        if info.kind == "Secret" {
+            found.extend(secret_types(node, field));
+        }
     }
     found.extend(canonical_base64(node, binary, text));
     found
+}
+
+/// Checks that a field of a Secret is a mapping of strings. Unlike the errors of the typed object, these do not quote the value.
+fn secret_types(node: &Node, field: &str) -> Vec<Finding> {
+    let Some(node) = node.field(field) else { return Vec::new() };
+    let wrong = |node: &Node, path, message: &str, hint: &str| Finding {
+        at: node.at,
+        path,
+        message: message.into(),
+        hint: Some(hint.into()),
+    };
+    let entries = match &node.content {
+        Content::Map(entries) => entries,
+        Content::Null => return Vec::new(),
+        _ => return vec![wrong(node, field.into(), "must be a mapping", "write `KEY: VALUE`, with a space")],
+    };
+    let others = entries.iter().filter(|entry| !matches!(entry.value.content, Content::Text(_)));
+    let findings = others.map(|Entry { key, value, .. }| {
+        let mut path = field.to_owned();
+        push_key(&mut path, key);
+        wrong(value, path, "must be a string", "add quotes")
+    });
+    findings.collect()
 }
 
 /// Rewrites base64 values in the one form that the typed object accepts. `text` is the field for plain text.

@@ -270,6 +270,19 @@ fn plain_text_in_place_of_base64_is_an_error_that_names_the_field_for_it() {
     );
 }
 
+#[test]
+fn errors_about_a_secret_do_not_quote_its_values() {
+    let secret =
+        |fields: &str| errors(&format!("apiVersion: v1\nkind: Secret\nmetadata: {{name: a}}\n{fields}\n"));
+    for field in ["data", "stringData"] {
+        let expected =
+            format!("f:5: Secret default/a: {field}: must be a mapping (write `KEY: VALUE`, with a space)");
+        assert_eq!(secret(&format!("{field}:\n  ann:canary")), [expected]);
+        let expected = format!("f:5: Secret default/a: {field}.ann: must be a string (add quotes)");
+        assert_eq!(secret(&format!("{field}:\n  ann: 987654321")), [expected]);
+    }
+}
+
 /// The experimental channel has a pattern for header values, and rules that the standard one has not.
 #[test]
 fn constraints_of_the_experimental_channel_alone_do_not_hold() {
