@@ -62,6 +62,8 @@ class Exchange:
     is_unmatched: bool = False
     # nginx only: whether the Service of the location has no pod.
     lacks_pods: bool = False
+    # nginx only: whether it has chosen an error page, and responded with a page of its own.
+    is_page_denied: bool = False
 
     @property
     def is_served(self):
@@ -144,7 +146,8 @@ class Client:
                 headers = grouped(header.split(":", 1) for header in fields[7:])
                 self.exchanges[probe].calls.append(Call(roles.get(pod.rpartition(".")[0], "backend"), pod, facts, headers))
         for line in (self.running.folder / "proxy.log").read_text().split("\n")[:-1]:
-            probe, upstream, server, ingress, is_unmatched, *_ = [*line.split("|"), ""]
+            probe, page, server, ingress, is_unmatched, lacks_pods, *_ = [*line.split("|"), "", ""]
             if exchange := self.exchanges.get(probe):
-                exchange.lacks_pods = "-empty-" in upstream
+                exchange.lacks_pods = bool(lacks_pods)
+                exchange.is_page_denied = bool(page) and not exchange.body.startswith("pod ")
                 exchange.server, exchange.ingress, exchange.is_unmatched = server, ingress, bool(is_unmatched)

@@ -42,7 +42,7 @@ def differences(theirs, ours):
         # A preflight gets its response before a server-snippet can redirect it.
         return {}
     path = request.target.partition("?")[0]
-    if "%2F" in path and is_redirect(theirs) and is_redirect(ours) and theirs.status != ours.status:
+    if "%2F" in path and is_redirect(theirs) and is_redirect(ours) and (theirs.status != ours.status or not theirs.ingress):
         # The pattern of a redirect matches only if %2F is a slash, so the next redirect applies.
         return {}
     if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
@@ -51,10 +51,11 @@ def differences(theirs, ours):
     if is_canary_alone(theirs, ours):
         return {}
     is_guarded = not ours.is_served and (300 < ours.status < 404 or (ours.status == 500 and ours.calls))
-    if theirs.status in (413, 503) and not theirs.calls and is_guarded:
+    is_early = theirs.status in (413, 503) or (theirs.is_page_denied and theirs.lacks_pods)
+    if is_early and not theirs.calls and is_guarded:
         # nginx checks Content-Length and the Service's pods before guards and redirects, and Postern after them.
         return {}
-    if theirs.status == 403 and not theirs.calls and not is_page(theirs) and "x-code=403 " in ours.body and not ours.calls:
+    if theirs.status == 403 and theirs.is_page_denied and is_page(ours) and theirs.is_served == ours.is_served:
         # An address that is denied for the whole host or controller is denied nginx's error pages, too.
         return {}
     before, after = aspects(theirs), aspects(ours)
@@ -91,6 +92,9 @@ def is_general(aspect, before, after, theirs, path):
             # The service is asked before the size and the pods are looked at, and also about the path with single slashes.
             is_early = theirs.status in (413, 503) and not theirs.calls
             return is_early or ("//" in path and (before, after) == (1, 2))
+        case "set-cookie" if theirs.status == 503 and theirs.lacks_pods and not theirs.calls:
+            # It is the cookie of that service.
+            return before is None
         case "location" if "%2F" in path and before and after:
             # A rewrite in nginx decodes it.
             return normal("/" + before[0].replace("%2F", "/")) == normal("/" + after[0].replace("%2F", "/"))
@@ -114,7 +118,9 @@ def is_general(aspect, before, after, theirs, path):
         return role in ("errors", "body") or (role == "response" and rest != "location") or theirs.status == 413
     # nginx adds fewer headers to 413, to the redirect to the sign-in page, and to what a server-snippet responds before any location.
     is_bare = theirs.status == 413 or is_signing_in(theirs) or not theirs.ingress
-    return role == "response" and is_bare and before is None and rest not in ("location", "set-cookie")
+    # Where the ConfigMap and the location set a header, these responses have the ConfigMap's value.
+    is_added = before is None or (is_signing_in(theirs) and rest == "x-frame-options" and after is not None)
+    return role == "response" and is_bare and is_added and rest not in ("location", "set-cookie")
 
 
 def is_answered_by_choice(exchange):
@@ -235,7 +241,7 @@ ANNOUNCED = {
 }
 
 
-def of_error_pages(found, messages, theirs, ours):
+def of_error_pages(found, messages, snippet, theirs, ours):
     """Returns the aspects that the verdicts about error pages announce. The Service and the error that it is told must be the same."""
     if not is_page(theirs):
         # Without a default backend, nginx replaces errors with one of its own.
@@ -243,8 +249,8 @@ def of_error_pages(found, messages, theirs, ours):
         return ["response |body|status"] * (is_replaced and any(it.startswith("error responses are not replaced") for it in messages))
     # The backend's headers stay.
     kept = [f"{name}$" for name, (before, _) in found.items() if name.startswith("response ") and before is None]
-    if not theirs.ingress and not ours.calls and not is_page(ours):
-        # A server-snippet has returned the status.
+    if (not theirs.ingress or f"return {theirs.status}" in snippet) and not ours.calls and not is_page(ours):
+        # A snippet has returned the status.
         return ["body", "response content-type$", *kept]
     # nginx has no names yet when it refuses a body.
     compared = None if theirs.ingress else 3
@@ -252,8 +258,8 @@ def of_error_pages(found, messages, theirs, ours):
     return ["body", "response (cache-control|vary)$", *kept] * is_same
 
 
-def unannounced(found, verdicts, theirs, ours):
-    """Returns those of the differences that no verdict has announced."""
+def unannounced(found, verdicts, snippet, theirs, ours):
+    """Returns those of the differences that no verdict has announced. `snippet` is the configuration-snippet of the location."""
     if ours.is_served and not theirs.is_served and not is_canary_alone(theirs, ours):
         # No verdict excuses this.
         return {"SERVED, though nginx refuses": (theirs.status, ours.status)}
@@ -271,7 +277,7 @@ def unannounced(found, verdicts, theirs, ours):
         before, after = ([it for it in cookies or [] if not re.match(SESSION_COOKIES, it[0])] for cookies in found["response set-cookie"])
         excused += ["response set-cookie"] * (before == after)
     if any("mirror-target" in it for it in subjects):
-        excused += ["mirror calls"] * (theirs.status == 503 and found.get("mirror calls") == (None, 1))
+        excused += ["mirror calls"] * theirs.lacks_pods
         # The snippets of the test set this header.
         excused += ["mirror header x-tenant"] * (found.get("mirror header x-tenant", (None, []))[1] is None)
     sent = {name.lower(): value for name, value in ours.request.headers}
@@ -285,7 +291,7 @@ def unannounced(found, verdicts, theirs, ours):
         excused.append("" if is_refused else "auth calls|response (set-cookie|cache-control)")
     messages = [it["message"] for it in verdicts if it["verdict"] == "changed"]
     if any(re.search("custom-http-errors|default-backend", it) for it in subjects):
-        excused += of_error_pages(found, messages, theirs, ours)
+        excused += of_error_pages(found, messages, snippet, theirs, ours)
     domains = [it.removeprefix("host *") for it in subjects if it.startswith("host *.")]
     is_nested = any("." in ours.request.host.removesuffix(it) for it in domains if ours.request.host.endswith(it))
     if is_nested and ours.status == 404 and not ours.calls and any(it.startswith("nested subdomains") for it in messages):

@@ -41,7 +41,7 @@ def error_locations(errors):
     for upstream, code in errors:
         headers = {"X-Code": code, "X-Original-URI": "$request_uri", "X-Forwarded-For": "$remote_addr", "Host": "$best_http_host"}
         lines += [f"location @custom_{upstream}_{code} {{", "proxy_intercept_errors off;", *set_headers(headers | ABOUT_INGRESS)]
-        lines += [f"set $proxy_upstream_name {upstream};", "rewrite (.*) / break;", "proxy_pass http://upstream_balancer;", "}"]
+        lines += [f"set $proxy_upstream_name {upstream}; set $page yes;", "rewrite (.*) / break;", "proxy_pass http://upstream_balancer;", "}"]
     return lines
 
 
@@ -211,7 +211,8 @@ class Locations:
             }
         values |= {
             "location_path": (location.ingress_path or "/").replace("$", "${literal_dollar}"),
-            "owner": f"{ingress.key if ingress else ''}|{'unmatched' * (location.upstream == DEFAULT_UPSTREAM)}",
+            "owner": f"{ingress.key if ingress else ''}|{'unmatched' * (location.upstream == DEFAULT_UPSTREAM)}|"
+            + "no pods" * ("-empty-" in location.upstream),
             "proxy_upstream_name": location.upstream,
             "proxy_host": location.upstream,
             "pass_access_scheme": "$scheme",

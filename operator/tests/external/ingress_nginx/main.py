@@ -66,16 +66,17 @@ class Comparison:
         if not theirs.status:
             self.fail("nginx does not respond", f"{place}\n{theirs.body}")
         verdicts = compare.announcements(running, theirs)
+        annotations = running.controller.annotations.get(theirs.ingress)
+        snippet = annotations.values.get("configuration-snippet", "") if annotations else ""
         for proxy, ours in exchanges.items():
             found = compare.differences(theirs, ours)
-            left = compare.unannounced(found, verdicts, theirs, ours)
+            left = compare.unannounced(found, verdicts, snippet, theirs, ours)
             if proxy == "live" and left.get("certificate") == ("own", "default") and running.lacks_certificate(request.host):
                 del left["certificate"]
             self.counts[f"{proxy}: {'not announced' if left else 'announced' if found else 'the same'}"] += 1
             if not found and theirs.ingress:
                 self.note_compared(running, theirs)
             if left:
-                annotations = running.controller.annotations.get(theirs.ingress)
                 lines = [place, *(f"{aspect}: nginx {before}, Postern {after}" for aspect, (before, after) in left.items())]
                 lines += [f"annotations: {annotations and annotations.values}", f"settings: {running.cluster.settings}"]
                 lines += [f"{it['verdict']}: {it['subject']}: {it['message']}" for it in verdicts]

@@ -37,7 +37,7 @@ def http(controller):
     lines = [
         "init_by_lua_block { proxy = dofile('proxy.lua')(dofile('settings.lua')) }",
         # The comparison learns from the log who was responsible for a request.
-        "log_format probes escape=none '$http_x_probe|$proxy_upstream_name|$server_name|$owner';",
+        "log_format probes escape=none '$http_x_probe|$page|$server_name|$owner';",
         "access_log proxy.log probes;",
         "server_names_hash_bucket_size 128; server_names_hash_max_size 4096; map_hash_bucket_size 128;",
         "variables_hash_bucket_size 256; variables_hash_max_size 2048; proxy_headers_hash_bucket_size 128;",
@@ -48,6 +48,7 @@ def http(controller):
         'geo $literal_dollar { default "$"; }',
         # Only locations with a login set it, and nginx would not start if all of them are exempt or denied.
         "map $uri $escaped_request_uri { default ''; }",
+        "map $uri $page { default ''; }",
         "map $http_upgrade $connection_upgrade { default upgrade; '' ''; }",
         "map $http_x_request_id $req_id { default $http_x_request_id;",
         "'' $request_id; }" if settings.is_on("generate-request-id") else "}",

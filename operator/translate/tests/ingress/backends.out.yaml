@@ -7,7 +7,7 @@
 # shop/grpc: nginx.ingress.kubernetes.io/upstream-hash-by: kept
 # shop/legacy: nginx.ingress.kubernetes.io/connection-proxy-header: kept
 # shop/legacy: nginx.ingress.kubernetes.io/custom-headers: kept
-# shop/legacy: nginx.ingress.kubernetes.io/custom-http-errors: changed: the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the client; the response keeps the backend's headers and is not cached; if that Service fails, the client gets the original response
+# shop/legacy: nginx.ingress.kubernetes.io/custom-http-errors: changed: the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the client; the response keeps the backend's headers and is not cached; if that Service fails, or a snippet returns the status, the client gets the original response
 # shop/legacy: nginx.ingress.kubernetes.io/default-backend: changed: while the Service has no ready pod, and for any other 503 of the Gateway, the default backend gets a GET for `/` with `X-Code: 503` and `X-Original-URI`, instead of the request itself
 # shop/legacy: nginx.ingress.kubernetes.io/disable-proxy-intercept-errors: kept
 # shop/legacy: nginx.ingress.kubernetes.io/proxy-body-size: kept
@@ -25,7 +25,7 @@
 # shop/sessions: nginx.ingress.kubernetes.io/affinity-mode: not needed: sessions always stay with their pod when others are added
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-host: kept
 # shop/sessions: nginx.ingress.kubernetes.io/mirror-request-body: changed: mirrored requests have the body
-# shop/sessions: nginx.ingress.kubernetes.io/mirror-target: changed: mirrored requests have the forwarding headers and the login's headers as the backend gets them, are sent with SNI, and are also sent while the Service has no ready pod
+# shop/sessions: nginx.ingress.kubernetes.io/mirror-target: changed: mirrored requests have the forwarding headers and the login's headers as the backend gets them, may lack other headers that the Ingress sets, are sent with SNI, and are also sent while the Service has no ready pod
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-change-on-failure: changed: a session moves when its endpoint keeps failing, whatever the annotation says
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-conditional-samesite-none: changed: the session cookie has SameSite=Lax for all browsers
 # shop/sessions: nginx.ingress.kubernetes.io/session-cookie-expires: kept

@@ -1,7 +1,7 @@
 # edge/tcp: TCP port 5432: kept
 # edge/tcp: TCP port 6379: not supported: the port is not opened: remove `PROXY`, and configure the PROXY protocol for the Gateway and the Service instead
 # edge/udp: UDP port 53: kept
-# shop/open: nginx.ingress.kubernetes.io/custom-http-errors: changed: the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the client; the response keeps the backend's headers and is not cached; if that Service fails, the client gets the original response
+# shop/open: nginx.ingress.kubernetes.io/custom-http-errors: changed: the Service with the pages gets a GET for `/` with the headers that describe the error, but not those of the client; the response keeps the backend's headers and is not cached; if that Service fails, or a snippet returns the status, the client gets the original response
 # shop/open: nginx.ingress.kubernetes.io/enable-global-auth: kept
 # shop/open: nginx.ingress.kubernetes.io/proxy-read-timeout: kept
 # edge/controller: ConfigMap key global-auth-url: kept
