@@ -31,8 +31,8 @@ def lines(headers: Mapping[str, str]) -> list[str]:
 
 
 def browser(proxy: Any, seconds: int) -> Any:
-    """HTTP/2 over TLS. As in browsers, each cookie is a field of its own."""
-    fields = [(name, it) for name, value in BROWSER.items() for it in (value.split("; ") if name == "cookie" else [value])]
+    """HTTP/2 over TLS."""
+    fields = traffic.http2_fields(BROWSER)
     options = [f"--connect-to=127.0.0.1:{proxy.tls}", *(f"--header={name}: {value}" for name, value in fields)]
     return repeated(seconds, lambda: h2load(f"https://{HOST}{traffic.PATH}", *options, "-c8", "-m8", "-n40000"))
 

@@ -1,6 +1,7 @@
 """The requests and the routes that resemble production, which the comparison and the counts share."""
 
 import hashlib
+from collections.abc import Mapping
 
 from manifests import POSTERN_API, Manifest, manifest, route
 
@@ -35,6 +36,11 @@ TRUSTED = ["127.0.0.0/8", "10.0.0.0/8"]
 CLIENT = "203.0.113.7"
 # The client has claimed the first address itself, and has passed two trusted proxies.
 FORWARDED = {"x-forwarded-for": f"192.0.2.66, {CLIENT}, 10.0.0.2", "x-forwarded-proto": "https", "x-forwarded-port": "443"}
+
+
+def http2_fields(headers: Mapping[str, str]) -> list[tuple[str, str]]:
+    """Headers as browsers send them over HTTP/2, with each cookie as a field of its own."""
+    return [(name, it) for name, value in headers.items() for it in (value.split("; ") if name == "cookie" else [value])]
 
 
 def route_name(host: str, prefix: str) -> str:

@@ -7,6 +7,7 @@ import ssl
 from collections.abc import Generator, Mapping
 from typing import NamedTuple
 
+import traffic
 from open_streams import (
     ACK,
     DATA,
@@ -140,10 +141,7 @@ def literal(text: str) -> bytes:
 
 def blocks(request: Request) -> tuple[bytes, bytes]:
     """The first header block of a connection, and the later ones, which refer to its table for all but the path."""
-    fields = [(":authority", request.host)]
-    for name, value in request.headers.items():
-        # Browsers send each cookie as a field of its own.
-        fields += [(name, it) for it in (value.split("; ") if name == "cookie" else [value])]
+    fields = [(":authority", request.host), *traffic.http2_fields(request.headers)]
     get_https_path = b"\x82\x87\x04" + literal(request.path)
     first = b"".join(b"\x40" + literal(name) + literal(value) for name, value in fields)
     later = bytes(128 | 61 + len(fields) - n for n in range(len(fields)))
