@@ -59,9 +59,11 @@ pub(crate) struct BackendIndex(pub(crate) usize);
 
 /// An address that serves a backend. Kept across configuration changes as long as the address stays.
 #[derive(Debug)]
+#[repr(C)]
 pub(crate) struct Endpoint {
-    pub(crate) address: SocketAddr,
+    /// First, so that it shares a cache line with the reference count of its `Arc`. Each request changes both.
     in_flight: AtomicU32,
+    pub(crate) address: SocketAddr,
     pub(super) health: Health,
     /// When the last connection attempt failed, in milliseconds since the first use; 0 if never.
     last_failure: AtomicU64,

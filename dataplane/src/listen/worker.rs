@@ -19,7 +19,7 @@ use super::accept::{Accepted, Acceptor, serve};
 use crate::backend;
 use crate::layer4::udp;
 use crate::net::{Drain, Drainer, Permit};
-use crate::state::Shared;
+use crate::state::{Shared, local};
 use crate::telemetry::flush;
 
 /// All workers, as seen by the control side. The default has none.
@@ -316,12 +316,14 @@ async fn run(context: WorkerContext, mut commands: mpsc::UnboundedReceiver<Comma
         }
     }
     backend::clear();
+    local::release();
     context.shared.access_log.flush();
     context.shared.spans.flush();
 }
 
-/// Closes this worker's connections to endpoints that have expired or left the configuration.
+/// Closes this worker's connections to endpoints that have expired or left the configuration, and drops its references to the state.
 fn sweep_pool(shared: &Shared) {
+    local::release();
     let state = shared.state.load();
     backend::sweep(&shared.settings.limits, |key| state.has_endpoint(key.address, key.tls));
 }

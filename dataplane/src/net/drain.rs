@@ -5,9 +5,13 @@
 //! since a request may be on its way, and close. HTTP/2 connections send GOAWAY and finish their streams.
 //! Tunnels stay open. Whatever is left at the deadline is aborted.
 
+use std::future::poll_fn;
+use std::pin::pin;
+use std::task::{Poll, Waker};
 use std::time::Duration;
 
 use tokio::sync::watch;
+use tokio::task::coop::unconstrained;
 use tokio::time::Instant;
 
 /// How long idle connections stay open after the drain has started. A client that sends another request in
@@ -65,7 +69,18 @@ impl Drain {
     /// Waits for the drain to start.
     pub(crate) async fn started(&self) {
         let mut signal = self.0.clone();
-        if signal.wait_for(Option::is_some).await.is_err() {
+        // Unconstrained, so that it has registered its waker whenever it is pending.
+        let mut waiting = pin!(unconstrained(signal.wait_for(Option::is_some)));
+        let mut registered: Option<Waker> = None;
+        // Polling the channel takes a lock that all workers share, and HTTP/2 connections poll this for each request.
+        let is_dropped = poll_fn(|cx| {
+            if registered.as_ref().is_some_and(|it| it.will_wake(cx.waker())) && !self.has_started() {
+                return Poll::Pending;
+            }
+            registered = Some(cx.waker().clone());
+            waiting.as_mut().poll(cx).map(|it| it.is_err())
+        });
+        if is_dropped.await {
             // The port was dropped without a drain, which only happens when its runtime ends.
             std::future::pending().await
         }

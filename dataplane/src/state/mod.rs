@@ -2,6 +2,7 @@
 
 mod choice;
 mod destination;
+pub(crate) mod local;
 mod shared;
 
 use std::collections::{BTreeSet, HashMap};

@@ -54,8 +54,8 @@ pub(super) fn report_cancelled(shared: &Shared, downstream: &Downstream, record:
     let (Some(attempt), Some(address)) = (record.pending, record.endpoint) else { return };
     let state = shared.state.load();
     // Backends may have been renumbered since.
-    let backend =
-        state.backends.get(attempt.backend.0).filter(|it| Some(&it.name) == record.backend.as_ref());
+    let name = record.backend.as_ref().map(|it| &it.name);
+    let backend = state.backends.get(attempt.backend.0).filter(|it| Some(&it.name) == name);
     let Some(backend) = backend else { return };
     let Some(endpoint) = backend.find(address) else { return };
     if !record.is_sent {

@@ -300,7 +300,7 @@ async fn forward<'a>(
         state::Target::Invalid(fault) => return Err(invalid(Fault::InvalidBackend, fault)),
     };
     let filters = &*filters;
-    let mut backend = Arc::clone(state.backend(backend_index));
+    let mut backend = state::local::backend(state.backend(backend_index));
     if let Some(size) = traffic::buffer_size(filters, downstream, record) {
         state = without_slot(state);
         // Boxed: few rules need it, and its future would enlarge that of every connection.
@@ -335,7 +335,7 @@ async fn forward<'a>(
     }
     // A tunnel may live for hours and must not keep a whole configuration alive.
     drop(state);
-    record.backend = Some(Arc::clone(&backend.name));
+    record.backend = Some(backend.clone());
     let mut call = UpstreamCall {
         context,
         deadlines,

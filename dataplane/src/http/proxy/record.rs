@@ -11,12 +11,13 @@ use super::exchange::ResponseProgress;
 use super::health::PendingAttempt;
 use super::upload::Upload;
 use super::{Ended, MatchedRoute};
-use crate::backend::User;
+use crate::backend::{Backend, User};
 use crate::codec::downstream::Downstream;
 use crate::codec::target;
 use crate::guards::Refusal;
 use crate::guards::counters::Permit;
 use crate::http::context::ConnectionContext;
+use crate::state::local::Local;
 use crate::telemetry::grpc::status_name;
 use crate::telemetry::report::{Report, Sender, Times};
 use crate::telemetry::traces::request::RequestTrace;
@@ -35,7 +36,7 @@ pub(super) struct RequestRecord {
     pub(super) is_body_refused: bool,
     /// The listener whose filters or policies the request has reached.
     pub(super) listener: Option<Arc<str>>,
-    pub(super) backend: Option<Arc<str>>,
+    pub(super) backend: Option<Local<Backend>>,
     pub(super) endpoint: Option<SocketAddr>,
     pub(super) tries: u32,
     /// Whether anything of the request was sent to the endpoint that was tried last.
@@ -79,7 +80,7 @@ impl RequestRecord {
             policy: self.refusal.policy(),
             listener: matched.map(|matched| &*matched.listener).or(self.listener.as_deref()),
             rule: matched.map(|matched| &*matched.action.rule),
-            backend: self.backend.as_deref(),
+            backend: self.backend.as_ref().map(|backend| &*backend.name),
             endpoint: self.endpoint,
             tries: self.tries,
             request_bytes: self.upload.bytes,

@@ -3,7 +3,6 @@
 
 use std::net::SocketAddr;
 use std::ops::ControlFlow;
-use std::sync::Arc;
 use std::time::Duration;
 
 use http::StatusCode;
@@ -31,13 +30,14 @@ use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites};
 use crate::codec::upgrade;
 use crate::http::context::ConnectionContext;
+use crate::state::local::{self, Local};
 use crate::telemetry::traces::TraceHeaders;
 
 /// One request to a backend: where it goes, and how the response is changed.
 pub(super) struct UpstreamCall<'a> {
     pub(super) context: &'a ConnectionContext,
     pub(super) deadlines: &'a Deadlines,
-    pub(super) backend: Arc<Backend>,
+    pub(super) backend: Local<Backend>,
     /// Where the configuration has it.
     pub(super) backend_index: BackendIndex,
     /// The protocol that the endpoints speak.
@@ -357,11 +357,11 @@ impl UpstreamCall<'_> {
 
 /// Takes over the endpoints that a backend has by now: a retry may be for one that is being replaced, and buffering may have taken
 /// long. As long as there are none, the old ones are tried.
-pub(super) fn refresh(backend: &mut Arc<Backend>, index: BackendIndex, context: &ConnectionContext) {
+pub(super) fn refresh(backend: &mut Local<Backend>, index: BackendIndex, context: &ConnectionContext) {
     let state = context.shared.state.load();
     let now = state.backends.get(index.0);
     if let Some(now) = now.filter(|now| now.name == backend.name && !now.endpoints().is_empty()) {
-        *backend = Arc::clone(now);
+        *backend = local::backend(now);
     }
 }
 

@@ -15,12 +15,13 @@ use crate::codec::target::{self, Rewrites};
 use crate::filters::PassedFilters;
 use crate::guards::Chain;
 use crate::http::context::ConnectionContext;
+use crate::state::local::{self, Local};
 use crate::state::{Action, Behavior, NoListener, State};
 
 /// The rule that takes a request.
 pub(super) struct MatchedRoute {
-    pub(super) listener: Arc<str>,
-    pub(super) action: Arc<Action>,
+    pub(super) listener: Local<str>,
+    pub(super) action: Local<Action>,
     /// The AccessPolicies that cover it; `None` if neither they nor RateLimitPolicies do.
     pub(super) guards: Option<Arc<Chain>>,
     /// What replaces parts of the head, unless filters of the rule change it.
@@ -69,8 +70,8 @@ pub(super) fn select(
     let guards = (state.guards.chain(listener.name(), selected.action.guards.as_deref()))
         .or_else(|| state.limits.as_ref()?.open_chain(listener.name(), Some(&selected.action.rule)));
     Ok(MatchedRoute {
-        listener: Arc::clone(listener.name()),
-        action: Arc::clone(selected.action),
+        listener: local::name(listener.name()),
+        action: local::action(selected.action),
         after_prefix: selected.candidate.after_prefix(path).map(str::len),
         is_grpc_route: selected.candidate.route().kind == RouteKind::Grpc,
         guards,
