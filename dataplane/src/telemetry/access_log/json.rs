@@ -19,13 +19,17 @@ pub(super) fn number(out: &mut Vec<u8>, key: &'static [u8], value: u64) {
     digits(out, value, 1);
 }
 
-/// Writes a number in decimal, zero-padded to `width`, which is 6 at most.
+/// Writes a number in decimal, zero-padded to `width`, which is 20 at most.
 #[inline]
-pub(super) fn digits(out: &mut Vec<u8>, value: u64, width: usize) {
-    let mut buffer = itoa::Buffer::new();
-    let digits = buffer.format(value);
-    out.extend_from_slice(&b"000000"[..width.saturating_sub(digits.len())]);
-    out.extend_from_slice(digits.as_bytes());
+pub(super) fn digits(out: &mut Vec<u8>, mut value: u64, width: usize) {
+    let (start, length) = (out.len(), value.checked_ilog10().map_or(1, |log| log as usize + 1).max(width));
+    // A copy of a fixed size takes two instructions, and one of a few bytes a call.
+    out.extend_from_slice(&[0; 20]);
+    out.truncate(start + length);
+    for digit in out[start..].iter_mut().rev() {
+        *digit = b'0' + (value % 10) as u8;
+        value /= 10;
+    }
 }
 
 /// Writes a duration in seconds with six decimal places.

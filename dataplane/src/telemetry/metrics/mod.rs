@@ -17,6 +17,7 @@ mod tally;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -90,7 +91,7 @@ struct Total {
 }
 
 /// The labels of a series of requests.
-#[derive(Clone, Copy, Debug, Default, Eq, Hash, Ord, PartialEq, PartialOrd)]
+#[derive(Clone, Copy, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
 struct Key {
     rule: u32,
     status: u16,
@@ -337,6 +338,13 @@ fn update(change: impl FnOnce(&mut Shard)) {
             change(&mut lock(shard));
         }
     });
+}
+
+impl Hash for Key {
+    /// Leaves out the texts, which would take longer to hash than it takes to compare the few keys that differ only in them.
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        state.write_u64(u64::from(self.rule) << 32 | u64::from(self.status) << 8 | self.method.len() as u64);
+    }
 }
 
 impl Series {
