@@ -1,7 +1,5 @@
 //! The headers that tell a backend about the client and the way of its request: `X-Forwarded-*`, `Forwarded` and `Via`.
 
-use std::net::IpAddr;
-
 use http::{HeaderName, HeaderValue, header};
 use postern_config::Scheme;
 
@@ -23,29 +21,31 @@ pub(crate) struct Forwarding {
     /// Whether its `X-Forwarded-For` is kept: also where hops are counted and no proxy is named.
     keeps_for: bool,
     client: String,
-    /// `client` as a node of `Forwarded` (RFC 7239 section 6).
-    node: String,
+    /// An IPv6 `client` as a node of `Forwarded` (RFC 7239 section 6).
+    quoted: Option<String>,
     scheme: Scheme,
     port: u16,
     /// The header lines that are the same for every request.
-    lines: String,
+    lines: Vec<u8>,
 }
 
 impl Forwarding {
     pub(crate) fn new(inbound: &Inbound, settings: &Settings) -> Self {
-        let client = inbound.client.ip().to_canonical();
-        let (port, scheme) = (inbound.port, inbound.scheme());
-        let node = match client {
-            IpAddr::V4(_) => client.to_string(),
-            IpAddr::V6(_) => format!("\"[{client}]\""),
-        };
-        let lines = format!(
-            "x-forwarded-for: {client}\r\nx-forwarded-port: {port}\r\nx-forwarded-proto: {}\r\n",
-            scheme.as_str()
-        );
+        let address = inbound.client.ip().to_canonical();
+        let (client, port, scheme) = (address.to_string(), inbound.port, inbound.scheme());
+        let quoted = address.is_ipv6().then(|| format!("\"[{client}]\""));
+        let mut lines = Vec::with_capacity(128);
+        write_header(&mut lines, "x-forwarded-for", client.as_bytes());
+        write_header(&mut lines, "x-forwarded-port", itoa::Buffer::new().format(port).as_bytes());
+        write_header(&mut lines, "x-forwarded-proto", scheme.as_str().as_bytes());
         let trusted = inbound.is_trusted_proxy;
         let keeps_for = trusted || client_address::believes(settings, inbound);
-        Self { trusted, keeps_for, client: client.to_string(), node, scheme, port, lines }
+        Self { trusted, keeps_for, client, quoted, scheme, port, lines }
+    }
+
+    /// Returns the client as a node of `Forwarded`.
+    fn node(&self) -> &str {
+        self.quoted.as_ref().unwrap_or(&self.client)
     }
 
     /// Calls `put` with each forwarding header but `Via`. They replace those that the client sent; a trusted proxy's
@@ -56,27 +56,32 @@ impl Forwarding {
         host: &str,
         mut put: impl FnMut(&HeaderName, &str),
     ) {
-        let before = |name: &HeaderName| {
-            let values = request.headers.get_all(name);
-            if self.trusted || (self.keeps_for && *name == FOR) { joined(values.iter()) } else { None }
-        };
-        let append = |existing: Option<String>, own: &str| match existing {
-            Some(existing) => format!("{existing}, {own}"),
-            None => own.to_owned(),
-        };
-        put(&FOR, &append(before(&FOR), &self.client));
-        put(&PORT, &before(&PORT).unwrap_or_else(|| self.port.to_string()));
-        put(&PROTO, &before(&PROTO).unwrap_or_else(|| self.scheme.as_str().to_owned()));
-        let host_parameter = match host {
-            // A request in HTTP/1.0 may have no host.
-            "" => String::new(),
-            _ => {
-                put(&HOST, &before(&HOST).unwrap_or_else(|| host.to_owned()));
-                format!(";host=\"{host}\"")
+        let mut value = String::with_capacity(128);
+        // Our own value follows those of a list, and otherwise stands only where the proxy has sent none.
+        let mut each = |name: &HeaderName, is_list: bool, own: &[&str]| {
+            value.clear();
+            if self.trusted || (self.keeps_for && *name == FOR) {
+                for sent in request.headers.get_all(name).iter().filter(|sent| !sent.is_empty()) {
+                    // A proxy appends to the line that its client sent. If a byte beyond ASCII dropped the line, clients could hide
+                    // their address.
+                    append(&mut value, &[&String::from_utf8_lossy(sent.as_bytes())]);
+                }
             }
+            if is_list || value.is_empty() {
+                append(&mut value, own);
+            }
+            put(name, &value);
         };
-        let own = format!("for={}{host_parameter};proto={}", self.node, self.scheme.as_str());
-        put(&header::FORWARDED, &append(before(&header::FORWARDED), &own));
+        let scheme = self.scheme.as_str();
+        each(&FOR, true, &[&self.client]);
+        each(&PORT, false, &[itoa::Buffer::new().format(self.port)]);
+        each(&PROTO, false, &[scheme]);
+        // A request in HTTP/1.0 may have no host.
+        if host.is_empty() {
+            return each(&header::FORWARDED, true, &["for=", self.node(), ";proto=", scheme]);
+        }
+        each(&HOST, false, &[host]);
+        each(&header::FORWARDED, true, &["for=", self.node(), ";host=\"", host, "\";proto=", scheme]);
     }
 
     /// Writes them as lines of an HTTP/1 head.
@@ -86,10 +91,10 @@ impl Forwarding {
             return self
                 .for_each(request, host, |name, value| write_header(out, name.as_str(), value.as_bytes()));
         }
-        out.extend_from_slice(self.lines.as_bytes());
+        out.extend_from_slice(&self.lines);
         write_header(out, "x-forwarded-host", host.as_bytes());
         for part in
-            ["forwarded: for=", &self.node, ";host=\"", host, "\";proto=", self.scheme.as_str(), "\r\n"]
+            ["forwarded: for=", self.node(), ";host=\"", host, "\";proto=", self.scheme.as_str(), "\r\n"]
         {
             out.extend_from_slice(part.as_bytes());
         }
@@ -124,9 +129,10 @@ pub(crate) fn is_forwarding_header(name: &HeaderName) -> bool {
     *name == header::FORWARDED || name.as_str().strip_prefix("x-forwarded-").is_some_and(is_ours)
 }
 
-fn joined<'a>(values: impl Iterator<Item = &'a HeaderValue>) -> Option<String> {
-    // A proxy appends to the line that its client sent. If a byte beyond ASCII dropped the line, clients could hide their address.
-    let texts = values.map(|value| String::from_utf8_lossy(value.as_bytes()));
-    let texts: Vec<_> = texts.filter(|text| !text.is_empty()).collect();
-    (!texts.is_empty()).then(|| texts.join(", "))
+/// Appends an element, given in parts, to a list.
+fn append(list: &mut String, parts: &[&str]) {
+    if !list.is_empty() {
+        list.push_str(", ");
+    }
+    list.extend(parts.iter().copied());
 }
