@@ -180,6 +180,19 @@ impl Conn {
         write(&mut self.io().out);
     }
 
+    /// Copies bytes to the write buffer, as far as it has room. If it has none, sends it first. Returns their number.
+    pub(crate) fn poll_gather(
+        &self,
+        cx: &mut Context<'_>,
+        slices: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        let mut io = self.io();
+        if io.out.is_full() {
+            ready!(io.poll_flush(cx))?;
+        }
+        Poll::Ready(Ok(io.out.gather(slices)))
+    }
+
     /// Returns the number of bytes in the write buffer.
     pub(crate) fn pending(&self) -> usize {
         self.io().out.len()

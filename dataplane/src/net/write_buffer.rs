@@ -19,6 +19,8 @@ pub(crate) struct WriteBuffer {
 const MIN_SHARED: usize = 16 * 1024;
 /// The largest text for which an idle connection keeps room.
 const MAX_IDLE_TEXT: usize = 4096;
+/// The most bytes that are gathered for one write: four TLS records.
+const MAX_GATHERED: usize = 64 * 1024;
 
 impl WriteBuffer {
     /// Returns the text behind everything else, to be appended to.
@@ -32,6 +34,28 @@ impl WriteBuffer {
             return self.text.extend_from_slice(&part);
         }
         (self.before, self.shared) = (self.text.len(), part);
+    }
+
+    /// Appends copies of as many bytes as there is room for, and returns their number.
+    pub(super) fn gather(&mut self, slices: &[IoSlice<'_>]) -> usize {
+        let before = self.text.len();
+        let end =
+            (before + slices.iter().map(|slice| slice.len()).sum::<usize>()).min(MAX_GATHERED).max(before);
+        if end > self.text.capacity() {
+            // Few steps, since each one copies the text.
+            let steps = [MAX_IDLE_TEXT / 8, MAX_GATHERED / 4];
+            self.text
+                .reserve_exact(steps.into_iter().find(|step| end <= *step).unwrap_or(MAX_GATHERED) - before);
+        }
+        for slice in slices {
+            self.text.extend_from_slice(&slice[..slice.len().min(end - self.text.len())]);
+        }
+        end - before
+    }
+
+    /// Returns whether nothing can be gathered before everything is sent.
+    pub(super) fn is_full(&self) -> bool {
+        self.text.len() >= MAX_GATHERED
     }
 
     /// Returns the number of bytes that are left.
@@ -82,6 +106,23 @@ mod tests {
             buffer.advance(count);
         }
         sent
+    }
+
+    #[test]
+    fn gathering_stops_at_its_limit_and_loses_no_byte() {
+        let bytes = Vec::from_iter((0..3 * MAX_GATHERED).map(|at| (at % 251) as u8));
+        for size in [9, 1000, 16_393, 2 * MAX_GATHERED] {
+            let (mut buffer, mut taken, mut received) = (WriteBuffer::default(), 0, Vec::new());
+            while taken < bytes.len() {
+                let (head, payload) = bytes[taken..bytes.len().min(taken + size)].split_at(1);
+                taken += buffer.gather(&[IoSlice::new(head), IoSlice::new(payload)]);
+                assert!(buffer.text.capacity() <= MAX_GATHERED);
+                if buffer.is_full() {
+                    received.extend(sent(&mut buffer, 5000));
+                }
+            }
+            assert!(received == bytes, "parts of {size}");
+        }
     }
 
     #[test]

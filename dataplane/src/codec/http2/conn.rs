@@ -68,7 +68,7 @@ const RESET_WEIGHT: u32 = 16;
 
 impl Http2Conn {
     /// Wraps a connection from a client. Whoever accepts its streams has to look at its frames each time that h2 has read something,
-    /// and to close the connection when there were too many.
+    /// and to close the connection when there were too many. What h2 writes is only gathered: see [`super::server::sending`].
     pub(crate) fn from_client(conn: Conn, streams: u32) -> (Self, Arc<ClientFrames>) {
         let received = FrameHeads { skip: PREFACE_LENGTH, ..FrameHeads::default() };
         let limit = FrameLimit::new(false).for_streams(streams);
@@ -273,7 +273,10 @@ impl AsyncWrite for Http2Conn {
     ) -> Poll<io::Result<usize>> {
         let this = self.get_mut();
         let all = || slices.iter().map(|slice| slice.len()).sum();
-        let count = ready!(this.poll_send(|conn| conn.poll_write_vectored(cx, slices), all))?;
+        let count = match this.limit.is_endpoint() {
+            true => ready!(this.poll_send(|conn| conn.poll_write_vectored(cx, slices), all))?,
+            false => ready!(this.conn.poll_gather(cx, slices))?,
+        };
         this.count_sent(slices, count);
         Poll::Ready(Ok(count))
     }
@@ -283,7 +286,10 @@ impl AsyncWrite for Http2Conn {
     }
 
     fn poll_flush(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.get_mut().poll_send(|conn| conn.poll_flush(cx), || ())
+        match self.limit.is_endpoint() {
+            true => self.get_mut().poll_send(|conn| conn.poll_flush(cx), || ()),
+            false => Poll::Ready(Ok(())),
+        }
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {

@@ -1,6 +1,9 @@
 //! The server side of HTTP/2, for connections from clients.
 
+use std::future::poll_fn;
+use std::pin::Pin;
 use std::sync::Arc;
+use std::task::Poll;
 
 use bytes::Bytes;
 use pingora::protocols::Stream;
@@ -33,8 +36,24 @@ pub(crate) fn max_resets(limits: &Limits) -> u32 {
     limits.streams.saturating_mul(5).max(500)
 }
 
+/// Runs a future that polls h2's connection on `conn`, and sends what h2 has written each time that it waits or ends. Ends early if
+/// sending fails.
+///
+/// h2 writes and flushes each DATA frame of more than 256 bytes by itself. Gathered, the responses of all streams that were ready
+/// take one system call, and share TLS records.
+pub(crate) async fn sending(conn: &Conn, mut serving: Pin<&mut impl Future<Output = ()>>) {
+    poll_fn(|cx| {
+        let served = serving.as_mut().poll(cx);
+        match conn.poll_send(cx) {
+            Poll::Ready(Err(_)) => Poll::Ready(()),
+            Poll::Ready(Ok(())) | Poll::Pending => served,
+        }
+    })
+    .await;
+}
+
 /// Starts HTTP/2 on a new connection. Returns it with the count of its frames and with its bodies, or `None` if the handshake
-/// fails. Has no timeout.
+/// fails. Has no timeout. It has to run within [`sending`], as all use of the connection.
 pub(crate) async fn handshake(
     conn: Conn,
     limits: &Limits,

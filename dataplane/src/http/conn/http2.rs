@@ -14,7 +14,7 @@ use crate::codec::downstream::Downstream;
 use crate::codec::http2::body::OpenBodies;
 use crate::codec::http2::downstream::Http2Downstream;
 use crate::codec::http2::frame_limit::ClientFrames;
-use crate::codec::http2::server::{Connection, handshake, max_resets};
+use crate::codec::http2::server::{Connection, handshake, max_resets, sending};
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::serve;
 use crate::net::{AbuseLimit, Conn, Step};
@@ -33,15 +33,18 @@ const LINGER: Duration = Duration::from_millis(500);
 
 /// Serves HTTP/2 until the connection ends, which also ends its streams.
 pub(crate) async fn serve_http2(conn: Conn, context: Arc<ConnectionContext>) {
-    let limits = context.limits();
-
-    let shaken = timeout(limits.head_time, handshake(conn, limits)).await;
-    let Ok(Some((mut connection, frames, bodies))) = shaken else { return };
     // Each returns whether the client has reset it.
     let mut streams = JoinSet::new();
-    accept_streams(&mut connection, &mut streams, &frames, &bodies, &context).await;
+    {
+        let serving = pin!(async {
+            let shaken = timeout(context.limits().head_time, handshake(conn.clone(), context.limits())).await;
+            let Ok(Some((mut connection, frames, bodies))) = shaken else { return };
+            accept_streams(&conn, &mut connection, &mut streams, &frames, &bodies, &context).await;
+        });
+        sending(&conn, serving).await;
+    }
     // The remaining streams notice that the client is gone. Each still writes its access log line.
-    drop(connection);
+    drop(conn);
     while streams.join_next().await.is_some() {}
 }
 
@@ -50,6 +53,7 @@ pub(crate) async fn serve_http2(conn: Conn, context: Arc<ConnectionContext>) {
 /// h2 ends a graceful shutdown when the client has answered a PING and all streams are closed. Clients that never
 /// answer get [`GOAWAY_TIMEOUT`].
 async fn accept_streams(
+    conn: &Conn,
     connection: &mut Connection,
     streams: &mut JoinSet<bool>,
     frames: &ClientFrames,
@@ -76,10 +80,15 @@ async fn accept_streams(
                 frames.poll_used_up()
             }) => return calm(connection, context, "frames").await,
             Some(ended) = streams.join_next(), if !streams.is_empty() => {
-                match ended {
-                    Ok(true) if resets.spend(1) => return calm(connection, context, "resets").await,
-                    Ok(true) => {}
-                    _ => resets.earn(1),
+                // All that have ended, since each turn of the loop polls the whole connection.
+                let mut next = Some(ended);
+                while let Some(ended) = next {
+                    match ended {
+                        Ok(true) if resets.spend(1) => return calm(connection, context, "resets").await,
+                        Ok(true) => {}
+                        _ => resets.earn(1),
+                    }
+                    next = streams.try_join_next();
                 }
                 if streams.is_empty() {
                     idle_since = Instant::now();
@@ -89,8 +98,8 @@ async fn accept_streams(
                 continue;
             }
             () = &mut timer, if streams.is_empty() => {
-                // The client may still be reading the end of a response, which h2 has buffered.
-                let is_reading = connection.has_streams() && idle_since.elapsed() < limits.client_idle;
+                // The client may still be reading the end of a response, which is buffered.
+                let is_reading = (connection.has_streams() || !conn.is_flushed()) && idle_since.elapsed() < limits.client_idle;
                 match goaway_sent {
                     None => goaway_sent = Some(go_away(connection, timer.as_mut())),
                     Some(_) if is_reading => timer.as_mut().reset(Instant::now() + GOAWAY_TIMEOUT),
