@@ -4,8 +4,6 @@
 
 use std::time::Duration;
 
-use http::HeaderMap;
-
 /// What is left of a connection.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) struct KeepAlive {
@@ -22,10 +20,10 @@ impl KeepAlive {
     /// The connection of an endpoint that says nothing.
     pub(crate) const UNLIMITED: Self = Self { timeout: None, requests: u32::MAX };
 
-    /// Reads the headers of a response. Anything that is no number is ignored.
-    pub(crate) fn new(headers: &HeaderMap) -> Self {
+    /// Reads the values of the `Keep-Alive` headers of a response. Anything that is no number is ignored.
+    pub(crate) fn new<'a>(values: impl Iterator<Item = &'a [u8]>) -> Self {
         let mut keep_alive = Self::UNLIMITED;
-        let values = headers.get_all("keep-alive").iter().filter_map(|value| value.to_str().ok());
+        let values = values.filter_map(|value| str::from_utf8(value).ok());
         for (name, value) in values.flat_map(|value| value.split(',')).filter_map(|it| it.split_once('=')) {
             let value = value.trim();
             if name.trim().eq_ignore_ascii_case("timeout") {
@@ -46,8 +44,6 @@ impl KeepAlive {
 
 #[cfg(test)]
 mod tests {
-    use http::HeaderValue;
-
     use super::*;
 
     #[test]
@@ -60,12 +56,8 @@ mod tests {
             ("300", None, u32::MAX),
             ("timeout=\u{e9}, max=-1", None, u32::MAX),
         ] {
-            let headers = HeaderMap::from_iter([(
-                "keep-alive".parse().expect("a name"),
-                HeaderValue::from_bytes(value.as_bytes()).expect("a value"),
-            )]);
             let expected = KeepAlive { timeout: timeout.map(Duration::from_secs), requests };
-            assert_eq!(KeepAlive::new(&headers), expected, "{value}");
+            assert_eq!(KeepAlive::new([value.as_bytes()].into_iter()), expected, "{value}");
         }
     }
 }

@@ -135,7 +135,7 @@ impl Caller<'_> {
             }
             return;
         }
-        let challenges = upstream.head().headers.get_all(header::WWW_AUTHENTICATE);
+        let challenges = upstream.head().headers.map().get_all(header::WWW_AUTHENTICATE);
         if challenges.iter().flat_map(list).any(is_bound_to_connection)
             && let Some(login) = self.find_login(backend, Purpose::Request, user, true)
         {
@@ -221,7 +221,7 @@ impl LoginRequest {
     /// Returns whether a 401 is a step of the login, after which the endpoint expects the next one on this HTTP/1 connection.
     pub(crate) fn is_continued_by(&self, upstream: &Upstream) -> bool {
         let has_token = |it: &[u8]| is_bound_to_connection(it) && it.contains(&b' ');
-        let challenges = upstream.head().headers.get_all(header::WWW_AUTHENTICATE);
+        let challenges = upstream.head().headers.map().get_all(header::WWW_AUTHENTICATE);
         self.has_credentials && upstream.is_persistent() && challenges.iter().flat_map(list).any(has_token)
     }
 

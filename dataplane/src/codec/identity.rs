@@ -8,7 +8,7 @@ use rustls::pki_types::CertificateDer;
 
 use super::RequestHeader;
 use super::forwarding::FOR;
-use super::headers::list;
+use super::headers::{ResponseHeaders, list};
 use super::sanitize::{remove_header, set_header};
 use crate::net::{Client, VerifiedCertificate};
 
@@ -60,8 +60,8 @@ impl Identity {
     }
 
     /// Returns whether a response with these headers has to be changed.
-    pub(crate) fn changes(&self, response: &HeaderMap) -> bool {
-        self.id.is_some() || self.varies_by_certificate(response)
+    pub(crate) fn changes(&self, response: ResponseHeaders<'_>) -> bool {
+        self.id.is_some() || (self.owns_client_cert && self.varies_by_certificate(response.map()))
     }
 
     /// Puts the request ID into a response, in place of one that the backend has sent.

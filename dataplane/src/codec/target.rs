@@ -97,12 +97,11 @@ fn scheme(target: &[u8]) -> Option<(&'static [u8], &'static [u8])> {
 }
 
 /// Rewrites a valid HTTP/1 head whose target is in absolute-form, so that the host is in `Host` and nowhere else.
-/// Returns the new length of the head.
 ///
 /// RFC 9112 section 3.2.2: "the proxy MUST ignore the received Host header field (if any) and instead replace it with
 /// the host information of the request-target." If the two name different hosts, the request is rejected instead: the
 /// backend, or a proxy before this one, could choose the other.
-pub(super) fn to_origin_form(buffer: &mut BytesMut, length: usize) -> Result<usize, Fault> {
+pub(super) fn to_origin_form(buffer: &mut BytesMut, length: usize) -> Result<(), Fault> {
     const INVALID: Fault = Fault::Malformed("invalid request target");
     let mut lines = buffer[..length].split_inclusive(|byte| *byte == b'\n');
     let mut request_line = lines.next().unwrap_or_default().split(|byte| *byte == b' ');
@@ -138,10 +137,9 @@ pub(super) fn to_origin_form(buffer: &mut BytesMut, length: usize) -> Result<usi
             _ => head.extend_from_slice(line),
         }
     }
-    let new_length = head.len();
     head.extend_from_slice(&buffer[length..]);
     *buffer = head;
-    Ok(new_length)
+    Ok(())
 }
 
 /// Checks method, target and authority of a parsed head, of either protocol.

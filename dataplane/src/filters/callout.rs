@@ -222,7 +222,7 @@ impl Callout {
 
 /// Reads the rest of a response whose head was read. Fails if the body is larger than [`MAX_RESPONSE`].
 async fn read_response(upstream: &mut Upstream) -> Result<CalloutResponse, Fault> {
-    let (status, headers) = (upstream.head().status, upstream.head().headers.clone());
+    let (status, headers) = (upstream.head().status, upstream.head().headers.to_map());
     let mut body = BytesMut::new();
     let trailers = loop {
         if upstream.is_done() {

@@ -11,6 +11,7 @@ use tokio::time::{Instant, Sleep, sleep};
 use tokio_rustls::TlsStream;
 
 use super::socket::Socket;
+use super::spare;
 use super::write_buffer::WriteBuffer;
 
 /// A stream with buffers. Everything that is written goes behind `out`.
@@ -93,11 +94,14 @@ impl Buffered {
             ready!(self.socket().tcp().poll_read_ready(cx))?;
         }
         let is_new = into.capacity() == 0;
+        if is_new && room <= READ_SIZE {
+            *into = spare::take();
+        }
         into.reserve(room);
         let read = each!(&mut self.transport, stream => pin!(stream.read_buf(into)).poll(cx));
         if read.is_pending() && is_new {
             // An idle connection keeps no buffer.
-            *into = BytesMut::new();
+            spare::recycle(std::mem::take(into));
         }
         let read = match ready!(read) {
             Ok(read) => read,

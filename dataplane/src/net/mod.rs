@@ -11,6 +11,7 @@ mod log_limit;
 mod overload;
 pub(crate) mod postgresql;
 mod socket;
+mod spare;
 mod stream;
 mod write_buffer;
 
@@ -26,5 +27,6 @@ pub(crate) use self::log_limit::{LogLimit, LogLimits};
 pub use self::overload::own_cgroups;
 pub(crate) use self::overload::{Overload, Step, memory_limit};
 pub(crate) use self::socket::{Socket, limit_unsent, notice_vanished};
+pub(crate) use self::spare::recycle;
 pub(crate) use self::stream::{Attachment, Conn};
 pub(crate) use self::write_buffer::WriteBuffer;

@@ -9,10 +9,10 @@ use crate::backend::keep_alive::KeepAlive;
 use crate::backend::pool::{self, PoolKey};
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::{Fault, is_handshake_refused};
-use crate::codec::headers::{RequestHead, ResponseHead};
+use crate::codec::headers::{RequestHead, ResponseHead, ResponseHeaders};
 use crate::codec::http1::body_reader::BodyReader;
 use crate::codec::http1::response_head::{self, ReceivedHead};
-use crate::net::Conn;
+use crate::net::{Conn, recycle};
 use crate::settings::Limits;
 
 /// A request on an HTTP/1 connection, and the response to it.
@@ -123,7 +123,7 @@ impl Http1Upstream {
         ResponseHead {
             status: head.status,
             reason: head.reason.as_deref(),
-            headers: &head.headers,
+            headers: ResponseHeaders::Lines(&head.headers),
             added: &[],
             route: None,
             received: &self.received,
@@ -173,9 +173,15 @@ impl Http1Upstream {
         if !head.is_persistent || !is_framed || !self.body.is_done() || !self.buffer.is_empty() {
             return;
         }
-        let keep_alive =
-            if head.has_keep_alive { KeepAlive::new(&head.headers) } else { KeepAlive::UNLIMITED };
+        let keep_alive = if head.has_keep_alive {
+            KeepAlive::new(head.headers.values("keep-alive"))
+        } else {
+            KeepAlive::UNLIMITED
+        };
         let requests = keep_alive.requests.min(self.requests_left);
         pool::check_in(self.key, self.conn, KeepAlive { requests, ..keep_alive }, limits);
+        // The head refers to the buffer.
+        drop((self.head, self.received));
+        recycle(self.buffer);
     }
 }

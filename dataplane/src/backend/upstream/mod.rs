@@ -3,7 +3,7 @@
 mod http1;
 
 use bytes::{Bytes, BytesMut};
-use http::{HeaderMap, StatusCode, header};
+use http::{HeaderMap, StatusCode};
 
 use self::http1::Http1Upstream;
 use super::dial::Connection;
@@ -128,8 +128,7 @@ impl Upstream {
     /// Reads the rest of a response that nobody wants, so that the connection can be used again. Gives up if it is longer
     /// than [`MAX_DISCARDED`], at once if the response says so.
     pub(crate) async fn discard(mut self, limits: &Limits) -> Result<(), Fault> {
-        let announced = self.head().headers.get(header::CONTENT_LENGTH);
-        let announced = announced.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());
+        let announced = self.head().headers.length().and_then(|length| usize::try_from(length).ok());
         let (mut read, mut expected) = (0, announced.unwrap_or(0));
         while !self.is_done() {
             if expected > MAX_DISCARDED {

@@ -1,13 +1,14 @@
 //! Request and response heads as they are sent: without hop-by-hop headers, and framed anew.
 
+mod lines;
 mod response;
-
-use std::io::Write;
 
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Version, header, uri};
 use postern_config::Scheme;
 
-pub(crate) use self::response::ResponseHead;
+pub(crate) use self::lines::HeaderLines;
+pub(super) use self::lines::place;
+pub(crate) use self::response::{ResponseHead, ResponseHeaders};
 use super::body::Framing;
 use super::fault::Fault;
 use super::forwarding::{Forwarding, is_forwarding_header};
@@ -36,7 +37,12 @@ pub(crate) struct RequestHead<'a> {
 
 /// Returns the elements of a header that is a list (RFC 9110 section 5.6.1).
 pub(crate) fn list(value: &HeaderValue) -> impl Iterator<Item = &[u8]> {
-    value.as_bytes().split(|byte| *byte == b',').map(<[u8]>::trim_ascii)
+    elements(value.as_bytes())
+}
+
+/// Does the same for the bytes of a value.
+pub(super) fn elements(value: &[u8]) -> impl Iterator<Item = &[u8]> {
+    value.split(|byte| *byte == b',').map(<[u8]>::trim_ascii)
 }
 
 pub(crate) fn has_connection_option(headers: &HeaderMap, option: &[u8]) -> bool {
@@ -66,18 +72,23 @@ pub(super) fn connection_options(headers: &HeaderMap) -> Vec<HeaderName> {
     names
 }
 
-/// Returns whether a header is about the connection that it arrives on, so that it is not passed on.
+/// The headers that are about the connection that they arrive on, so that they are not passed on.
+pub(super) const HOP_BY_HOP: [&str; 10] = [
+    "connection",
+    "http2-settings",
+    "keep-alive",
+    "proxy-authenticate",
+    "proxy-authorization",
+    "proxy-connection",
+    "te",
+    "trailer",
+    "transfer-encoding",
+    "upgrade",
+];
+
+/// Returns whether a header is one of [`HOP_BY_HOP`].
 pub(crate) fn is_hop_by_hop(name: &HeaderName) -> bool {
-    matches!(
-        *name,
-        header::CONNECTION
-            | header::TE
-            | header::TRAILER
-            | header::TRANSFER_ENCODING
-            | header::UPGRADE
-            | header::PROXY_AUTHENTICATE
-            | header::PROXY_AUTHORIZATION
-    ) || matches!(name.as_str(), "keep-alive" | "proxy-connection" | "http2-settings")
+    HOP_BY_HOP.contains(&name.as_str())
 }
 
 /// Returns whether a trailer is passed on: not if it says how to read the message, or what may be done with it, since recipients
@@ -155,9 +166,11 @@ impl<'a> RequestHead<'a> {
         out.reserve(768);
         let (method, host) = (self.request.method.as_str().as_bytes(), self.host.as_bytes());
         let target = raw_target::as_sent(self.request, self.path_and_query);
-        for part in [method, b" ", &target, b" HTTP/1.1\r\nhost: ", host, b"\r\n"] {
-            out.extend_from_slice(part);
-        }
+        out.extend_from_slice(method);
+        out.push(b' ');
+        out.extend_from_slice(&target);
+        out.extend_from_slice(b" HTTP/1.1\r\n");
+        write_header(out, "host", host);
         let headers = &self.request.headers;
         let mut has_length = false;
         let mut cookies = self.request.version == Version::HTTP_2;
@@ -186,8 +199,7 @@ impl<'a> RequestHead<'a> {
             upgrade::write_offer(headers, self.body != Framing::None, out);
         }
         if let Some(length) = self.content_length(has_length) {
-            // Writing to a vector cannot fail.
-            let _ = write!(out, "content-length: {length}\r\n");
+            write_length(out, length);
         }
         if self.body == Framing::Chunked {
             out.extend_from_slice(b"transfer-encoding: chunked\r\n");
@@ -246,11 +258,16 @@ impl<'a> RequestHead<'a> {
     }
 }
 
+#[inline]
 pub(super) fn write_header(out: &mut Vec<u8>, name: &str, value: &[u8]) {
     out.extend_from_slice(name.as_bytes());
     out.extend_from_slice(b": ");
     out.extend_from_slice(value);
     out.extend_from_slice(b"\r\n");
+}
+
+fn write_length(out: &mut Vec<u8>, length: u64) {
+    write_header(out, "content-length", itoa::Buffer::new().format(length).as_bytes());
 }
 
 fn write_cookies(out: &mut Vec<u8>, headers: &HeaderMap) {

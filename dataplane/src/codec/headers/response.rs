@@ -1,17 +1,15 @@
 //! The head of a response as a client gets it.
 
-use std::io::Write;
-
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 
-use super::{connection_options, is_hop_by_hop, write_header};
+use super::{HeaderLines, connection_options, is_hop_by_hop, write_header, write_length};
 use crate::codec::body::Framing;
 
 /// The head of a response to the client.
 pub(crate) struct ResponseHead<'a> {
     pub(crate) status: StatusCode,
     pub(crate) reason: Option<&'a str>,
-    pub(crate) headers: &'a HeaderMap,
+    pub(crate) headers: ResponseHeaders<'a>,
     /// Headers of the gateway that follow `headers`, which therefore need no copy.
     pub(crate) added: &'a [(HeaderName, HeaderValue)],
     /// The value of `x-postern-route`.
@@ -20,9 +18,68 @@ pub(crate) struct ResponseHead<'a> {
     pub(crate) received: &'a [u8],
 }
 
+/// The headers of a response, with those that are not passed on.
+#[derive(Clone, Copy)]
+pub(crate) enum ResponseHeaders<'a> {
+    Map(&'a HeaderMap),
+    /// As an HTTP/1 backend has sent them.
+    Lines(&'a HeaderLines),
+}
+
+impl<'a> ResponseHeaders<'a> {
+    /// Returns them as a map. That may have to be built, so plain requests do not ask for it.
+    pub(crate) fn map(self) -> &'a HeaderMap {
+        match self {
+            Self::Map(map) => map,
+            Self::Lines(lines) => lines.map(),
+        }
+    }
+
+    /// Returns a copy that can be changed.
+    pub(crate) fn to_map(self) -> HeaderMap {
+        match self {
+            Self::Map(map) => map.clone(),
+            Self::Lines(lines) => lines.to_map(),
+        }
+    }
+
+    /// Returns the announced length. The codec has verified that it is a single number.
+    pub(crate) fn length(self) -> Option<u64> {
+        match self {
+            Self::Map(map) => {
+                map.get(header::CONTENT_LENGTH)?.to_str().ok()?.split(',').next()?.trim().parse().ok()
+            }
+            Self::Lines(lines) => lines.length,
+        }
+    }
+
+    fn len(self) -> usize {
+        match self {
+            Self::Map(map) => map.len(),
+            Self::Lines(lines) => lines.len(),
+        }
+    }
+
+    fn has_date(self) -> bool {
+        match self {
+            Self::Map(map) => map.contains_key(header::DATE),
+            Self::Lines(lines) => lines.has_date,
+        }
+    }
+}
+
+/// Returns the headers that neither frame the body nor are about the connection.
+fn forwarded(headers: &HeaderMap) -> impl Iterator<Item = (&HeaderName, &HeaderValue)> {
+    let named = connection_options(headers);
+    headers.iter().filter(move |(name, _)| {
+        *name != header::CONTENT_LENGTH && !is_hop_by_hop(name) && !named.contains(name)
+    })
+}
+
 impl<'a> ResponseHead<'a> {
     /// Creates the head of a local reply.
     pub(crate) fn new(status: StatusCode, headers: &'a HeaderMap) -> Self {
+        let headers = ResponseHeaders::Map(headers);
         Self { status, reason: None, headers, added: &[], route: None, received: &[] }
     }
 
@@ -31,7 +88,7 @@ impl<'a> ResponseHead<'a> {
         if self.is_bodiless(head_only) {
             return Framing::None;
         }
-        match self.length() {
+        match self.headers.length() {
             Some(length) => Framing::Length(length),
             None if ended => Framing::Length(0),
             None if http10 => Framing::UntilClose,
@@ -44,28 +101,16 @@ impl<'a> ResponseHead<'a> {
         head_only || matches!(self.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED)
     }
 
-    /// Returns the announced length. The codec has verified that it is a single number.
-    fn length(&self) -> Option<u64> {
-        let value = self.headers.get(header::CONTENT_LENGTH)?.to_str().ok()?;
-        value.split(',').next()?.trim().parse().ok()
-    }
-
-    fn for_each(&self, mut put: impl FnMut(&HeaderName, &HeaderValue)) {
-        let connection_options = match self.headers.contains_key(header::CONNECTION) {
-            true => connection_options(self.headers),
-            false => Vec::new(),
-        };
-        for (name, value) in self.headers {
-            let length = *name == header::CONTENT_LENGTH;
-            if !length
-                && !is_hop_by_hop(name)
-                && (connection_options.is_empty() || !connection_options.contains(name))
-            {
-                put(name, value);
+    /// Writes the headers that the client gets.
+    fn write_headers(&self, out: &mut Vec<u8>) {
+        match self.headers {
+            ResponseHeaders::Map(map) => {
+                forwarded(map).for_each(|(name, value)| write_header(out, name.as_str(), value.as_bytes()));
             }
+            ResponseHeaders::Lines(lines) => lines.write_forwarded(out),
         }
         for (name, value) in self.added {
-            put(name, value);
+            write_header(out, name.as_str(), value.as_bytes());
         }
     }
 
@@ -74,7 +119,7 @@ impl<'a> ResponseHead<'a> {
         match framing {
             Framing::Length(length) => Some(length),
             Framing::None if self.status != StatusCode::NO_CONTENT && !self.status.is_informational() => {
-                self.length()
+                self.headers.length()
             }
             _ => None,
         }
@@ -83,23 +128,26 @@ impl<'a> ResponseHead<'a> {
     /// Writes the head for HTTP/1. `connection` is the value of the `Connection` header, if one is needed.
     pub(crate) fn write_http1(&self, framing: Framing, connection: Option<&str>, out: &mut Vec<u8>) {
         out.reserve(512);
-        let reason = self.reason.or(self.status.canonical_reason()).unwrap_or_default();
-        for part in ["HTTP/1.1 ", self.status.as_str(), " ", reason, "\r\n"] {
-            out.extend_from_slice(part.as_bytes());
+        if self.status == StatusCode::OK && self.reason.is_none() {
+            out.extend_from_slice(b"HTTP/1.1 200 OK\r\n");
+        } else {
+            let reason = self.reason.or(self.status.canonical_reason()).unwrap_or_default();
+            for part in ["HTTP/1.1 ", self.status.as_str(), " ", reason, "\r\n"] {
+                out.extend_from_slice(part.as_bytes());
+            }
         }
-        self.for_each(|name, value| write_header(out, name.as_str(), value.as_bytes()));
+        self.write_headers(out);
         if self.status.is_informational() {
             out.extend_from_slice(b"\r\n");
             return;
         }
         if let Some(length) = self.content_length(framing) {
-            // Writing to a vector cannot fail.
-            let _ = write!(out, "content-length: {length}\r\n");
+            write_length(out, length);
         }
         if framing == Framing::Chunked {
             out.extend_from_slice(b"transfer-encoding: chunked\r\n");
         }
-        if !self.headers.contains_key(header::DATE) {
+        if !self.headers.has_date() {
             write_header(out, "date", pingora::protocols::http::date::get_cached_date().as_bytes());
         }
         if let Some(route) = self.route {
@@ -117,10 +165,10 @@ impl<'a> ResponseHead<'a> {
     /// RFC 9110 section 15.5.22: "The server MUST send an Upgrade header field in a 426 response".
     #[cold]
     fn write_required_protocols(&self, out: &mut Vec<u8>) {
-        for protocols in self.headers.get_all(header::UPGRADE) {
+        for protocols in self.headers.map().get_all(header::UPGRADE) {
             write_header(out, "upgrade", protocols.as_bytes());
         }
-        if self.headers.contains_key(header::UPGRADE) {
+        if self.headers.map().contains_key(header::UPGRADE) {
             write_header(out, "connection", b"upgrade");
         }
     }
@@ -128,10 +176,10 @@ impl<'a> ResponseHead<'a> {
     /// Writes the head of a 101 (Switching Protocols).
     pub(in crate::codec) fn write_upgrade(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(b"HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\n");
-        for protocol in self.headers.get_all(header::UPGRADE) {
+        for protocol in self.headers.map().get_all(header::UPGRADE) {
             write_header(out, "upgrade", protocol.as_bytes());
         }
-        self.for_each(|name, value| write_header(out, name.as_str(), value.as_bytes()));
+        self.write_headers(out);
         if let Some(route) = self.route {
             write_header(out, "x-postern-route", route.as_bytes());
         }
@@ -140,10 +188,17 @@ impl<'a> ResponseHead<'a> {
 
     /// Returns the head for HTTP/2.
     pub(crate) fn to_http2(&self, head_only: bool) -> http::Response<()> {
-        let mut headers = HeaderMap::with_capacity(self.headers.len() + 2);
-        self.for_each(|name, value| {
+        // With room for the length and the date.
+        let mut headers = HeaderMap::with_capacity(self.headers.len() + self.added.len() + 2);
+        match self.headers {
+            ResponseHeaders::Map(map) => {
+                forwarded(map).for_each(|(name, value)| _ = headers.append(name, value.clone()));
+            }
+            ResponseHeaders::Lines(lines) => lines.append_forwarded(&mut headers),
+        }
+        for (name, value) in self.added {
             headers.append(name, value.clone());
-        });
+        }
         if let Some(length) = self.content_length(self.framing(head_only, false, false)) {
             headers.insert(header::CONTENT_LENGTH, length.into());
         }

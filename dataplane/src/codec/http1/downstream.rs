@@ -10,7 +10,7 @@ use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::Fault;
 use crate::codec::headers::{ResponseHead, accepts_trailers, is_persistent};
 use crate::codec::transform::BodyTransform;
-use crate::net::Conn;
+use crate::net::{Conn, recycle};
 
 /// A request on an HTTP/1 connection.
 pub(crate) struct Http1Downstream {
@@ -82,8 +82,13 @@ impl Http1Downstream {
 
     /// Returns what was read of the next request.
     pub(crate) fn into_next(self) -> BytesMut {
-        // An idle connection keeps no buffer.
-        if self.buffer.is_empty() { BytesMut::new() } else { self.buffer }
+        if !self.buffer.is_empty() {
+            return self.buffer;
+        }
+        // An idle connection keeps no buffer. The head refers to it.
+        drop(self.request);
+        recycle(self.buffer);
+        BytesMut::new()
     }
 
     /// Reads the next chunk of the body; `None` at its end.
@@ -143,7 +148,7 @@ impl Http1Downstream {
         let has_trailers = accepts_trailers(&self.request);
         let framing = match response.framing(head_only, http10, ended) {
             // Over HTTP/2, a response may have both a length and trailers. Here, only chunks are followed by trailers.
-            Framing::Length(_) if has_trailers && response.headers.contains_key(header::TRAILER) => {
+            Framing::Length(_) if has_trailers && response.headers.map().contains_key(header::TRAILER) => {
                 Framing::Chunked
             }
             framing => framing,

@@ -4,13 +4,15 @@
 //! another may read differently, which is how requests are smuggled.
 
 use bytes::{Buf, BytesMut};
+use http::Version;
 use memchr::{memchr, memchr2};
 
 use super::header_case::ReceivedCase;
-use super::request_head;
+use super::request_head::{self, Places};
 use crate::codec::RequestHeader;
 use crate::codec::body::Framing;
 use crate::codec::fault::Fault;
+use crate::codec::headers::place;
 use crate::codec::target::{is_absolute_form, to_origin_form};
 use crate::net::Conn;
 
@@ -20,6 +22,7 @@ pub(crate) struct HeadScanner {
     /// Where the first unchecked line begins.
     line: usize,
     in_headers: bool,
+    places: Places,
     lengths: u8,
     length: u64,
     codings: u8,
@@ -30,6 +33,9 @@ pub(crate) struct HeadScanner {
     /// Whether header names keep their case.
     keeps_case: bool,
 }
+
+/// The most bytes that a head gains when its target is changed to origin-form.
+const ADDED_BYTES: usize = "/Host: \r\n".len();
 
 /// Reads a request head, and leaves what follows it in `buffer`. Returns it with the framing of the body.
 ///
@@ -65,9 +71,15 @@ impl HeadScanner {
         if buffer.is_empty() || !self.advance(buffer, limit)? {
             return Ok(None);
         }
-        let length = if self.absolute { to_origin_form(buffer, self.line)? } else { self.line };
-        let bytes = buffer.split_to(length).freeze();
-        let mut request = request_head::parse(&bytes, limit)?;
+        if self.absolute {
+            to_origin_form(buffer, self.line)?;
+            // All lines have moved. The limit on the size is for the head as it was sent.
+            *self = Self { keeps_case: self.keeps_case, ..Self::default() };
+            self.advance(buffer, limit.saturating_add(ADDED_BYTES))?;
+        }
+        let bytes = buffer.split_to(self.line).freeze();
+        let version = if self.http10 { Version::HTTP_10 } else { Version::HTTP_11 };
+        let mut request = request_head::build(&bytes, &self.places, version, limit)?;
         if self.keeps_case {
             request.extensions_mut().insert(ReceivedCase(bytes));
         }
@@ -90,7 +102,11 @@ impl HeadScanner {
                 return self.finish().map(|()| true);
             }
             match self.in_headers {
-                true => self.header_line(&buffer[line])?,
+                true => {
+                    let (name, value) = split_header(&buffer[line]).map_err(Fault::Malformed)?;
+                    self.header(name, value)?;
+                    self.places.add_header(place(buffer, name), place(buffer, value), limit);
+                }
                 false => self.request_line(&buffer[line])?,
             }
         }
@@ -115,6 +131,7 @@ impl HeadScanner {
             return Err(Fault::Malformed("invalid request line"));
         }
         self.absolute = is_absolute_form(target);
+        self.places = Places::new(method.len(), target.len());
         match version {
             // RFC 9110 section 2.5: a higher minor version is processed as the highest one that the recipient implements.
             [b'H', b'T', b'T', b'P', b'/', b'1', b'.', b'1'..=b'9'] => {}
@@ -125,8 +142,7 @@ impl HeadScanner {
         Ok(())
     }
 
-    fn header_line(&mut self, line: &[u8]) -> Result<(), Fault> {
-        let (name, value) = split_header(line).map_err(Fault::Malformed)?;
+    fn header(&mut self, name: &[u8], value: &[u8]) -> Result<(), Fault> {
         match name.len() {
             4 if name.eq_ignore_ascii_case(b"host") => self.hosts = self.hosts.saturating_add(1),
             14 if name.eq_ignore_ascii_case(b"content-length") => {
@@ -188,8 +204,8 @@ pub(super) fn line_end(bytes: &[u8]) -> Result<Option<usize>, &'static str> {
 
 /// Returns a number in decimal, unless it has so many digits that it may be too large for others.
 pub(super) fn parse_length(text: &[u8]) -> Option<u64> {
-    let is_number = text.len() <= 18 && text.iter().all(u8::is_ascii_digit);
-    std::str::from_utf8(text).ok().filter(|_| is_number)?.parse().ok()
+    let is_number = (1..=18).contains(&text.len()) && text.iter().all(u8::is_ascii_digit);
+    is_number.then(|| text.iter().fold(0, |number, digit| number * 10 + u64::from(digit - b'0')))
 }
 
 /// Returns the name and the value of a header or trailer. Fails with what is wrong with it.

@@ -1,9 +1,10 @@
-//! Parses the heads of HTTP/1 requests.
+//! Builds requests from the heads of HTTP/1.
+
+use std::ops::Range;
 
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, Version};
 
-use super::head_scanner::{line_end, split_header};
 use crate::codec::fault::Fault;
 use crate::codec::{RequestHeader, raw_target};
 
@@ -12,42 +13,62 @@ const MAX_HEADERS: usize = 256;
 /// A larger limit on heads allows another header for each so many bytes.
 const BYTES_PER_HEADER: usize = 256;
 /// The room that most requests need.
-const USUAL_HEADERS: usize = 12;
+const USUAL_HEADERS: usize = 24;
+/// The room for headers that filters add.
+const ADDED_HEADERS: usize = 4;
 
-/// Parses a whole head, whose lines [`super::head_scanner`] has accepted. Names, values and the target share its memory.
-/// `limit` is the largest size of a head.
-pub(crate) fn parse(bytes: &Bytes, limit: usize) -> Result<RequestHeader, Fault> {
+/// Where the parts of a head are, in bytes from its start.
+#[derive(Debug, Default)]
+pub(super) struct Places {
+    method: Range<usize>,
+    target: Range<usize>,
+    /// Names and values.
+    headers: Vec<(Range<usize>, Range<usize>)>,
+}
+
+impl Places {
+    /// Starts with a request line whose method and target have these lengths.
+    pub(super) fn new(method: usize, target: usize) -> Self {
+        let target = method + 1..method + 1 + target;
+        Self { method: 0..method, target, headers: Vec::with_capacity(USUAL_HEADERS) }
+    }
+
+    /// Adds a header, unless there are too many already for a head of at most `limit` bytes.
+    pub(super) fn add_header(&mut self, name: Range<usize>, value: Range<usize>, limit: usize) {
+        if !self.has_too_many(limit) {
+            self.headers.push((name, value));
+        }
+    }
+
+    fn has_too_many(&self, limit: usize) -> bool {
+        self.headers.len() > MAX_HEADERS.max(limit / BYTES_PER_HEADER)
+    }
+}
+
+/// Builds a request from a whole head that [`super::head_scanner`] has accepted. Values and the target share its memory. `limit` is
+/// the largest size of a head.
+///
+/// Fails if it has too many headers, or a character that is not allowed in its place.
+pub(super) fn build(
+    bytes: &Bytes,
+    places: &Places,
+    version: Version,
+    limit: usize,
+) -> Result<RequestHeader, Fault> {
     const INVALID: Fault = Fault::Malformed("invalid request head");
-    let mut rest = &bytes[..];
-    let mut next_line = || -> Result<&[u8], Fault> {
-        let text = rest;
-        let end = line_end(text).map_err(Fault::Malformed)?.ok_or(INVALID)?;
-        rest = &text[end + 2..];
-        Ok(&text[..end])
-    };
-    let mut request_line = next_line()?.split(|byte| *byte == b' ');
-    let (Some(method), Some(target), Some(version)) =
-        (request_line.next(), request_line.next(), request_line.next())
-    else {
-        return Err(INVALID);
-    };
+    if places.has_too_many(limit) {
+        return Err(Fault::Malformed("too many headers"));
+    }
     let mut parts = http::Request::new(()).into_parts().0;
-    parts.method = Method::from_bytes(method).map_err(|_| INVALID)?;
-    parts.version = if version == b"HTTP/1.0" { Version::HTTP_10 } else { Version::HTTP_11 };
-    parts.headers = HeaderMap::with_capacity(USUAL_HEADERS);
-    loop {
-        let line = next_line()?;
-        if line.is_empty() {
-            break;
-        }
-        if parts.headers.len() >= MAX_HEADERS && parts.headers.len() >= limit / BYTES_PER_HEADER {
-            return Err(Fault::Malformed("too many headers"));
-        }
-        let (name, value) = split_header(line).map_err(Fault::Malformed)?;
-        let name = HeaderName::from_bytes(name).map_err(|_| INVALID)?;
-        let value = HeaderValue::from_maybe_shared(bytes.slice_ref(value)).map_err(|_| INVALID)?;
+    parts.method = Method::from_bytes(&bytes[places.method.clone()]).map_err(|_| INVALID)?;
+    parts.version = version;
+    parts.headers = HeaderMap::with_capacity(places.headers.len().min(MAX_HEADERS) + ADDED_HEADERS);
+    for (name, value) in &places.headers {
+        let name = HeaderName::from_bytes(&bytes[name.clone()]).map_err(|_| INVALID)?;
+        let value = HeaderValue::from_maybe_shared(bytes.slice(value.clone())).map_err(|_| INVALID)?;
         parts.headers.append(name, value);
     }
+    let target = &bytes[places.target.clone()];
     if target.starts_with(b"/") {
         match Uri::from_maybe_shared(bytes.slice_ref(target)) {
             Ok(uri) => parts.uri = uri,
@@ -64,9 +85,11 @@ pub(crate) fn parse(bytes: &Bytes, limit: usize) -> Result<RequestHeader, Fault>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::codec::http1::head_scanner::HeadScanner;
 
     fn parse_text(text: &str) -> Result<RequestHeader, Fault> {
-        parse(&Bytes::copy_from_slice(text.as_bytes()), 64 * 1024)
+        let head = HeadScanner::default().take(&mut text.into(), 64 * 1024)?;
+        head.map(|(head, _)| head).ok_or(Fault::ClientGone)
     }
 
     #[test]
@@ -82,13 +105,13 @@ mod tests {
     #[test]
     fn request_head_with_invalid_characters_or_too_many_headers_is_malformed() {
         let many = "A: b\r\n".repeat(MAX_HEADERS);
-        assert!(parse_text(&format!("GET / HTTP/1.1\r\n{many}\r\n")).is_ok());
+        assert!(parse_text(&format!("GET / HTTP/1.0\r\n{many}\r\n")).is_ok());
         for text in [
-            &*format!("GET / HTTP/1.1\r\nC: d\r\n{many}\r\n"),
-            "G(T / HTTP/1.1\r\n\r\n",
-            "GET / HTTP/1.1\r\na(b: c\r\n\r\n",
-            "GET / HTTP/1.1\r\na: \u{c}\r\n\r\n",
-            "GET / HTTP/1.1\r\na: b",
+            &*format!("GET / HTTP/1.0\r\nC: d\r\n{many}\r\n"),
+            "G(T / HTTP/1.0\r\n\r\n",
+            "GET / HTTP/1.0\r\na(b: c\r\n\r\n",
+            "GET / HTTP/1.0\r\na: \u{c}\r\n\r\n",
+            "GET / HTTP/1.0\r\na: b",
             "GET /",
             "",
         ] {

@@ -3,14 +3,14 @@
 use std::mem::MaybeUninit;
 
 use bytes::Bytes;
-use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
+use http::StatusCode;
 use httparse::{ParserConfig, Status};
 use memchr::memchr_iter;
 
 use super::head_scanner::parse_length;
 use super::response_repair::repair;
 use crate::codec::body::Framing;
-use crate::codec::headers::{is_persistent, list};
+use crate::codec::headers::{HOP_BY_HOP, HeaderLines, elements};
 
 /// The head of a response, and what it says about the body and the connection.
 #[derive(Debug)]
@@ -18,9 +18,7 @@ pub(crate) struct ReceivedHead {
     pub(crate) status: StatusCode,
     /// The reason, unless it is the usual one for this status.
     pub(crate) reason: Option<Box<str>>,
-    pub(crate) headers: HeaderMap,
-    /// The value of `Content-Length`.
-    length: Option<u64>,
+    pub(crate) headers: HeaderLines,
     is_chunked: bool,
     /// Whether the connection can carry another request.
     pub(crate) is_persistent: bool,
@@ -30,6 +28,17 @@ pub(crate) struct ReceivedHead {
 
 /// Maximum number of headers.
 const MAX_HEADERS: usize = 256;
+/// The longest name that a `HeaderMap` takes, in bytes.
+const MAX_NAME: usize = 65_535;
+
+/// What the `Connection` headers of a response say.
+#[derive(Default)]
+struct ConnectionOptions<'a> {
+    has_close: bool,
+    has_keep_alive: bool,
+    /// The other options, which name headers that are not passed on.
+    names: Vec<&'a [u8]>,
+}
 
 /// Returns the length of the head that `bytes` begin with, `None` while it is incomplete. The first `searched` bytes are known not
 /// to have its end.
@@ -77,52 +86,72 @@ impl ReceivedHead {
         let mut head = Self {
             status,
             reason: parsed.reason.filter(|it| Some(*it) != status.canonical_reason()).map(Into::into),
-            headers: HeaderMap::with_capacity(parsed.headers.len()),
-            length: None,
+            headers: HeaderLines::new(bytes.clone(), parsed.headers.len()),
             is_chunked: false,
             is_persistent: false,
             has_keep_alive: false,
         };
+        let mut options = ConnectionOptions::default();
         for line in &*parsed.headers {
-            let name = HeaderName::from_bytes(line.name.as_bytes()).map_err(|error| error.to_string())?;
-            let value = HeaderValue::from_maybe_shared(bytes.slice_ref(line.value));
-            head.add(name, value.map_err(|error| error.to_string())?)?;
+            head.add(line.name, line.value, &mut options)?;
         }
-        let version = if parsed.version == Some(0) { Version::HTTP_10 } else { Version::HTTP_11 };
-        let is_ambiguous = head.is_chunked && (head.length.is_some() || version == Version::HTTP_10);
+        options.names.iter().for_each(|name| head.headers.withhold(name));
+        let is_http10 = parsed.version == Some(0);
+        let is_ambiguous = head.is_chunked && (head.headers.length.is_some() || is_http10);
         if is_ambiguous {
             // RFC 9112 section 6.3: "An intermediary that chooses to forward the message MUST first remove the received
             // Content-Length field". Another server could read another end, so nothing is read behind it.
-            head.headers.remove(header::CONTENT_LENGTH);
+            head.headers.remove_length();
         }
         // A 101 ends HTTP on the connection.
         let is_last = is_ambiguous || status == StatusCode::SWITCHING_PROTOCOLS;
-        head.is_persistent = !is_last && is_persistent(version, &head.headers);
+        // RFC 9112 section 9.3.
+        head.is_persistent = !is_last && !options.has_close && (!is_http10 || options.has_keep_alive);
         Ok(head)
     }
 
-    fn add(&mut self, name: HeaderName, value: HeaderValue) -> Result<(), String> {
-        match name {
-            header::CONTENT_LENGTH => self.length = Some(content_length(&value, self.length)?),
-            // RFC 2616 had this name for no coding at all.
-            header::TRANSFER_ENCODING if value.as_bytes().eq_ignore_ascii_case(b"identity") => {}
-            header::TRANSFER_ENCODING => {
-                if self.is_chunked || !value.as_bytes().eq_ignore_ascii_case(b"chunked") {
-                    return Err("an unsupported transfer coding".into());
-                }
-                self.is_chunked = true;
-            }
-            _ if name.as_str() == "keep-alive" => self.has_keep_alive = true,
-            _ => {}
+    fn add<'a>(
+        &mut self,
+        name: &str,
+        value: &'a [u8],
+        options: &mut ConnectionOptions<'a>,
+    ) -> Result<(), String> {
+        let is = |other: &str| name.eq_ignore_ascii_case(other);
+        let mut is_forwarded = false;
+        if name.len() > MAX_NAME {
+            return Err("invalid header name".into());
+        } else if is("content-length") {
+            self.headers.length = Some(content_length(value, self.headers.length)?);
+        } else if is("connection") {
+            elements(value).for_each(|option| options.add(option));
+        } else if is("transfer-encoding") {
+            self.add_coding(value)?;
+        } else if is("keep-alive") {
+            self.has_keep_alive = true;
+        } else {
+            self.headers.has_date |= is("date");
+            is_forwarded = !HOP_BY_HOP.into_iter().any(is);
         }
-        self.headers.append(name, value);
+        self.headers.push(name.as_bytes(), value, is_forwarded);
+        Ok(())
+    }
+
+    fn add_coding(&mut self, value: &[u8]) -> Result<(), String> {
+        // RFC 2616 had this name for no coding at all.
+        if value.eq_ignore_ascii_case(b"identity") {
+            return Ok(());
+        }
+        if self.is_chunked || !value.eq_ignore_ascii_case(b"chunked") {
+            return Err("an unsupported transfer coding".into());
+        }
+        self.is_chunked = true;
         Ok(())
     }
 
     /// Returns how the body is framed (RFC 9112 section 6.3). `is_head` says that the request was a HEAD.
     pub(crate) fn framing(&self, is_head: bool) -> Framing {
         let has_none = matches!(self.status, StatusCode::NO_CONTENT | StatusCode::NOT_MODIFIED);
-        match self.length {
+        match self.headers.length {
             _ if is_head || has_none || self.status.is_informational() => Framing::None,
             _ if self.is_chunked => Framing::Chunked,
             Some(length) => Framing::Length(length),
@@ -131,10 +160,22 @@ impl ReceivedHead {
     }
 }
 
+impl<'a> ConnectionOptions<'a> {
+    fn add(&mut self, option: &'a [u8]) {
+        if option.eq_ignore_ascii_case(b"close") {
+            self.has_close = true;
+        } else if option.eq_ignore_ascii_case(b"keep-alive") {
+            self.has_keep_alive = true;
+        } else if !option.is_empty() {
+            self.names.push(option);
+        }
+    }
+}
+
 /// Returns the length that a `Content-Length` states. Some servers repeat it, in one line or several (RFC 9110 section 8.6).
-fn content_length(value: &HeaderValue, before: Option<u64>) -> Result<u64, String> {
+fn content_length(value: &[u8], before: Option<u64>) -> Result<u64, String> {
     let mut length = before;
-    for text in list(value) {
+    for text in elements(value) {
         match parse_length(text) {
             Some(number) if length.is_none_or(|length| length == number) => length = Some(number),
             Some(_) => return Err("more than one Content-Length".into()),
@@ -147,6 +188,7 @@ fn content_length(value: &HeaderValue, before: Option<u64>) -> Result<u64, Strin
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::codec::headers::{ResponseHead, ResponseHeaders};
 
     fn parse(text: &str) -> Result<ReceivedHead, String> {
         ReceivedHead::parse(&Bytes::copy_from_slice(text.as_bytes()))
@@ -198,7 +240,7 @@ mod tests {
             assert_eq!(framing(status, headers), Ok(expected), "{status} {headers:?}");
         }
         let chunked = parse("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n");
-        assert_eq!(chunked.expect("a valid head").headers.len(), 1, "one framing is passed on");
+        assert_eq!(chunked.expect("a valid head").headers.map().len(), 1, "one framing is passed on");
     }
 
     #[test]
@@ -221,6 +263,71 @@ mod tests {
         }
         for status in ["0.9 200 OK", "1.1 2000 OK", "1.1 99 Low", "1.1 OK", "1.1200 OK"] {
             assert!(framing(status, "").is_err(), "{status}");
+        }
+    }
+
+    #[test]
+    fn client_gets_the_same_headers_from_the_lines_as_from_their_map() {
+        const NAMES: [&str; 12] = [
+            "A",
+            "x-B",
+            "Set-Cookie",
+            "DATE",
+            "Connection",
+            "connection",
+            "Keep-Alive",
+            "TE",
+            "Upgrade",
+            "Close",
+            "Proxy-Connection",
+            "Content-Length",
+        ];
+        const VALUES: [&str; 9] =
+            ["", "5", "5, 5", "a", "X-b, close", "date,,te", "keep-alive", "é\tb", "upgrade"];
+        let mut random = fastrand::Rng::with_seed(38);
+        let mut compared = 0;
+        for _ in 0..5000 {
+            let mut text = format!("HTTP/1.{} 200 OK\r\n", random.u8(..2));
+            for _ in 0..random.usize(..6) {
+                let mut one_of = |all: &[&'static str]| all[random.usize(..all.len())];
+                let (colon, end) = (one_of(&[": ", ":", " : ", ":\t "]), one_of(&["\r\n", "\n", " \r\n"]));
+                text.extend([one_of(&NAMES), colon, one_of(&VALUES), end]);
+            }
+            text += if random.bool() { "\r\n" } else { "Transfer-Encoding: chunked\r\n\r\n" };
+            let Ok(head) = parse(&text) else { continue };
+            let of_map = ResponseHead::new(head.status, head.headers.map());
+            let of_lines = ResponseHead { headers: ResponseHeaders::Lines(&head.headers), ..of_map };
+            assert_eq!(of_lines.to_http2(false).headers(), of_map.to_http2(false).headers(), "{text:?}");
+            assert_eq!(sorted_lines(&of_lines), sorted_lines(&of_map), "{text:?}");
+            compared += 1;
+        }
+        assert!(compared > 3000, "{compared}");
+    }
+
+    /// Returns the head for HTTP/1. A map keeps the order of lines only where they have the same name.
+    fn sorted_lines(head: &ResponseHead<'_>) -> Vec<String> {
+        let mut out = Vec::new();
+        head.write_http1(head.framing(false, false, false), None, &mut out);
+        let text = String::from_utf8(out).expect("text");
+        // The gateway's own date may have changed between two calls.
+        let mut lines = Vec::from_iter(
+            text.split("\r\n").map(|it| if it.ends_with(" GMT") { "date: now" } else { it }.to_owned()),
+        );
+        lines.sort_by_key(|it| it.split(':').next().map(str::to_owned));
+        lines
+    }
+
+    #[test]
+    fn every_header_that_is_accepted_reaches_the_map() {
+        let long = "a".repeat(MAX_NAME).into_bytes();
+        let names = (0..=u8::MAX).map(|byte| (vec![b'a', byte, b'a'], b"b".to_vec()));
+        let values = (0..=u8::MAX).map(|byte| (b"a".to_vec(), vec![b'b', byte, b'b']));
+        let sizes = [([&long[..], b"a"].concat(), Vec::new()), (long, Vec::new())];
+        for (name, value) in names.chain(values).chain(sizes) {
+            let bytes = [b"HTTP/1.1 200 OK\r\n", &name[..], b": ", &value, b"\r\n\r\n"].concat();
+            if let Ok(head) = ReceivedHead::parse_strictly(&bytes.into()) {
+                assert_eq!(head.headers.map().len(), 1, "{:?}: {value:?}", &name[..name.len().min(3)]);
+            }
         }
     }
 

@@ -83,7 +83,7 @@ pub(super) async fn replace_response(
     let now = Instant::now();
     record.progress.first_byte = Some(now);
     let mut reply =
-        LocalReply { headers: upstream.head().headers.clone(), ..LocalReply::new(upstream.head().status) };
+        LocalReply { headers: upstream.head().headers.to_map(), ..LocalReply::new(upstream.head().status) };
     // Neither the client nor the backend is to blame for the time that a service takes.
     deadlines.pause(now + options.limits.callout + DISCARD_TIME);
     if !replace_reply(replacement, &mut reply, downstream, options.connection, options.filters, record).await

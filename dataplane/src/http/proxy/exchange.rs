@@ -19,7 +19,7 @@ use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::deadlines::{Deadlines, IdleTimeout};
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
-use crate::codec::headers::ResponseHead;
+use crate::codec::headers::{ResponseHead, ResponseHeaders};
 use crate::codec::transform::Transforms;
 use crate::filters::PassedFilters;
 use crate::http::context::ConnectionContext;
@@ -104,7 +104,7 @@ pub(super) async fn respond(
 ) -> Result<(), Fault> {
     let now = tokio::time::Instant::now();
     progress.first_byte = Some(now);
-    if progress.is_grpc && !is_grpc(upstream.head().headers) {
+    if progress.is_grpc && !is_grpc(upstream.head().headers.map()) {
         // Any client may claim to make a call, and only a backend makes it one.
         deadlines.set_idle(
             now,
@@ -141,7 +141,9 @@ async fn copy_response(
     let mut transforms = Transforms::default();
     let mut writer = write_head(downstream, &upstream.head(), ended, options, &mut transforms)?;
     progress.status = Some(upstream.head().status);
-    progress.read_grpc_status(upstream.head().headers);
+    if progress.is_grpc {
+        progress.read_grpc_status(upstream.head().headers.map());
+    }
     let mut response =
         pin!(copy_response_body(upstream, &mut writer, transforms, options, deadlines, progress));
     while !upload.is_sent() {
@@ -183,11 +185,11 @@ impl ResponseOptions<'_> {
     pub(super) fn changed(&self, head: &ResponseHead<'_>, transforms: &mut Transforms) -> Option<HeaderMap> {
         let (headers, mut changed) = (head.headers, None);
         if self.filters.change_responses() || self.filters.identity().is_some_and(|it| it.changes(headers)) {
-            *transforms = self.filters.response(head.status, changed.insert(headers.clone()), false);
+            *transforms = self.filters.response(head.status, changed.insert(headers.to_map()), false);
         }
         // After the filters: a header modifier cannot end the session.
         if let Some((session, endpoint)) = self.session {
-            session.insert_token(changed.get_or_insert_with(|| headers.clone()), endpoint);
+            session.insert_token(changed.get_or_insert_with(|| headers.to_map()), endpoint);
         }
         changed
     }
@@ -203,12 +205,12 @@ fn write_head(
     let closing = options.connection.should_close();
     let mut changed = options.changed(head, transforms);
     if let Some(compression) = &options.filters.compression {
-        let headers = changed.get_or_insert_with(|| head.headers.clone());
+        let headers = changed.get_or_insert_with(|| head.headers.to_map());
         compression.of_backend(head.status, headers, ended, transforms);
     }
     // A transform may make something of an empty body.
     let ended = ended && transforms.is_empty();
-    let headers = changed.as_ref().unwrap_or(head.headers);
+    let headers = changed.as_ref().map_or(head.headers, ResponseHeaders::Map);
     let added = &options.filters.limit_headers;
     downstream.respond(&ResponseHead { route: options.route, headers, added, ..*head }, ended, closing)
 }

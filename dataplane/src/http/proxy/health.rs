@@ -23,7 +23,7 @@ pub(super) fn of_head(head: Result<&Upstream, &Fault>, record: &RequestRecord) -
         Err(fault) if !record.is_sent => Outcome::of_fault(fault, false),
         Err(fault) => Outcome::of_fault(fault, true),
         Ok(upstream) if record.progress.is_grpc => {
-            let (head, status) = (upstream.head(), grpc_status(upstream.head().headers));
+            let (head, status) = (upstream.head(), grpc_status(upstream.head().headers.map()));
             match Outcome::of_response(head.status, status) {
                 // The status of the call is in the trailers.
                 Outcome::Success if status.is_none() => Outcome::Begun,

@@ -64,7 +64,7 @@ impl<'a> Retries<'a> {
                     is_listed(head.status)
                         || (record.progress.is_grpc
                             && is_listed(StatusCode::SERVICE_UNAVAILABLE)
-                            && grpc_status(head.headers) == Some(UNAVAILABLE))
+                            && grpc_status(head.headers.map()) == Some(UNAVAILABLE))
                 }
                 Err(Fault::Timeout) => method.is_idempotent() || !record.is_sent,
                 Err(Fault::Stale(_) | Fault::Upstream(_) | Fault::Reset(_)) => {
@@ -77,7 +77,7 @@ impl<'a> Retries<'a> {
     /// Reads the rest of a response that is retried, keeps it, and returns its connection to the pool. Returns `None` and closes the
     /// connection if the body breaks off or is larger than [`MAX_KEPT`].
     pub(super) async fn keep(&mut self, mut upstream: Upstream, limits: &Limits) -> Option<()> {
-        let (status, mut headers) = (upstream.head().status, upstream.head().headers.clone());
+        let (status, mut headers) = (upstream.head().status, upstream.head().headers.to_map());
         let announced = headers.get(header::CONTENT_LENGTH).and_then(|it| it.to_str().ok()?.parse().ok());
         let mut body = BytesMut::new();
         while !upstream.is_done() {

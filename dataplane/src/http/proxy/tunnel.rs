@@ -11,7 +11,7 @@ use crate::backend::upstream::Upstream;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
-use crate::codec::headers::ResponseHead;
+use crate::codec::headers::{ResponseHead, ResponseHeaders};
 use crate::codec::transform::Transforms;
 use crate::codec::upgrade;
 use crate::net::{Cause, Conn, Relay};
@@ -32,7 +32,7 @@ pub(super) async fn run(
         return Err(Fault::Upstream("the backend sent status 101, but no upgrade was requested".into()));
     };
     let head = upstream.head();
-    if upgrade::is_forbidden(head.headers) {
+    if upgrade::is_forbidden(head.headers.map()) {
         return Err(Fault::Upstream(
             "the backend sent status 101 for a protocol that the client did not request".into(),
         ));
@@ -46,12 +46,12 @@ pub(super) async fn run(
         }
     }
     let mut changed = options.changed(&head, &mut Transforms::default());
-    if let (Some(changed), Some(protocol)) = (&mut changed, head.headers.get(header::UPGRADE)) {
+    if let (Some(changed), Some(protocol)) = (&mut changed, head.headers.map().get(header::UPGRADE)) {
         // A filter may hide which protocols a backend offers, but not which one follows.
         changed.insert(header::UPGRADE, protocol.clone());
     }
     let ahead = downstream.switch_protocols(&ResponseHead {
-        headers: changed.as_ref().unwrap_or(head.headers),
+        headers: changed.as_ref().map_or(head.headers, ResponseHeaders::Map),
         added: &options.filters.limit_headers,
         route: options.route,
         ..head
