@@ -9,6 +9,7 @@ mod plane;
 mod retire;
 mod sharing;
 mod subscribe;
+mod ticket_keys;
 
 pub use self::channel::{Channel, ChannelError};
 pub use self::plane::{Applied, Plane};

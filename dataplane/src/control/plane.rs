@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use postern_config::{CertificateKey, Config, Port};
+use postern_config::{CertificateKey, Config, Port, TicketKeys};
 
 use super::checks::Checks;
 use super::compile::Compiler;
@@ -20,6 +20,7 @@ use crate::listen::{ConnectionTask, Ports, Workers};
 use crate::settings::{self, Binds, Settings};
 use crate::state::Shared;
 use crate::telemetry::metrics::Format;
+use crate::tls::SharedTicketKeys;
 
 /// A running data plane. Dropping it aborts all connections; [`Plane::drain`] shuts it down gracefully.
 pub struct Plane {
@@ -27,6 +28,7 @@ pub struct Plane {
     control: Arc<tokio::sync::Mutex<Control>>,
     /// Those of the compiler, without its lock.
     pub(super) counters: Arc<Counters>,
+    pub(super) ticket_keys: Arc<SharedTicketKeys>,
 }
 
 /// The result of applying a configuration. Everything that is not listed as failed or refused is served.
@@ -70,7 +72,7 @@ impl Plane {
         let reclaimer = Reclaimer::start()?;
 
         let workers = Workers::start(shared.settings.workers, &shared)?;
-        let counters = Arc::clone(&compiler.counters);
+        let (counters, ticket_keys) = (Arc::clone(&compiler.counters), compiler.ticket_keys());
         let control = Control {
             binds,
             ports: Ports::default(),
@@ -81,7 +83,7 @@ impl Plane {
             checks: Checks::default(),
             exporters: Exporters::default(),
         };
-        Ok(Self { shared, control: Arc::new(tokio::sync::Mutex::new(control)), counters })
+        Ok(Self { shared, control: Arc::new(tokio::sync::Mutex::new(control)), counters, ticket_keys })
     }
 
     /// Applies `config`. New connections and new requests see it when this returns.
@@ -130,6 +132,14 @@ impl Plane {
             resolver.first_answers().await;
         }
         resolver.addresses()
+    }
+
+    /// Replaces the keys of session tickets that this plane shares with others. The next handshake uses them, and open connections
+    /// are not affected. While none of them is current, the plane encrypts tickets with keys of its own.
+    ///
+    /// [`Plane::apply`] neither reads nor changes these keys.
+    pub fn share_ticket_keys(&self, keys: &TicketKeys) {
+        self.ticket_keys.replace(keys);
     }
 
     /// Replaces the bind addresses. They apply to ports opened by later calls of [`Plane::apply`]; open ports

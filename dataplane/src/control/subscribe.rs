@@ -19,9 +19,9 @@ use tokio::time::Instant;
 use tonic::{Code, Request};
 
 use super::channel::{Channel, ChannelError, Client};
-use super::last_good;
 use super::plane::Plane;
 use super::sharing::{self, Sharing, Subscribed};
+use super::{last_good, ticket_keys};
 use crate::telemetry::log_level::{LogHandle, log_filter};
 use crate::tls::check_certificate;
 
@@ -112,8 +112,9 @@ impl Subscriber {
             report_to_others(channel.clone(), self.state(), followed.subscribe(), self.subscribed.clone());
         let sharing = Sharing::new(&self.plane, self.replicas_file.take());
         let sharing = sharing.run(self.subscribed.clone(), self.has_shared_limits.subscribe());
+        let expiring = ticket_keys::expire(Arc::clone(&self.plane.ticket_keys));
         // All end when the caller drops this future.
-        tokio::join!(self.follow_all(&channel, &followed), reporting, sharing);
+        tokio::join!(self.follow_all(&channel, &followed), reporting, sharing, expiring);
     }
 
     async fn follow_all(&mut self, channel: &Channel, followed: &watch::Sender<Option<SocketAddr>>) {
@@ -184,7 +185,15 @@ impl Subscriber {
 
     /// Applies an update, and with it the replacements for resources that are refused. A certificate that does not load has
     /// none: the previous one is kept.
-    async fn apply(&mut self, update: ReceivedUpdate) {
+    async fn apply(&mut self, mut update: ReceivedUpdate) {
+        if let Some(keys) = ticket_keys::take(&mut update) {
+            self.plane.share_ticket_keys(&keys);
+            let state = self.state.borrow();
+            let is_only_keys = update.delta.is_empty() && update.digests.is_empty();
+            if is_only_keys && state.version == update.version {
+                return;
+            }
+        }
         let ReceivedUpdate { version, mut delta, digests, refused: mut newly_refused } = update;
         delta.set.retain(|resource| match validate(resource) {
             Err(why) => {
@@ -267,6 +276,7 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::RouteLimits(..)
         | Resource::Authority(..)
         | Resource::SessionKey(..)
+        | Resource::TicketKeys(..)
         | Resource::Tracing(..)
         | Resource::AccessLog(..)
         | Resource::Metrics(..)

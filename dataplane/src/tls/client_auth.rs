@@ -15,6 +15,7 @@ use super::client_verifier::ClientVerifier;
 use super::credentials::{Credentials, Loaded, join_authorities};
 use super::failure::Failure;
 use super::revocation::RevocationLists;
+use super::tickets::{SharedTicketKeys, Tickets};
 use super::trust::Trust;
 use crate::net::{ClientCertificate, LogLimits, VerifiedCertificate};
 
@@ -26,7 +27,8 @@ pub(crate) struct Validation {
     /// The names of the authorities that it trusts.
     pub(crate) authorities: Vec<AuthorityKey>,
     verifier: Arc<ClientVerifier>,
-    /// Resuming a session skips the certificate. So each validation has tickets of its own, which no other accepts.
+    /// Resuming a session skips the certificate. So each validation has tickets of its own, which only an equal one in
+    /// another replica accepts.
     pub(super) tickets: Arc<dyn ProducesTickets>,
 }
 
@@ -75,6 +77,7 @@ impl Validations {
         &mut self,
         settings: &ClientValidation,
         credentials: &Credentials,
+        shared_keys: &Arc<SharedTicketKeys>,
     ) -> Result<Arc<Validation>, Error> {
         if let Some((_, validation)) = self.entries.get(settings) {
             return Ok(Arc::clone(validation));
@@ -87,11 +90,26 @@ impl Validations {
             id: self.last_id,
             authorities: settings.authorities.clone(),
             verifier: Arc::new(ClientVerifier::new(roots, lists, provider, settings)),
-            tickets: rustls::crypto::ring::Ticketer::new()?,
+            tickets: Arc::new(Tickets::new(shared_keys, ticket_scope(settings, credentials))?),
         });
         self.entries.insert(settings.clone(), (references, Arc::clone(&validation)));
         Ok(validation)
     }
+}
+
+/// Returns everything that decides which clients a validation lets in, in a form that is the same in all replicas.
+fn ticket_scope<'a>(settings: &'a ClientValidation, credentials: &'a Credentials) -> Vec<&'a str> {
+    // Names every field, so that a new one cannot be forgotten.
+    let ClientValidation { authorities, insecure_fallback, allows_none, revocation_lists } = settings;
+    let mut scope =
+        Vec::from([insecure_fallback, allows_none].map(|is_set| if *is_set { "yes" } else { "no" }));
+    for name in authorities {
+        scope.extend(["authority", name, credentials.resource(name).map_or("", |it| &it.certificates)]);
+    }
+    for name in revocation_lists {
+        scope.extend(["lists", name, credentials.resource(name).map_or("", |it| &it.revocation_lists)]);
+    }
+    scope
 }
 
 impl Validation {

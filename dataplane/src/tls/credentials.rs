@@ -114,6 +114,11 @@ impl Credentials {
         loaded.filter(|roots| !roots.is_empty()).cloned().collect()
     }
 
+    /// Returns an authority as the configuration has it.
+    pub(super) fn resource(&self, name: &AuthorityKey) -> Option<&Authority> {
+        self.authorities.resources.get(name).map(Arc::as_ref)
+    }
+
     /// Returns the revocation lists of these authorities; `None` if those of any are missing or cannot be used.
     pub(super) fn revocation_lists(&self, names: &[AuthorityKey]) -> Option<Vec<Loaded<RevocationLists>>> {
         names.iter().map(|name| self.revocation_lists.loaded.get(name)?.clone()).collect()

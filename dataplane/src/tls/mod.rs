@@ -15,6 +15,7 @@ mod parameters;
 mod revocation;
 mod server;
 pub(crate) mod sni;
+mod tickets;
 mod trust;
 
 pub(crate) use self::client_auth::{Validation, Vouched};
@@ -26,3 +27,4 @@ pub(crate) use self::failure::Failure;
 pub(crate) use self::host::HostTls;
 pub(crate) use self::parameters::negotiated;
 pub(crate) use self::server::{Carries, ListenerTls, ServerConfigs, TlsPort};
+pub(crate) use self::tickets::SharedTicketKeys;

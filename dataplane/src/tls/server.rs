@@ -17,6 +17,7 @@ use rustls::sign::CertifiedKey;
 use super::client_auth::{Validation, Validations};
 use super::credentials::Credentials;
 use super::parameters::{self, BoundTickets};
+use super::tickets::{SharedTicketKeys, Tickets};
 use crate::net::{Algorithms, TlsSession};
 
 /// The TLS configurations of a port's listeners. A listener without one rejects all handshakes.
@@ -66,6 +67,8 @@ pub(crate) struct ServerConfigs {
     /// Shared by all listeners without validation and by all configurations, so that returning clients resume
     /// their sessions after a change. rustls resumes a session only for the same server name.
     tickets: Arc<dyn ProducesTickets>,
+    /// The keys that the tickets of all listeners prefer, with validation or without.
+    pub(crate) shared_keys: Arc<SharedTicketKeys>,
     validations: Validations,
     /// By certificates, each with its settings. Looking one up copies neither: there may be tens of thousands of listeners.
     made: HashMap<Vec<CertificateKey>, Vec<Made>>,
@@ -144,8 +147,9 @@ impl TlsPort {
 impl ServerConfigs {
     /// Fails if the operating system provides no random numbers.
     pub(crate) fn new() -> io::Result<Self> {
-        let tickets = rustls::crypto::ring::Ticketer::new().map_err(io::Error::other)?;
-        Ok(Self { tickets, validations: Validations::default(), made: HashMap::new() })
+        let shared_keys = Arc::default();
+        let tickets = Arc::new(Tickets::new(&shared_keys, []).map_err(io::Error::other)?);
+        Ok(Self { tickets, shared_keys, validations: Validations::default(), made: HashMap::new() })
     }
 
     /// Drops what was made from credentials that have changed.
@@ -178,7 +182,7 @@ impl ServerConfigs {
             return None;
         }
         let validation = match client_validation {
-            Some(settings) => Some(self.validations.get(settings, credentials).ok()?),
+            Some(settings) => Some(self.validations.get(settings, credentials, &self.shared_keys).ok()?),
             None => None,
         };
         let (verifier, tickets) = match &validation {

@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use postern_config::{Certificate, ClientValidation};
+use postern_config::{Certificate, ClientValidation, SecretKey, TicketKey, TicketKeys};
 use postern_dataplane_support::tls::key_and_chain;
 use postern_dataplane_support::{
     CertificateAuthority, ConfigBuilder, Http1, Origin, client, rule, serve, settings, within,
@@ -295,6 +295,37 @@ async fn clients_are_told_why_their_certificate_is_not_accepted() {
                 check(&clients, &request, expected, if is_hidden { &CLIENTS[..2] } else { &CLIENTS }).await;
             }
         }
+    }
+}
+
+#[tokio::test]
+async fn openssl_resumes_on_another_replica_until_the_ticket_key_is_rotated_out() {
+    let (clients, origin) = (Clients::new("tickets"), Origin::http1("web").await);
+    let builder = ConfigBuilder::new().certificate("web", clients.ca.certificate(&["a.test"]));
+    let config = listener(builder, "web", 443, "", &["web"], &origin).build();
+    let replicas = [serve(settings([443]), Arc::clone(&config)).await, serve(settings([443]), config).await];
+    let share = |byte: u8| {
+        let key =
+            TicketKey { secret: SecretKey::new([byte; 32]), since: 0, until: u64::MAX, expires: u64::MAX };
+        for (plane, _) in &replicas {
+            plane.share_ticket_keys(&TicketKeys { keys: vec![key.clone()] });
+        }
+    };
+    for version in ["-tls1_2", "-tls1_3"] {
+        let is_resumed = async |replica: usize, session: &str| {
+            let mut command = Command::new("openssl");
+            // In TLS 1.3 the ticket follows the handshake, so the client has to read on.
+            command.args(["s_client", "-ign_eof", "-servername", "a.test", version, "-connect"]);
+            command.arg(replicas[replica].1.open[&443.into()].to_string());
+            command.arg(session).arg(clients.folder.join("session"));
+            let (output, errors) = run(command, &head("a.test")).await;
+            assert!(output.contains("web /"), "{output}{errors}");
+            output.contains("\nReused, ")
+        };
+        share(1);
+        assert!(!is_resumed(0, "-sess_out").await && is_resumed(1, "-sess_in").await, "{version}");
+        share(2);
+        assert!(!is_resumed(1, "-sess_in").await, "{version}");
     }
 }
 

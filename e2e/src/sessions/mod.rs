@@ -1,7 +1,8 @@
 //! `sessions`: clients that stay on their pods while pods and data planes are replaced, and the other services that a route can
-//! involve: one that authorizes requests, and a host outside of the cluster.
+//! involve: one that authorizes requests, and a host outside of the cluster. Also TLS sessions among data planes.
 
 mod clients;
+mod tickets;
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -55,6 +56,7 @@ async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     wait_for_response(&Target::new(address, SESSIONS_HOST, NAMESPACE), TIMEOUT).await?;
     external_host_is_reached(report, address).await?;
     external_authorization_decides(cluster, report, address).await?;
+    tickets::resume_on_another_pod(cluster, report).await?;
     sessions_stay_on_their_pods(cluster, report, address, options.requests).await
 }
 

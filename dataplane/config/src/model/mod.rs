@@ -51,7 +51,9 @@ pub use session::{SecretKey, SessionKey, SessionKeyName, SessionPersistence, Ses
 pub use telemetry::{
     ACCESS_LOG_FIELDS, AccessLogSettings, CREDENTIAL_HEADERS, LogExport, MetricsSettings, Otlp, SamplingRate,
 };
-pub use tls::{Authority, AuthorityKey, BackendTls, ClientValidation, LeafCheck, SubjectAltName};
+pub use tls::{
+    Authority, AuthorityKey, BackendTls, ClientValidation, LeafCheck, SubjectAltName, TicketKey, TicketKeys,
+};
 pub use tls_parameters::{CipherSuite, KeyExchangeGroup, TlsParameters, TlsVersion};
 
 use crate::SharedMap;
@@ -109,6 +111,10 @@ pub struct Config {
     /// The keys of session tokens. Without any, a data plane uses one of its own.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub session_keys: SharedMap<SessionKeyName, Arc<SessionKey>>,
+    /// The keys of TLS session tickets. There is one entry at most, and only on the channel: a data plane keeps them apart from the
+    /// configuration that it serves and saves.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub ticket_keys: SharedMap<String, Arc<TicketKeys>>,
     /// The settings of traces. There is one entry at most.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub tracing: SharedMap<TracingName, Arc<Tracing>>,

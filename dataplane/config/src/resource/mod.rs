@@ -17,8 +17,8 @@ use crate::{
     AccessLogSettings, AccessPolicy, AttachedLimits, Authority, AuthorityKey, Backend, BackendKey,
     BackendSettings, Balancing, Certificate, CertificateKey, Config, Layer4Route, Listener, ListenerName,
     LogLevel, MetricsSettings, PodZones, PolicyLevel, PolicyName, RateLimitPolicy, Route, RouteLimits,
-    RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap, Tracing, TracingName, TrafficPolicy,
-    with_secrets_exposed,
+    RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap, TicketKeys, Tracing, TracingName,
+    TrafficPolicy, with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -149,6 +149,7 @@ resources! {
     "certificate" => Certificate(CertificateKey, Certificate) in certificates,
     "authority" => Authority(AuthorityKey, Authority) in authorities,
     "session-key" => SessionKey(SessionKeyName, SessionKey) in session_keys,
+    "ticket-keys" => TicketKeys(String, TicketKeys) in ticket_keys,
     "tracing" => Tracing(TracingName, Tracing) in tracing,
     "log-level" => LogLevel(String, LogLevel) in log_level,
     "access-log" => AccessLog(String, AccessLogSettings) in access_log,

@@ -56,6 +56,7 @@ impl Refusal {
             // serde quotes values, and here they include a private key.
             ResourceKey::Certificate(_) => ("the certificate cannot be parsed".into(), None),
             ResourceKey::SessionKey(_) => ("the key cannot be parsed".into(), None),
+            ResourceKey::TicketKeys(_) => ("the keys cannot be parsed".into(), None),
             ResourceKey::Authority(key) => {
                 (describe(error), Some(Resource::Authority(key.clone(), Arc::default())))
             }
@@ -148,6 +149,7 @@ impl Resource {
             }
             // They claim nothing, and are never large.
             Self::SessionKey(..)
+            | Self::TicketKeys(..)
             | Self::Tracing(..)
             | Self::LogLevel(..)
             | Self::AccessLog(..)

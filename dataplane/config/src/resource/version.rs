@@ -120,6 +120,9 @@ impl Version {
     ///
     /// A version is the sum of a hash for each resource, so that a change hashes only what it changes. Somebody who writes thousands
     /// of objects could make two sums equal, so digests decide what is sent, and versions do not.
+    ///
+    /// The keys of session tickets do not count. The replicas of the operator learn new ones at different times, and the leader has to
+    /// recognize the versions that the others send meanwhile.
     fn updated(&self, old: &Inventory, new: &Inventory) -> Self {
         let term = |key: &ResourceKey, digest: Option<&Digest>| {
             let hash =
@@ -127,7 +130,7 @@ impl Version {
             hash.map_or(0, |hash| u128::from_be_bytes(first_half(hash.finalize())))
         };
         let mut sum = u128::from_str_radix(&self.0, 16).unwrap_or_default();
-        for change in old.changes(new) {
+        for change in old.changes(new).filter(|it| !matches!(it.key, ResourceKey::TicketKeys(_))) {
             sum = sum.wrapping_sub(term(change.key, change.old)).wrapping_add(term(change.key, change.new));
         }
         Self(hex(&sum.to_be_bytes()))

@@ -34,7 +34,7 @@ use crate::state::{
 };
 use crate::telemetry::metrics::Served;
 use crate::telemetry::traces::Tracer;
-use crate::tls::{Carries, Credentials, ServerConfigs, TlsPort};
+use crate::tls::{Carries, Credentials, ServerConfigs, SharedTicketKeys, TlsPort};
 
 /// Compiles successive configurations, reusing what did not change.
 pub(crate) struct Compiler {
@@ -94,6 +94,11 @@ impl Compiler {
     pub(crate) fn inherit_session_keys(&mut self, other: &Self) {
         self.own_session_keys = Arc::clone(&other.own_session_keys);
         self.session_keys = Arc::clone(&other.own_session_keys);
+    }
+
+    /// Returns where all listeners that it compiles read the shared keys of session tickets.
+    pub(crate) fn ticket_keys(&self) -> Arc<SharedTicketKeys> {
+        Arc::clone(&self.server_configs.shared_keys)
     }
 
     /// Returns the state for the latest configuration with other addresses of external hostnames.

@@ -1,5 +1,7 @@
-//! The TLS settings that options and policies add: algorithms of listeners, revocation lists, and backends without a CA.
+//! The TLS settings that options and policies add: algorithms of listeners, revocation lists, and backends without a CA. Also the
+//! session tickets that replicas share.
 
 mod algorithms;
 mod revocation;
+mod shared_tickets;
 mod without_ca;

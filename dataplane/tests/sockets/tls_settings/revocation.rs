@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use postern_config::{Authority, ClientValidation, Config};
+use postern_config::{Authority, ClientValidation, Config, TicketKeys};
 use postern_dataplane::Plane;
 use postern_dataplane_support::client::{self, ask_once};
 use postern_dataplane_support::{
@@ -17,6 +17,7 @@ use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, SupportedProtocolVersion};
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+use super::shared_tickets::key;
 use crate::identity::certificates::{Ca, Credential, VALID, VERSIONS};
 
 struct World {
@@ -217,6 +218,24 @@ async fn updated_list_ends_resumed_sessions_and_open_connections() {
             assert_eq!(within("a response", open.get("a.test", "/")).await.expect("answered").status, status);
             let again = ask_once(world.address, &config, "a.test", "/").await;
             assert_eq!(again.ok(), (status == 200).then_some((200, false)), "{version:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn shared_ticket_needs_the_same_revocation_lists() {
+    let (mut world, ca) = (World::new().await, Ca::root("root"));
+    let (credential, before) = (ca.issue(), list(&ca, &[]));
+    let after = list(&ca, &[&ca.issue().chain[0]]);
+    for version in VERSIONS {
+        let config = world.client(&credential, version);
+        for (lists, is_resumed) in [(&before, false), (&before, true), (&after, false)] {
+            let (plane, applied) = serve(settings([443]), world.builder.build()).await;
+            (world.plane, world.address) = (plane, applied.open[&443.into()]);
+            world.plane.share_ticket_keys(&TicketKeys { keys: vec![key(1, 0)] });
+            world.trust(&[&ca], lists).await;
+            let answer = ask_once(world.address, &config, "a.test", "/").await;
+            assert_eq!(answer.ok(), Some((200, is_resumed)), "{version:?}");
         }
     }
 }

@@ -269,7 +269,8 @@ impl CaRotator {
         let parameters = PostParams::default();
         let written = match secret {
             Some(mut secret) => {
-                secret.data = Some(data(&next));
+                // The seeds of ticket keys are beside it.
+                secret.data.get_or_insert_default().extend(data(&next));
                 // The resource version is sent along: if another replica wrote meanwhile, this write fails.
                 self.secrets.replace(&self.name, &parameters, &secret).await
             }

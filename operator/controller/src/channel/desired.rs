@@ -12,9 +12,21 @@ use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 
 use crate::channel::session_keys::{Keyless, SessionSecrets};
+use crate::channel::ticket_keys::TicketSeeds;
 use crate::channel::tracker::Tracker;
 use crate::translate::DesiredState;
 use crate::translate::observe::{Generations, listener_sets, parents};
+
+/// The name of the resource with the keys of session tickets.
+const TICKET_KEYS: &str = "listeners";
+
+/// What the keys of each Gateway are derived from, as it changes.
+pub struct KeySources {
+    /// For session persistence, logins and shared limits; `None` until they are known.
+    pub sessions: watch::Receiver<Option<SessionSecrets>>,
+    /// For TLS session tickets.
+    pub tickets: watch::Receiver<TicketSeeds>,
+}
 
 /// The configuration that the data planes of one Gateway should have.
 #[derive(Clone, Debug, Default)]
@@ -55,10 +67,11 @@ pub type SomeConfigs = Vec<(ObjectKey, Option<Arc<DesiredConfig>>)>;
 
 /// Publishes the desired configuration of every Gateway until the operator ends.
 ///
-/// Waits for `sessions`: data planes that held the keys already would drop them, and with them all sessions.
+/// Waits for `sessions`: data planes that held the keys already would drop them, and with them all sessions. It does not wait for
+/// `tickets`, which data planes keep until one stream has both brought and removed them.
 pub async fn publish(
     mut current: watch::Receiver<Option<Arc<DesiredState>>>,
-    mut sessions: watch::Receiver<Option<SessionSecrets>>,
+    KeySources { mut sessions, mut tickets }: KeySources,
     desired: watch::Sender<DesiredConfigs>,
     tracker: Arc<Tracker>,
 ) {
@@ -70,6 +83,11 @@ pub async fn publish(
             has_new_keys |= secrets.has_changed();
             secrets.clone()
         };
+        let seeds = {
+            let seeds = tickets.borrow_and_update();
+            has_new_keys |= seeds.has_changed();
+            seeds.clone()
+        };
         let newest = current.borrow_and_update().clone();
         if let Some((newest, secrets)) = newest.zip(secrets) {
             tracker.telemetry.traces.publishing(newest.cluster.revision);
@@ -80,7 +98,8 @@ pub async fn publish(
             let refreshed = match changed.gateways.is_empty() {
                 true => Ok(Vec::new()),
                 false => {
-                    spawn_blocking(move || changed.refresh(&before.borrow(), &state, since, &secrets)).await
+                    spawn_blocking(move || changed.refresh(&before.borrow(), &state, since, &secrets, &seeds))
+                        .await
                 }
             };
             if let Ok(refreshed) = refreshed {
@@ -92,6 +111,7 @@ pub async fn publish(
         tokio::select! {
             changed = current.changed() => if changed.is_err() { return },
             Ok(()) = sessions.changed() => has_new_keys = true,
+            Ok(()) = tickets.changed() => has_new_keys = true,
         }
     }
 }
@@ -111,8 +131,9 @@ impl Changed {
             sets.filter(|change| change.differs_in(|it| (it.metadata.generation, &it.spec.parent_ref)));
         let by_listener_sets = BTreeSet::from_iter(sets.flat_map(parents));
         let gateways = old.gateways.changes(&new.gateways);
-        let edited =
-            gateways.filter(|change| change.differs_in(|it| it.metadata.generation)).map(|it| it.key);
+        let edited = gateways
+            .filter(|change| change.differs_in(|it| (it.metadata.generation, &it.metadata.uid)))
+            .map(|it| it.key);
         let planned = before.translation.plans.changed_keys(&now.translation.plans);
         let planned = planned
             .chain(before.translation.policy_generations.changed_keys(&now.translation.policy_generations));
@@ -133,6 +154,7 @@ impl Changed {
         state: &DesiredState,
         since: Option<Instant>,
         secrets: &SessionSecrets,
+        seeds: &TicketSeeds,
     ) -> SomeConfigs {
         let objects = &state.cluster.objects;
         let sets = LazyCell::new(|| listener_sets(objects, |set| set.metadata.generation));
@@ -148,12 +170,20 @@ impl Changed {
             };
             let old = old.unwrap_or_default();
             let translated = old.translated.updated(plan.config.clone());
+            let metadata = objects.gateways.get(key).map(|gateway| &gateway.metadata);
+            let mut config = secrets.add_to(key, &translated);
+            // No listener terminates TLS without a certificate, and there may be thousands of listeners to look at.
+            if !config.certificates.is_empty() && !seeds.is_empty() {
+                let keys = seeds.keys(key, metadata.and_then(|it| it.uid.as_deref()).unwrap_or_default());
+                config.to_mut().ticket_keys.insert(TICKET_KEYS.into(), Arc::new(keys));
+            }
+            let config = old.config.updated(&config);
             Some(Arc::new(DesiredConfig {
-                config: old.config.updated(&secrets.add_to(key, &translated)),
+                config,
                 translated,
                 before: old.config.inventory.clone(),
                 update: OnceLock::new(),
-                generation: objects.gateways.get(key).and_then(|gateway| gateway.metadata.generation),
+                generation: metadata.and_then(|it| it.generation),
                 listener_sets,
                 policies: state.translation.policy_generations.get(key).cloned().unwrap_or_default(),
                 since,
@@ -219,7 +249,8 @@ mod tests {
         let (desired_to, mut desired) = watch::channel(None);
         let (_, sessions) = watch::channel(Some(SessionSecrets::new([])));
         let tracker = Tracker::new(watch::Sender::default(), Telemetry::default());
-        tokio::spawn(publish(current, sessions, desired_to, tracker));
+        let (_, tickets) = watch::channel(TicketSeeds::default());
+        tokio::spawn(publish(current, KeySources { sessions, tickets }, desired_to, tracker));
         let mut translate_with = async |routes: usize| {
             let has_them = |it: &Option<Arc<ClusterState>>| {
                 it.as_ref().is_some_and(|state| state.objects.http_routes.len() == routes)

@@ -10,9 +10,14 @@ mod push;
 mod relay;
 mod report_rate;
 mod session_keys;
+mod ticket_keys;
+mod ticket_store;
 mod tracker;
 
 pub use ca::Authority;
 pub(crate) use ca::CaRotator;
+pub use desired::KeySources;
 pub use limits::Limits;
 pub use push::{IDLE_TIMEOUT, Listener, serve};
+pub use ticket_keys::TicketSeeds;
+pub use ticket_store::TicketStore;

@@ -26,12 +26,11 @@ use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::channel::admission::{Admission, Admitted, Full};
-use crate::channel::desired::{DesiredConfig, DesiredConfigs, publish};
+use crate::channel::desired::{DesiredConfig, DesiredConfigs, KeySources, publish};
 use crate::channel::identity::{Authenticate, Denied, Identity, TokenReviewer};
 use crate::channel::limits::Limits;
 use crate::channel::relay::{Outgoing, Relay};
 use crate::channel::report_rate::ReportRateLimit;
-use crate::channel::session_keys::SessionSecrets;
 use crate::channel::tracker::{Peer, Tracker};
 use crate::pending::{Pending, PendingConnections};
 use crate::telemetry::Telemetry;
@@ -71,7 +70,7 @@ pub async fn serve(
     tls: watch::Receiver<Option<Arc<ServerConfig>>>,
     client: Client,
     current: watch::Receiver<Option<Arc<DesiredState>>>,
-    sessions: watch::Receiver<Option<SessionSecrets>>,
+    keys: KeySources,
     acknowledged: watch::Sender<Acknowledgements>,
     telemetry: Telemetry,
 ) {
@@ -81,7 +80,7 @@ pub async fn serve(
     let admission = Admission::new(listener.limits);
     let relay = Relay::new(listener.leads.clone(), current.clone());
     let shared = Arc::new(Shared { authenticate, admission, desired, relay, tracker: Arc::clone(&tracker) });
-    tokio::join!(publish(current, sessions, desired_to, tracker), accept(listener, tls, shared));
+    tokio::join!(publish(current, keys, desired_to, tracker), accept(listener, tls, shared));
 }
 
 async fn accept<A: Authenticate>(

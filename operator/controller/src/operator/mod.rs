@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use crate::apply::Applier;
-use crate::channel::{self, CaRotator, Limits};
+use crate::channel::{self, CaRotator, KeySources, Limits, TicketSeeds, TicketStore};
 use crate::leader::Election;
 use crate::status::{Events, StatusWriter, refusals};
 use crate::telemetry::{self, Telemetry};
@@ -55,7 +55,7 @@ pub enum DataPlanes {
         listener: TcpListener,
         /// The host names that the operator's certificate must cover.
         names: Vec<String>,
-        /// The namespace of the Secret that holds the CA.
+        /// The namespace of the Secret that holds the CA, and the seeds of ticket keys.
         namespace: String,
         /// The name of that Secret.
         secret: String,
@@ -158,6 +158,10 @@ impl DataPlanes {
                 let (acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
                 let rotator = CaRotator::new(client.clone(), &namespace, &secret, names, leads.clone());
                 tokio::spawn(rotator.run(tls_to, ca_to, sessions_to));
+                let (tickets_to, tickets) = watch::channel(TicketSeeds::default());
+                tokio::spawn(
+                    TicketStore::new(client.clone(), &namespace, &secret, leads.clone()).run(tickets_to),
+                );
                 let (client, desired, telemetry) = (client.clone(), desired.clone(), telemetry.clone());
                 tracing::info!(?limits, "accepting connections from data planes");
                 tokio::spawn(channel::serve(
@@ -165,7 +169,7 @@ impl DataPlanes {
                     tls,
                     client,
                     desired,
-                    sessions,
+                    KeySources { sessions, tickets },
                     acknowledged_to,
                     telemetry,
                 ));

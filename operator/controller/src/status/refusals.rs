@@ -77,6 +77,7 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         | ResourceKey::AccessLog(_)
         | ResourceKey::Metrics(_)
         | ResourceKey::SessionKey(_)
+        | ResourceKey::TicketKeys(_)
         | ResourceKey::Tracing(_)
         | ResourceKey::LogLevel(_)
         | ResourceKey::Unknown(_) => ("Gateway", &objects.gateways.get(gateway)?.metadata),

@@ -4,6 +4,7 @@ mod deletion;
 mod limits;
 mod log_level;
 mod sharing;
+mod tickets;
 mod tokens;
 pub mod world;
 

@@ -11,7 +11,7 @@ use futures::{StreamExt, stream};
 use kube::api::DynamicObject;
 use postern_config::wire::{self, ClientState, Report, Update};
 use postern_config::{Config, Inventory, ObjectKey, Version};
-use postern_controller::channel::{Authority, Limits, Listener, serve};
+use postern_controller::channel::{Authority, KeySources, Limits, Listener, TicketSeeds, serve};
 use postern_controller::{Acknowledged, Acknowledgements, ClusterState, DesiredState, Telemetry};
 use postern_dataplane::Channel;
 use postern_translate::{Plan, Translation};
@@ -46,6 +46,8 @@ pub struct World {
     operator: JoinHandle<()>,
     pub telemetry: Telemetry,
     pub leads: watch::Sender<bool>,
+    /// At first there are none.
+    pub tickets: watch::Sender<TicketSeeds>,
 }
 
 impl World {
@@ -67,16 +69,17 @@ impl World {
         let (_, tls) = watch::channel(Some(authority.server_config().expect("a certificate")));
         let (_, sessions) = watch::channel(Some(authority.session_secrets()));
         let (telemetry, leads) = (Telemetry::default(), watch::Sender::new(true));
+        let tickets = watch::Sender::default();
         let operator = tokio::spawn(serve(
             Listener { socket: listener, limits, leads: leads.subscribe() },
             tls,
             api_server(),
             seen,
-            sessions,
+            KeySources { sessions, tickets: tickets.subscribe() },
             acknowledged_to,
             telemetry.clone(),
         ));
-        Self { folder, address, current, acknowledged, operator, telemetry, leads }
+        Self { folder, address, current, acknowledged, operator, telemetry, leads, tickets }
     }
 
     /// Publishes new configurations for both Gateways.
@@ -163,6 +166,13 @@ impl World {
         let state = self.acknowledged.wait_for(|state| is_so(state.get(&key)));
         let state = tokio::time::timeout(STEP_TIMEOUT, state).await.map(|_| ());
         assert!(state.is_ok(), "not acknowledged: {:?}", *self.acknowledged.borrow());
+    }
+
+    /// Subscribes to later changes of what data planes have acknowledged.
+    pub fn acknowledgements(&self) -> watch::Receiver<Acknowledgements> {
+        let mut later = self.acknowledged.clone();
+        later.mark_unchanged();
+        later
     }
 
     /// Waits until all data planes of `shop/web` have acknowledged this generation of it and its ListenerSet.

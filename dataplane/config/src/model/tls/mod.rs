@@ -1,9 +1,12 @@
 //! TLS settings beside the certificates of listeners: whom to trust, and how to speak TLS with backends.
 
+mod tickets;
+
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::tickets::{TicketKey, TicketKeys};
 use crate::{CertificateKey, Hostname};
 
 /// The object that holds certificates of authorities, printed as `KIND/NAMESPACE/NAME`, or `KIND/NAME` if it is in no namespace.
