@@ -261,6 +261,7 @@ fn validate(resource: &Resource) -> Result<(), String> {
         Resource::Certificate(_, certificate) => check_certificate(certificate),
         // Authorities that cannot be parsed are not trusted, which needs no refusal: keeping the previous ones would.
         Resource::Listener(..)
+        | Resource::ListenerGroups(..)
         | Resource::Route(..)
         | Resource::Layer4Route(..)
         | Resource::Backend(..)

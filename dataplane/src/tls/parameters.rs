@@ -12,7 +12,7 @@ use crate::net::Algorithms;
 /// The groups follow the suites in a set of [`Algorithms`].
 const FIRST_GROUP: usize = CipherSuite::ALL.len();
 const GROUPS: u16 = ((1 << KeyExchangeGroup::ALL.len()) - 1) << FIRST_GROUP;
-/// Stands for what parameters cannot name: X25519MLKEM768, and anything else that the crypto provider of an embedding program has.
+/// Stands for what parameters cannot name: anything else that the crypto provider of an embedding program has.
 const OTHER: u16 = 1 << 15;
 
 /// Begins a configuration that accepts only what the parameters allow. Fails if they allow nothing.
@@ -45,11 +45,12 @@ pub(super) fn allowed(parameters: &TlsParameters) -> Algorithms {
 }
 
 /// Returns the algorithms of a connection whose listener has `allowed` some. A resumed session of TLS 1.2 has no key exchange of its
-/// own, so it counts as having used all groups that its ticket was valid for.
+/// own, so it counts as having used all groups of that version that its ticket was valid for.
 pub(crate) fn negotiated(connection: &CommonState, allowed: Algorithms) -> Algorithms {
     let id = connection.negotiated_cipher_suite().map(|it| it.suite());
     let suite = CipherSuite::ALL.iter().copied().find(|it| Some(suite_id(*it)) == id);
-    let groups = connection.negotiated_key_exchange_group().map_or(allowed.0 & GROUPS, |used| {
+    let of_tls12 = GROUPS & !group_bit(KeyExchangeGroup::X25519MlKem768);
+    let groups = connection.negotiated_key_exchange_group().map_or(allowed.0 & of_tls12, |used| {
         let group = KeyExchangeGroup::ALL.iter().copied().find(|it| group_id(*it) == used.name());
         group.map_or(OTHER, group_bit)
     });
@@ -81,6 +82,7 @@ fn suite_id(suite: CipherSuite) -> rustls::CipherSuite {
 
 fn group_id(group: KeyExchangeGroup) -> NamedGroup {
     match group {
+        KeyExchangeGroup::X25519MlKem768 => NamedGroup::X25519MLKEM768,
         KeyExchangeGroup::X25519 => NamedGroup::X25519,
         KeyExchangeGroup::P256 => NamedGroup::secp256r1,
         KeyExchangeGroup::P384 => NamedGroup::secp384r1,

@@ -190,6 +190,10 @@ impl ServerConfigs {
             None => (WebPkiClientVerifier::no_client_auth(), &self.tickets),
         };
         let config = parameters::builder(parameters, &credentials.listener_provider);
+        let config = config.inspect_err(|error| {
+            // Translation cannot know that the processor lacks the instructions for X25519MLKEM768.
+            tracing::error!(%error, groups = ?parameters.groups, "a listener refuses all clients: this machine has none of its algorithms");
+        });
         let config = config.ok()?.with_client_cert_verifier(verifier);
         let mut config = config.with_cert_resolver(Arc::new(selector));
         config.alpn_protocols = alpn.map(Vec::from).collect();

@@ -66,6 +66,10 @@ use crate::SharedMap;
 pub struct Config {
     /// The listeners, by the name that is unique in this Gateway.
     pub listeners: SharedMap<ListenerName, Arc<Listener>>,
+    /// Groups that listeners allow beside those in their own list, unless that is empty. Only the channel has any: an older data
+    /// plane would refuse a listener with a group that it does not know.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub listener_groups: SharedMap<ListenerName, Arc<Vec<KeyExchangeGroup>>>,
     /// The routes that are attached to at least one of the listeners.
     pub routes: SharedMap<RouteName, Arc<Route>>,
     /// The routes that forward connections as they are.

@@ -81,8 +81,9 @@ named! {
 }
 
 named! {
-    /// A group for the key exchange.
+    /// A group for the key exchange. X25519MLKEM768 withstands quantum computers, and works only with TLS 1.3.
     KeyExchangeGroup {
+        X25519MlKem768 = "X25519MLKEM768",
         X25519 = "X25519",
         P256 = "P-256",
         P384 = "P-384",

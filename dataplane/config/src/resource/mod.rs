@@ -15,10 +15,10 @@ pub use self::refusal::Refusal;
 pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version, VersionedConfig};
 use crate::{
     AccessLogSettings, AccessPolicy, AttachedLimits, Authority, AuthorityKey, Backend, BackendKey,
-    BackendSettings, Balancing, Certificate, CertificateKey, Config, Layer4Route, Listener, ListenerName,
-    LogLevel, MetricsSettings, PodZones, PolicyLevel, PolicyName, RateLimitPolicy, Route, RouteLimits,
-    RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap, TicketKeys, Tracing, TracingName,
-    TrafficPolicy, with_secrets_exposed,
+    BackendSettings, Balancing, Certificate, CertificateKey, Config, KeyExchangeGroup, Layer4Route, Listener,
+    ListenerName, LogLevel, MetricsSettings, PodZones, PolicyLevel, PolicyName, RateLimitPolicy, Route,
+    RouteLimits, RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap, TicketKeys, Tracing,
+    TracingName, TrafficPolicy, with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -143,6 +143,7 @@ macro_rules! resources {
 
 resources! {
     "listener" => Listener(ListenerName, Listener) in listeners,
+    "listener-groups" => ListenerGroups(ListenerName, Vec<KeyExchangeGroup>) in listener_groups,
     "route" => Route(RouteName, Route) in routes,
     "layer4-route" => Layer4Route(RouteName, Layer4Route) in layer4_routes,
     "backend" => Backend(BackendKey, Backend) in backends,

@@ -38,6 +38,10 @@ impl Refusal {
                 let listener = Listener::new(port, Protocol::Reserved, hostname);
                 (describe(error), Some(Resource::Listener(name.clone(), listener.into())))
             }
+            // The previous groups may no longer be allowed.
+            ResourceKey::ListenerGroups(name) => {
+                (describe(error), Some(Resource::ListenerGroups(name.clone(), Arc::default())))
+            }
             ResourceKey::Route(name) => {
                 let (route, message) = refuse_route(object());
                 (message, Some(Resource::Route(name.clone(), route.into())))
@@ -126,6 +130,7 @@ impl Resource {
                 let route = Layer4Route { backends: Vec::new(), ..Layer4Route::clone(route) };
                 Self::Layer4Route(name.clone(), route.into())
             }
+            Self::ListenerGroups(key, _) => Self::ListenerGroups(key.clone(), Arc::default()),
             Self::Backend(key, _) => Self::Backend(key.clone(), Arc::default()),
             Self::Certificate(key, _) => {
                 let certificate = Certificate { chain: String::new(), key: PrivateKey::new("") };

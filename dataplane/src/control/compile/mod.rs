@@ -6,6 +6,7 @@
 mod backends;
 mod rule_names;
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, HashMap};
 use std::io;
 use std::sync::Arc;
@@ -120,7 +121,10 @@ impl Compiler {
         let before = std::mem::replace(&mut self.config, Arc::clone(config));
         self.counters.follow(config);
         self.update_tables(&before, config);
-        if new_credentials || before.listeners != config.listeners {
+        if new_credentials
+            || before.listeners != config.listeners
+            || before.listener_groups != config.listener_groups
+        {
             self.tls = Arc::new(self.tls(config));
             self.tcp = Arc::new(tcp(config));
         }
@@ -275,7 +279,12 @@ impl Compiler {
                 Protocol::Tls { .. } => Carries::Any,
                 _ => Carries::Http,
             };
-            let offer = (&listener.protocols()[..], &listener.tls);
+            let mut parameters = Cow::Borrowed(&listener.tls);
+            if let Some(added) = config.listener_groups.get(name).filter(|_| !listener.tls.groups.is_empty())
+            {
+                parameters.to_mut().groups.extend_from_slice(added);
+            }
+            let offer = (&listener.protocols()[..], &*parameters);
             let tls = self.server_configs.get(certificates, validation, carries, offer, &self.credentials);
             ports.entry(listener.port.number).or_default().terminate(name, tls, validation.is_some());
         }

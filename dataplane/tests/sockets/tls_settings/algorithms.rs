@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use postern_config::{
-    CipherSuite, KeyExchangeGroup, Listener, ObjectKey, Protocol, TlsParameters, TlsVersion,
+    CipherSuite, Config, KeyExchangeGroup, Listener, ObjectKey, Protocol, TlsParameters, TlsVersion,
 };
 use postern_dataplane_support::client::{self, ask_once};
 use postern_dataplane_support::{
@@ -151,7 +151,7 @@ async fn only_listed_groups_exchange_keys() {
 }
 
 #[tokio::test]
-async fn post_quantum_key_exchange_is_used_until_a_listener_lists_its_groups() {
+async fn post_quantum_key_exchange_is_used_until_a_listener_lists_only_other_groups() {
     let world = World::new().await;
     let with = |parameters| world.builder(&[(443, "a.test", parameters)]).build();
     let (plane, applied) = serve(settings([443]), with(TlsParameters::default())).await;
@@ -176,8 +176,31 @@ async fn post_quantum_key_exchange_is_used_until_a_listener_lists_its_groups() {
     apply(&plane, with(tls13())).await;
     assert_eq!((negotiated().await.0, status(&mut open).await), (Some(NamedGroup::X25519MLKEM768), 200));
 
+    let hybrid = KeyExchangeGroup::X25519MlKem768;
+    let mut apart = Config::clone(&with(groups(&[KeyExchangeGroup::X25519])));
+    apart.listener_groups.insert("a.test-443".into(), Arc::new(vec![hybrid]));
+    for config in [with(groups(&[hybrid])), with(groups(&[KeyExchangeGroup::P256, hybrid])), Arc::new(apart)]
+    {
+        apply(&plane, config).await;
+        assert_eq!((negotiated().await.0, status(&mut open).await), (Some(NamedGroup::X25519MLKEM768), 200));
+    }
+
     apply(&plane, with(groups(&[KeyExchangeGroup::X25519]))).await;
     assert_eq!((negotiated().await.0, status(&mut open).await), (Some(NamedGroup::X25519), 421));
+}
+
+#[tokio::test]
+async fn listener_with_only_the_hybrid_group_refuses_all_others() {
+    let world = World::new().await;
+    let builder = world.builder(&[(443, "a.test", groups(&[KeyExchangeGroup::X25519MlKem768]))]);
+    let (_plane, applied) = serve(settings([443]), builder.build()).await;
+    for (client, is_served) in [
+        (world.client_of_group(&TLS13, NamedGroup::X25519MLKEM768), true),
+        (world.ca.client_of(&[&TLS13], &[]), false),
+        (world.ca.client_of(&[&TLS12], &[]), false),
+    ] {
+        assert_eq!(ask_once(applied.open[&443.into()], &client, "a.test", "/").await.is_ok(), is_served);
+    }
 }
 
 #[tokio::test]
@@ -202,12 +225,14 @@ async fn open_connection_is_misdirected_once_its_algorithms_are_not_allowed() {
     let with = |parameters| world.builder(&[(443, "a.test", parameters)]).build();
     let (plane, applied) = serve(settings([443]), with(TlsParameters::default())).await;
     let address = applied.open[&443.into()];
+    let classical = [KeyExchangeGroup::X25519, KeyExchangeGroup::P256, KeyExchangeGroup::P384];
     // The connections are of TLS 1.2, of TLS 1.2 with a resumed session, and of TLS 1.3. All use X25519 and AES-128.
     for (parameters, expected) in [
         (tls13(), [421, 421, 200]),
         (suites(&[CipherSuite::Aes256, CipherSuite::EcdsaAes128]), [200, 200, 421]),
         (groups(&[KeyExchangeGroup::P256]), [421, 421, 421]),
         (groups(&[KeyExchangeGroup::X25519]), [200, 421, 200]),
+        (groups(&classical), [200, 200, 200]),
     ] {
         apply(&plane, with(TlsParameters::default())).await;
         let [old, new] = [&TLS12, &TLS13].map(|version| world.ca.client_of(&[version], &[]));

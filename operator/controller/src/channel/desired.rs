@@ -11,6 +11,7 @@ use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 
+use crate::channel::listener_groups::SentListeners;
 use crate::channel::session_keys::{Keyless, SessionSecrets};
 use crate::channel::ticket_keys::TicketSeeds;
 use crate::channel::tracker::Tracker;
@@ -35,6 +36,8 @@ pub struct DesiredConfig {
     pub config: VersionedConfig,
     /// As it was translated.
     pub translated: Keyless,
+    /// Its listeners.
+    pub listeners: SentListeners,
     /// The digests of the configuration before.
     pub before: Inventory,
     /// What leads from there to this one, once a data plane needs it.
@@ -171,7 +174,8 @@ impl Changed {
             let old = old.unwrap_or_default();
             let translated = old.translated.updated(plan.config.clone());
             let metadata = objects.gateways.get(key).map(|gateway| &gateway.metadata);
-            let mut config = secrets.add_to(key, &translated);
+            let listeners = old.listeners.updated(&plan.config.listeners);
+            let mut config = listeners.put_into(secrets.add_to(key, &translated));
             // No listener terminates TLS without a certificate, and there may be thousands of listeners to look at.
             if !config.certificates.is_empty() && !seeds.is_empty() {
                 let keys = seeds.keys(key, metadata.and_then(|it| it.uid.as_deref()).unwrap_or_default());
@@ -181,6 +185,7 @@ impl Changed {
             Some(Arc::new(DesiredConfig {
                 config,
                 translated,
+                listeners,
                 before: old.config.inventory.clone(),
                 update: OnceLock::new(),
                 generation: metadata.and_then(|it| it.generation),

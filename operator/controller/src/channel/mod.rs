@@ -6,6 +6,7 @@ mod ca;
 mod desired;
 mod identity;
 mod limits;
+mod listener_groups;
 mod push;
 mod relay;
 mod report_rate;

@@ -68,6 +68,8 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         | ResourceKey::RouteLimits(_)
         | ResourceKey::ListenerPolicies(_)
         | ResourceKey::RoutePolicies(_) => return None,
+        // They serve the listener with its other groups until they are replaced.
+        ResourceKey::ListenerGroups(_) => return None,
         ResourceKey::Listener(_)
         | ResourceKey::Backend(_)
         | ResourceKey::Balancing(_)

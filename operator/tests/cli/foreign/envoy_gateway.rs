@@ -210,7 +210,8 @@ fn backend_keeps_its_tls_or_is_not_converted() {
 fn tls_settings_become_options_of_the_listeners_that_they_target() {
     let listeners = "{name: a, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: a}]}}, \
         {name: b, port: 444, protocol: HTTPS, tls: {certificateRefs: [{name: a}]}}";
-    let spec = "targetRef: {kind: Gateway, name: old, sectionName: b}, tls: {minVersion: '1.3', alpnProtocols: [http/1.1]}";
+    let spec = "targetRef: {kind: Gateway, name: old, sectionName: b}, \
+        tls: {minVersion: '1.3', alpnProtocols: [http/1.1], ecdhCurves: [X25519MLKEM768, P-256]}";
     let (_, result) = convert(
         &(SHOP.replace("{name: admin, port: 81, protocol: HTTP}", listeners)
             + &envoy("ClientTrafficPolicy", spec)),
@@ -219,7 +220,10 @@ fn tls_settings_become_options_of_the_listeners_that_they_target() {
     assert_eq!(listeners[1]["tls"]["options"], Value::Null);
     assert_eq!(
         listeners[2]["tls"]["options"],
-        json!({ "postern.dev/tls-min-version": "1.3", "postern.dev/alpn": "http/1.1" })
+        json!({
+            "postern.dev/tls-min-version": "1.3", "postern.dev/alpn": "http/1.1",
+            "postern.dev/tls-groups": "X25519MLKEM768,P-256",
+        })
     );
 }
 

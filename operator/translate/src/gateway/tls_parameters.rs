@@ -39,6 +39,18 @@ pub(super) fn read<'a>(
         parameters.cipher_suites = supported(CIPHER_SUITES, names::cipher_suites(value), fix, &mut warnings)?;
         warnings.extend(check_suites(&parameters, keys).map_err(|problem| (CIPHER_SUITES, problem))?);
     }
+    if parameters.groups == [KeyExchangeGroup::X25519MlKem768] {
+        let problem = "has only X25519MLKEM768, which needs TLS 1.3";
+        if parameters.usable_suites().all(|suite| suite.version() == TlsVersion::Tls12) {
+            return Err((
+                GROUPS,
+                format!("{problem}, but `{CIPHER_SUITES}` leaves no suite of it: add X25519"),
+            ));
+        }
+        warnings.push(format!(
+            "`{GROUPS}` {problem} and a recent processor, so older clients and pods on older nodes fail all handshakes"
+        ));
+    }
     Ok((parameters, warnings))
 }
 

@@ -29,6 +29,7 @@ pub(crate) fn groups(list: &str) -> Selection<'_, KeyExchangeGroup> {
     let mut selection = Selection { chosen: Vec::new(), unsupported: Vec::new() };
     for entry in entries(list) {
         match entry.to_ascii_lowercase().as_str() {
+            "x25519mlkem768" => selection.add(&[KeyExchangeGroup::X25519MlKem768]),
             "x25519" | "curve25519" => selection.add(&[KeyExchangeGroup::X25519]),
             "p-256" | "p256" | "curvep256" | "prime256v1" | "secp256r1" => {
                 selection.add(&[KeyExchangeGroup::P256])

@@ -24,7 +24,7 @@ spec:
       options:
         postern.dev/tls-min-version: "1.2"
         postern.dev/tls-cipher-suites: "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:DHE-RSA-AES256-GCM-SHA384:!aNULL"
-        postern.dev/tls-groups: "X25519MLKEM768:prime256v1"
+        postern.dev/tls-groups: "X25519MLKEM768:X448:prime256v1"
   - name: old-version
     port: 443
     protocol: HTTPS
@@ -58,6 +58,31 @@ spec:
       options:
         postern.dev/tls-min-version: "1.3"
         postern.dev/tls-cipher-suites: "ECDSA+CHACHA20"
+  - name: auto
+    port: 443
+    protocol: HTTPS
+    hostname: auto.example
+    tls:
+      certificateRefs: [{name: a}]
+      options:
+        postern.dev/tls-groups: "auto"
+  - name: only-hybrid
+    port: 443
+    protocol: HTTPS
+    hostname: only-hybrid.example
+    tls:
+      certificateRefs: [{name: a}]
+      options:
+        postern.dev/tls-groups: "x25519mlkem768"
+  - name: no-suite-of-group
+    port: 443
+    protocol: HTTPS
+    hostname: no-suite-of-group.example
+    tls:
+      certificateRefs: [{name: a}]
+      options:
+        postern.dev/tls-groups: "X25519MLKEM768"
+        postern.dev/tls-cipher-suites: "HIGH:TLS_AES_128_CCM_SHA256"
   - name: bad-version
     port: 443
     protocol: HTTPS

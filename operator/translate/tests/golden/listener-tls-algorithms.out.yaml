@@ -5,6 +5,19 @@ configs:
         chain: "[1 certificate]"
         key: "[redacted]"
     listeners:
+      auto:
+        hostname: auto.example
+        port: 443
+        protocol:
+          certificates:
+          - shop/a
+          type: https
+        tls:
+          groups:
+          - X25519MLKEM768
+          - X25519
+          - P-256
+          - P-384
       bad-version:
         hostname: bad-version.example
         port: 443
@@ -46,6 +59,7 @@ configs:
           - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
           - TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
           groups:
+          - X25519MLKEM768
           - P-256
       no-group:
         hostname: no-group.example
@@ -55,6 +69,12 @@ configs:
           type: https
       no-suite:
         hostname: no-suite.example
+        port: 443
+        protocol:
+          certificates: []
+          type: https
+      no-suite-of-group:
+        hostname: no-suite-of-group.example
         port: 443
         protocol:
           certificates: []
@@ -78,6 +98,16 @@ configs:
           certificates:
           - shop/a
           type: https
+      only-hybrid:
+        hostname: only-hybrid.example
+        port: 443
+        protocol:
+          certificates:
+          - shop/a
+          type: https
+        tls:
+          groups:
+          - X25519MLKEM768
       only-tls13-suites:
         hostname: only-tls13-suites.example
         port: 443
@@ -125,10 +155,18 @@ gateways:
   shop/web:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "True/ListenersNotValid: Listeners `bad-version`, `no-suite`, `no-group`, `no-suite-of-version`, `no-suite-of-key` are not valid: see their conditions"
+      Accepted: "True/ListenersNotValid: Listeners `no-suite-of-group`, `bad-version`, `no-suite`, `no-group`, `no-suite-of-version`, `no-suite-of-key` are not valid: see their conditions"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
+      auto:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
       bad-version:
         attachedRoutes: 0
         conditions:
@@ -156,7 +194,7 @@ gateways:
       nginx:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-groups` has entries that are not supported and are left out: `X25519MLKEM768`; `postern.dev/tls-cipher-suites` has entries that are not supported and are left out: `DHE-RSA-AES256-GCM-SHA384`"
+          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-groups` has entries that are not supported and are left out: `X448`; `postern.dev/tls-cipher-suites` has entries that are not supported and are left out: `DHE-RSA-AES256-GCM-SHA384`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
@@ -164,7 +202,7 @@ gateways:
       no-group:
         attachedRoutes: 0
         conditions:
-          Accepted: "False/UnsupportedValue: `postern.dev/tls-groups` in `tls.options` selects nothing that Postern supports: use X25519, P-256 or P-384"
+          Accepted: "False/UnsupportedValue: `postern.dev/tls-groups` in `tls.options` selects nothing that Postern supports: use X25519MLKEM768, X25519, P-256 or P-384"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
@@ -173,6 +211,14 @@ gateways:
         attachedRoutes: 0
         conditions:
           Accepted: "False/UnsupportedValue: `postern.dev/tls-cipher-suites` in `tls.options` selects nothing that Postern supports: use suites with ECDHE and AES-GCM or ChaCha20, such as ECDHE-RSA-AES128-GCM-SHA256"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+      no-suite-of-group:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "False/UnsupportedValue: `postern.dev/tls-groups` in `tls.options` has only X25519MLKEM768, which needs TLS 1.3, but `postern.dev/tls-cipher-suites` leaves no suite of it: add X25519"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
@@ -197,6 +243,14 @@ gateways:
         attachedRoutes: 0
         conditions:
           Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-min-version` is `1.0`, but versions before TLS 1.2 are never accepted"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+      only-hybrid:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-groups` has only X25519MLKEM768, which needs TLS 1.3 and a recent processor, so older clients and pods on older nodes fail all handshakes"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"

@@ -2,6 +2,7 @@
 
 mod deletion;
 mod limits;
+mod listener_groups;
 mod log_level;
 mod sharing;
 mod tickets;
