@@ -1686,6 +1686,19 @@ spec:
                       type: string
                     maxItems: 256
                     type: array
+                  groups:
+                    description: "The groups that the backend is offered for the key exchange, in order of preference. `X25519MLKEM768` is post-quantum. Default: `[X25519, P-256, P-384]`."
+                    items:
+                      description: A group for the key exchange of TLS.
+                      enum:
+                      - X25519MLKEM768
+                      - X25519
+                      - P-256
+                      - P-384
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: set
                   hostname:
                     description: "The server name (SNI). Default: the DNS name of the backend."
                     maxLength: 253

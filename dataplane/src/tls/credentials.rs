@@ -19,8 +19,8 @@ use super::trust::Trust;
 pub(crate) struct Credentials {
     /// For backends, some of which fail on the large ClientHello of a post-quantum key exchange.
     pub(crate) provider: Arc<CryptoProvider>,
-    /// The same with that key exchange, for listeners.
-    pub(super) listener_provider: Arc<CryptoProvider>,
+    /// The same with that key exchange, for listeners and for backends that list their groups.
+    pub(super) hybrid_provider: Arc<CryptoProvider>,
     certificates: Entries<CertificateKey, Certificate, Result<Loaded<CertifiedKey>, String>>,
     authorities: Entries<AuthorityKey, Authority, Loaded<Trust>>,
     revocation_lists: Entries<AuthorityKey, Authority, Option<Loaded<RevocationLists>>>,
@@ -68,12 +68,12 @@ impl Credentials {
         provider
             .cipher_suites
             .sort_by_key(|it| !it.suite().as_str().is_some_and(|name| name.ends_with("AES_128_GCM_SHA256")));
-        let listener_provider = Arc::new(postern_common::with_post_quantum(provider.clone()));
+        let hybrid_provider = Arc::new(postern_common::with_post_quantum(provider.clone()));
         let provider = Arc::new(provider);
         let (certificates, authorities) = (Entries::new(), Entries::new());
         Self {
             provider,
-            listener_provider,
+            hybrid_provider,
             certificates,
             authorities,
             revocation_lists: Entries::new(),

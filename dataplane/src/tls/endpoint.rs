@@ -6,10 +6,11 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 use std::time::Duration;
 
-use postern_config::{AppProtocol, BackendKey, BackendTls, SubjectAltName};
+use postern_config::{AppProtocol, BackendKey, BackendTls, KeyExchangeGroup, SubjectAltName};
 use rustls::ClientConfig;
 use rustls::client::Resumption;
 use rustls::client::danger::ServerCertVerifier;
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::ServerName;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio::time::timeout;
@@ -20,6 +21,7 @@ use super::credentials::{Credentials, Loaded, join_authorities};
 use super::endpoint_failure;
 use super::endpoint_verifier::EndpointVerifier;
 use super::leaf_verifier::LeafVerifier;
+use super::parameters::group_id;
 use super::trust::Trust;
 use crate::net::{LogLimit, Socket};
 
@@ -192,7 +194,7 @@ impl References {
         let BackendTls { hostname, client_certificate, .. } = settings;
         let server_name = ServerName::try_from(hostname.to_string());
         let server_name = server_name.map_err(|_| format!("`{hostname}` is not a server name"))?;
-        let config = ClientConfig::builder_with_provider(Arc::clone(&credentials.provider))
+        let config = ClientConfig::builder_with_provider(provider(&settings.groups, credentials)?)
             .with_safe_default_protocol_versions()
             .map_err(|error| error.to_string())?
             .dangerous()
@@ -207,4 +209,19 @@ impl References {
         config.resumption = Resumption::in_memory_sessions(SESSIONS);
         Ok(Connector { server_name, tls: Arc::new(config).into() })
     }
+}
+
+/// Returns the provider that offers these groups in their order. Fails if this machine has none of them.
+fn provider(groups: &[KeyExchangeGroup], credentials: &Credentials) -> Result<Arc<CryptoProvider>, String> {
+    if groups.is_empty() {
+        return Ok(Arc::clone(&credentials.provider));
+    }
+    let all = &credentials.hybrid_provider;
+    let find =
+        |wanted: &KeyExchangeGroup| all.kx_groups.iter().find(|it| it.name() == group_id(*wanted)).copied();
+    let kx_groups: Vec<_> = groups.iter().filter_map(find).collect();
+    if kx_groups.is_empty() {
+        return Err("this processor supports none of the groups for the key exchange: add X25519".into());
+    }
+    Ok(Arc::new(CryptoProvider { kx_groups, ..CryptoProvider::clone(all) }))
 }

@@ -80,7 +80,7 @@ fn suite_id(suite: CipherSuite) -> rustls::CipherSuite {
     }
 }
 
-fn group_id(group: KeyExchangeGroup) -> NamedGroup {
+pub(super) fn group_id(group: KeyExchangeGroup) -> NamedGroup {
     match group {
         KeyExchangeGroup::X25519MlKem768 => NamedGroup::X25519MLKEM768,
         KeyExchangeGroup::X25519 => NamedGroup::X25519,

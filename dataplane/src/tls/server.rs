@@ -189,7 +189,7 @@ impl ServerConfigs {
             Some(validation) => (validation.verifier(), &validation.tickets),
             None => (WebPkiClientVerifier::no_client_auth(), &self.tickets),
         };
-        let config = parameters::builder(parameters, &credentials.listener_provider);
+        let config = parameters::builder(parameters, &credentials.hybrid_provider);
         let config = config.inspect_err(|error| {
             // Translation cannot know that the processor lacks the instructions for X25519MLKEM768.
             tracing::error!(%error, groups = ?parameters.groups, "a listener refuses all clients: this machine has none of its algorithms");

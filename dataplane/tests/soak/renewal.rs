@@ -145,6 +145,7 @@ impl Materials {
             authorities: vec!["backends".into()],
             client_certificate: Some("test/own".parse().expect("a key")),
             verify: None,
+            groups: Vec::new(),
         };
         let rules =
             [rule("/http1", "web"), rule_to("/http2", "web", AppProtocol::H2c), rule("/probe", "probe")];

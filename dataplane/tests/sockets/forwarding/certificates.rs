@@ -105,6 +105,7 @@ async fn ask_with(
         authorities: vec!["ca".into()],
         client_certificate: None,
         verify: None,
+        groups: Vec::new(),
     };
     let builder = ConfigBuilder::new().http("web", 80).route("r", &["web"], [rule("/", &service)]);
     let mut config = builder.tls_backend(&service, [origin.address], trust).build();

@@ -68,6 +68,7 @@ impl Setup {
             authorities: vec!["ca".into()],
             client_certificate: None,
             verify: None,
+            groups: Vec::new(),
         };
         let builder = match has_backend_tls {
             true => builder.tls_backend("b", endpoints, trust),

@@ -38,6 +38,7 @@ fn trust() -> BackendTls {
         authorities: vec!["ca".into()],
         client_certificate: None,
         verify: None,
+        groups: Vec::new(),
     }
 }
 

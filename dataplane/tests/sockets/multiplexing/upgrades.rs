@@ -18,6 +18,7 @@ fn routes(ca: &CertificateAuthority, clear: &Origin, tls: &TlsOrigin) -> ConfigB
         authorities: vec!["ca".into()],
         client_certificate: None,
         verify: None,
+        groups: Vec::new(),
     };
     ConfigBuilder::new()
         .http("web", 80)

@@ -21,6 +21,7 @@ pub fn trust(hostname: &str) -> BackendTls {
         authorities: vec!["ca".into()],
         client_certificate: None,
         verify: None,
+        groups: Vec::new(),
     }
 }
 

@@ -2,6 +2,7 @@
 //! session tickets that replicas share.
 
 mod algorithms;
+mod backend_groups;
 mod revocation;
 mod shared_tickets;
 mod without_ca;

@@ -37,6 +37,8 @@ pub struct Handshake {
     pub client_certificate: Option<CertificateDer<'static>>,
     /// Whether an earlier session was resumed.
     pub is_resumed: bool,
+    /// The group of the key exchange, if there was one.
+    pub group: Option<rustls::NamedGroup>,
 }
 
 impl TlsOrigin {
@@ -84,6 +86,7 @@ impl Handshake {
             protocol,
             client_certificate: chain.and_then(|chain| chain.first()).cloned(),
             is_resumed: session.handshake_kind() == Some(HandshakeKind::Resumed),
+            group: session.negotiated_key_exchange_group().map(|it| it.name()),
         }
     }
 }

@@ -44,6 +44,7 @@ pub(crate) fn settings(
         authorities: authorities.keys(),
         client_certificate: None,
         verify: None,
+        groups: Vec::new(),
     })
 }
 

@@ -4,11 +4,12 @@
 use postern_api::types::{CertificateMode, Listener, ProtocolType};
 use postern_config::{HTTP_ALPN, StartTls, TlsParameters};
 
-use super::tls_parameters::{self, CIPHER_SUITES, GROUPS, MIN_VERSION};
+use super::tls_parameters::{self, CIPHER_SUITES, MIN_VERSION};
 use crate::inputs::parents::ParentKey;
 use crate::inputs::referred::{CLIENT_CA_SECRET, CLIENT_CERTIFICATE, CLIENT_CRL};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, one_of};
+use crate::tls::options::GROUPS;
 
 const PREFIX: &str = "postern.dev/";
 const ALPN: &str = "postern.dev/alpn";

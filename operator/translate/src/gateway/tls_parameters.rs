@@ -2,14 +2,11 @@
 
 use postern_config::{CipherSuite, KeyExchangeGroup, TlsParameters, TlsVersion};
 
-use crate::refusal::one_of;
-use crate::tls::names::{self, Selection};
+use crate::tls::names;
+use crate::tls::options::{self, GROUPS, supported};
 
 pub(super) const MIN_VERSION: &str = "postern.dev/tls-min-version";
 pub(super) const CIPHER_SUITES: &str = "postern.dev/tls-cipher-suites";
-pub(super) const GROUPS: &str = "postern.dev/tls-groups";
-/// How many unsupported entries of a list a message names.
-const NAMED: usize = 4;
 
 /// Reads the values that `option` returns. `keys` says for each certificate of the listener whether its key is RSA.
 ///
@@ -31,8 +28,7 @@ pub(super) fn read<'a>(
         parameters.min_version = version.filter(|version| *version > TlsVersion::Tls12);
     }
     if let Some(value) = option(GROUPS) {
-        let fix = one_of(KeyExchangeGroup::ALL);
-        parameters.groups = supported(GROUPS, names::groups(value), &fix, &mut warnings)?;
+        parameters.groups = options::groups(value, &mut warnings)?;
     }
     if let Some(value) = option(CIPHER_SUITES) {
         let fix = "suites with ECDHE and AES-GCM or ChaCha20, such as ECDHE-RSA-AES128-GCM-SHA256";
@@ -52,27 +48,6 @@ pub(super) fn read<'a>(
         ));
     }
     Ok((parameters, warnings))
-}
-
-/// Returns what a list selects, and warns of the rest. Fails if it selects nothing.
-fn supported<T>(
-    option: &'static str,
-    Selection { chosen, unsupported }: Selection<'_, T>,
-    fix: &str,
-    warnings: &mut Vec<String>,
-) -> Result<Vec<T>, (&'static str, String)> {
-    if chosen.is_empty() {
-        return Err((option, format!("selects nothing that Postern supports: use {fix}")));
-    }
-    if !unsupported.is_empty() {
-        let mut names =
-            Vec::from_iter(unsupported.iter().take(NAMED).map(|name| format!("`{name}`"))).join(", ");
-        if unsupported.len() > NAMED {
-            names += &format!(" and {} more", unsupported.len() - NAMED);
-        }
-        warnings.push(format!("`{option}` has entries that are not supported and are left out: {names}"));
-    }
-    Ok(chosen)
 }
 
 /// Fails if no suite works with the versions and the certificates. Returns a warning if that leaves only one of the versions, or if

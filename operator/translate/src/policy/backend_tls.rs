@@ -13,6 +13,7 @@ use crate::refusal::{Reason, Refusal};
 use crate::stage::{Context, Stage};
 use crate::tls::authorities;
 use crate::tls::authorities::Authorities;
+use crate::tls::options::{self, GROUPS};
 
 /// What all BackendTLSPolicies ask for.
 pub(crate) type TlsSettings = Memo<ObjectKey, TlsSetting>;
@@ -65,7 +66,13 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> T
         Some(field) => Err(Reason::Invalid.because(format!("the field `{field}` is not known: remove it"))),
         None => backend::tls::settings(&policy.spec.validation, &authorities),
     };
-    TlsSetting { tls, authorities, notes: notes(inputs, key, &policy.spec) }
+    let mut warnings = Vec::new();
+    let tls = tls.and_then(|tls| {
+        let Some(value) = policy.spec.options.get(GROUPS) else { return Ok(tls) };
+        let refuse = |(name, problem)| Reason::Invalid.because(format!("`{name}` in `options` {problem}"));
+        Ok(BackendTls { groups: options::groups(value, &mut warnings).map_err(refuse)?, ..tls })
+    });
+    TlsSetting { tls, authorities, notes: notes(inputs, key, &policy.spec, warnings) }
 }
 
 /// Returns the first field that we do not know: it may narrow what is trusted, or where.
@@ -75,10 +82,15 @@ fn unknown(spec: &BackendTlsPolicySpec) -> Option<&String> {
 }
 
 /// Notes what has no effect. No status can say it: a policy without an effect on any Gateway has none.
-fn notes(inputs: &Inputs<'_>, key: &ObjectKey, spec: &BackendTlsPolicySpec) -> Vec<Note> {
+fn notes(
+    inputs: &Inputs<'_>,
+    key: &ObjectKey,
+    spec: &BackendTlsPolicySpec,
+    warnings: Vec<String>,
+) -> Vec<Note> {
     let targets = unattached::<BackendTlsPolicy>(inputs, &key.namespace, &spec.target_refs);
-    let options: Vec<&str> = spec.options.keys().map(String::as_str).collect();
+    let options: Vec<&str> = spec.options.keys().map(String::as_str).filter(|name| *name != GROUPS).collect();
     let options = (!options.is_empty()).then(|| format!("`options` have no effect: {}", options.join(", ")));
     let note = |message| Note { kind: BackendTlsPolicySpec::KIND, object: key.clone(), message };
-    targets.into_iter().map(Unattached::into_message).chain(options).map(note).collect()
+    targets.into_iter().map(Unattached::into_message).chain(options).chain(warnings).map(note).collect()
 }

@@ -3,4 +3,5 @@
 pub(crate) mod authorities;
 pub(crate) mod certificates;
 pub(crate) mod names;
+pub(crate) mod options;
 pub(crate) mod revocation;

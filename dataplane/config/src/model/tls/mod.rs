@@ -7,7 +7,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 pub use self::tickets::{TicketKey, TicketKeys};
-use crate::{CertificateKey, Hostname};
+use crate::{CertificateKey, Hostname, KeyExchangeGroup};
 
 /// The object that holds certificates of authorities, printed as `KIND/NAMESPACE/NAME`, or `KIND/NAME` if it is in no namespace.
 /// The revocation lists of an object have its key with `/ca.crl` at the end.
@@ -71,6 +71,9 @@ pub struct BackendTls {
     /// The check that takes the place of names, dates and authorities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verify: Option<LeafCheck>,
+    /// The groups to offer, in order of preference; empty for all except X25519MLKEM768.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<KeyExchangeGroup>,
 }
 
 /// How the certificate of an endpoint is checked without a CA.
@@ -118,6 +121,9 @@ impl fmt::Display for BackendTls {
             }
             (None, []) => f.write_str(", issued by a CA that the system trusts")?,
             (None, authorities) => write!(f, ", issued by {}", authorities.join(" or "))?,
+        }
+        if !self.groups.is_empty() {
+            write!(f, ", groups {}", Vec::from_iter(self.groups.iter().map(|it| it.as_str())).join(","))?;
         }
         match &self.client_certificate {
             Some(certificate) => write!(f, ", client certificate {certificate}"),

@@ -323,6 +323,27 @@ pub struct UnverifiedTlsSettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::hostname")]
     pub hostname: Option<String>,
+    /// The groups that the backend is offered for the key exchange, in order of preference. `X25519MLKEM768` is post-quantum.
+    /// Default: `[X25519, P-256, P-384]`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), extend("x-kubernetes-list-type" = "set"))]
+    pub groups: Vec<TlsGroup>,
+}
+
+/// A group for the key exchange of TLS.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum TlsGroup {
+    /// X25519 together with ML-KEM-768, for TLS 1.3
+    #[serde(rename = "X25519MLKEM768")]
+    X25519MlKem768,
+    /// Curve25519
+    X25519,
+    /// secp256r1
+    #[serde(rename = "P-256")]
+    P256,
+    /// secp384r1
+    #[serde(rename = "P-384")]
+    P384,
 }
 
 /// How the certificate of a backend is checked.

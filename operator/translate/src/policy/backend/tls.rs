@@ -3,10 +3,10 @@
 //! Unlike other settings, an invalid one is not left out, because the backend would get cleartext. The backend fails instead.
 
 use postern_api::types::{
-    BackendParameters, BackendTlsPolicy, CertificateCheck, UnverifiedTls, UnverifiedTlsSettings, XBackend,
-    XBackendTlsMode,
+    BackendParameters, BackendTlsPolicy, CertificateCheck, TlsGroup, UnverifiedTls, UnverifiedTlsSettings,
+    XBackend, XBackendTlsMode,
 };
-use postern_config::{BackendKey, BackendKind, BackendTls, Hostname, LeafCheck, ObjectKey};
+use postern_config::{BackendKey, BackendKind, BackendTls, Hostname, KeyExchangeGroup, LeafCheck, ObjectKey};
 
 use super::tls_setting;
 use crate::inputs::Inputs;
@@ -33,6 +33,7 @@ pub(crate) fn decided<'i>(
             authorities: Vec::new(),
             client_certificate: None,
             verify: Some(check),
+            groups: groups(&wanted.groups),
         })
     });
     let refuse =
@@ -105,6 +106,23 @@ pub(super) fn translate(wanted: &UnverifiedTlsSettings) -> Result<(Option<Hostna
             .ok_or_else(|| format!("`tls.hostname` is `{text}`: use a DNS name without a wildcard"))
     });
     Ok((hostname.transpose()?, check))
+}
+
+/// Returns each group once: endpoints may refuse a ClientHello that repeats one.
+fn groups(wanted: &[TlsGroup]) -> Vec<KeyExchangeGroup> {
+    let mut groups = Vec::new();
+    for group in wanted {
+        let group = match group {
+            TlsGroup::X25519MlKem768 => KeyExchangeGroup::X25519MlKem768,
+            TlsGroup::X25519 => KeyExchangeGroup::X25519,
+            TlsGroup::P256 => KeyExchangeGroup::P256,
+            TlsGroup::P384 => KeyExchangeGroup::P384,
+        };
+        if !groups.contains(&group) {
+            groups.push(group);
+        }
+    }
+    groups
 }
 
 fn fingerprint(text: &str) -> Option<String> {
