@@ -48,9 +48,9 @@ impl<'a> Annotations<'a> {
         self.0.contains_key(name)
     }
 
-    /// Returns whether the value of an annotation is not empty, but has only white space.
-    pub(super) fn is_blank(&self, name: &str) -> bool {
-        self.0.get(name).is_some_and(|value| !value.is_empty() && value.trim().is_empty())
+    /// Returns whether an annotation is there and not the empty string. Unlike for [`Self::get`], white space counts.
+    pub(super) fn has_text(&self, name: &str) -> bool {
+        self.0.get(name).is_some_and(|value| !value.is_empty())
     }
 
     /// Returns whether an annotation is true. As in ingress-nginx, a value that is no boolean means the default.

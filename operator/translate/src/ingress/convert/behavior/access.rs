@@ -90,8 +90,7 @@ fn of_annotations(draft: &mut Draft<'_>) -> Rules {
         check_entries(draft, name);
     }
     // ingress-nginx reads the old name unless its value is the empty string.
-    let annotations = &draft.location.source.annotations;
-    if !has_new_name && (annotations.is_blank(allowing) || annotations.get(allowing).is_some()) {
+    if !has_new_name && draft.location.source.annotations.has_text(allowing) {
         check_entries(draft, allowing);
     }
     let mut rules = Rules::new();

@@ -145,8 +145,12 @@ fn error_responses(draft: &mut Draft<'_>) -> Option<Value> {
         if ["limit-connections", "limit-rpm", "limit-rps"].iter().any(|name| draft.peek(name).is_some()) {
             backend["useStatus"] = false.into();
         }
+        let rule = json!({ "statuses": [503], "from": "Gateway", "backendRef": backend });
         if rules.is_empty() || !codes.contains(&503) {
-            rules.push(json!({ "statuses": [503], "from": "Gateway", "backendRef": backend }));
+            rules.push(rule);
+        } else if !has_own_codes && draft.location.backend.is_some() {
+            // nginx asks the Ingress's default backend before it looks for a page of the ConfigMap, and the first rule wins.
+            rules.insert(0, rule);
         }
     }
     (!rules.is_empty()).then(|| rules.into())
