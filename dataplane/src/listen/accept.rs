@@ -265,6 +265,8 @@ async fn serve_protocol(conn: Conn, context: Arc<ConnectionContext>) {
 /// Returns whether a client starts with the preface of HTTP/2, and how long it took to tell; `None` if it sends nothing in time.
 async fn has_preface(conn: &Conn, context: &ConnectionContext) -> Option<(bool, Duration)> {
     let limits = context.limits();
+    // Most clients have sent their request by now. Once the reactor has seen that, no timer has to be set.
+    tokio::task::yield_now().await;
     tokio::select! {
         biased;
         readable = conn.readable() => readable.ok()?,

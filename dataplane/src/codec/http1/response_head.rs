@@ -130,7 +130,7 @@ impl ReceivedHead {
             self.has_keep_alive = true;
         } else {
             self.headers.has_date |= is("date");
-            is_forwarded = !HOP_BY_HOP.into_iter().any(is);
+            is_forwarded = !HOP_BY_HOP.iter().any(|it| name.eq_ignore_ascii_case(it));
         }
         self.headers.push(name.as_bytes(), value, is_forwarded);
         Ok(())
