@@ -19,7 +19,6 @@ spec:
       options:
         postern.dev/tls-min-version: "1.3"
         postern.dev/tls-cipher-suites: TLS_AES_128_GCM_SHA256
-        postern.dev/tls-groups: X25519MLKEM768,X25519
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

@@ -13,6 +13,7 @@ import tempfile
 import time
 
 import peers
+import pod
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 NAMES = ["postern", "postern-quiet", "nginx", "nginx-log", "haproxy", "envoy"]
@@ -78,12 +79,14 @@ class Started:
 
     def start(self, name, *options, parts=None, **infrastructure):
         """A proxy with these options more, or None if its program is not there. Parts fill its template, and keywords are for the Gateway."""
-        plain, tls = free_port(), free_port()
-        command = self.command(name, plain, tls, parts or {}, infrastructure)
+        plain, tls = pod.free_ports()
+        command = [*self.command(name, plain, tls, parts or {}, infrastructure), *options]
         if not shutil.which(command[0]):
             print(f"{name} is left out: {command[0]} is not there", file=sys.stderr)
             return None
-        process = self.spawn(name, ",".join([PROXY_CORE, LOAD_CORE][: self.args.workers]), [*command, *options])
+        if command[1] == "serve" and pod.is_dataplane(command[0]):
+            command = pod.command(command[0], [self.args.postern, *command[1:]], plain, self.folder)
+        process = self.spawn(name, ",".join([PROXY_CORE, LOAD_CORE][: self.args.workers]), command)
         wait_for(plain, self.log(name))
         wait_for(tls, self.log(name))
         return Proxy(plain, tls, process)
@@ -107,7 +110,7 @@ class Started:
             return [self.args.envoy or "envoy", "-c", config, "--concurrency", str(self.args.workers), "-l", "error", "--disable-hot-restart"]
         pair = dict(certificate=self.encoded("server.pem"), key=self.encoded("server.key"))
         manifests = self.written(templates + "postern.yaml", infrastructure=json.dumps(infrastructure), **pair)
-        binary = dict(self.args.binary).get(name, self.args.postern)
+        binary = dict(self.args.binary).get(name, self.args.dataplane or self.args.postern)
         others = [f"--backend=bench/web:{to}:{self.backend}" for to in ("81=h2c://127.0.0.6", "82=http://127.0.0.7")]
         more = ["--bind", f"53/udp=127.0.0.1:{plain}"] if templates else others
         return [
