@@ -111,3 +111,25 @@ impl Drain {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn start_wakes_the_task_that_has_polled_last() {
+        let drainer = Drainer::new();
+        let drain = drainer.drain();
+        let mut started = Box::pin(async move { drain.started().await });
+        for _ in 0..3 {
+            assert_eq!(started.as_mut().now_or_never(), None);
+        }
+        let task = tokio::spawn(started);
+        tokio::task::yield_now().await;
+        assert!(!task.is_finished());
+        drainer.start(Duration::from_secs(1));
+        assert!(tokio::time::timeout(Duration::from_secs(1), task).await.is_ok_and(|it| it.is_ok()));
+    }
+}
