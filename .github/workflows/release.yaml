@@ -47,6 +47,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/tools
+      - run: charts/release/train --check
       - run: charts/release/compile ${{ matrix.architecture }} "$RUNNER_TEMP/programs"
       - uses: actions/upload-artifact@v4
         with:

@@ -40,6 +40,14 @@ c_compiler() {
   echo "$compiler"
 }
 
+# symbols_depend_on RUSTC: prints a digest of what the names of compiled functions depend on. A profile finds functions by those names.
+symbols_depend_on() {
+  { "$1" -vV | grep '^commit-hash: ' && cat "$root"/Cargo.{toml,lock}; } | sha256sum | cut -d' ' -f1
+}
+
+# is_current PROFILE RUSTC: succeeds if charts/release/train has made the profile with this compiler and these versions of crates.
+is_current() { [ "$(symbols_depend_on "$2")" = "$(cat "${1%.*}.sha256")" ]; }
+
 # prebuilt NAME..: puts the pinned versions of these programs first in PATH.
 prebuilt() {
   local name folder
