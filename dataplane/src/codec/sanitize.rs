@@ -146,7 +146,7 @@ pub(crate) fn remove_cookies(request: &mut RequestHeader, is_unwanted: impl Fn(&
 pub(crate) fn set_header(request: &mut RequestHeader, name: &HeaderName, value: HeaderValue) {
     remove_header(request, name);
     // Inserting fails only for invalid names.
-    let _ = request.insert_header(name.clone(), value);
+    let _ = request.insert_header(name, value);
 }
 
 /// Returns whether a backend could take one name for the other.

@@ -52,6 +52,11 @@ pub(super) fn is_changeable(name: &HeaderName) -> bool {
     ![header::HOST, header::CONTENT_LENGTH, header::TRANSFER_ENCODING, header::CONNECTION].contains(name)
 }
 
+/// Copies a value. A clone would change a reference count that all workers share.
+fn unshared(value: &HeaderValue) -> HeaderValue {
+    HeaderValue::from_bytes(value.as_bytes()).unwrap_or_else(|_| value.clone())
+}
+
 impl RequestHeaders {
     pub(super) fn new(modifier: &HeaderModifier) -> Self {
         let changes = HeaderChanges::new(modifier);
@@ -64,11 +69,11 @@ impl RequestHeaders {
 impl HttpFilter for RequestHeaders {
     fn request(&self, request: &mut FilteredRequest<'_>) -> Option<LocalReply> {
         for (name, value) in &self.changes.set {
-            set_header(request.head, name, value.clone());
+            set_header(request.head, name, unshared(value));
         }
         for (name, value) in &self.changes.add {
             // Fails only for invalid names and values, which `HeaderChanges` does not contain.
-            let _ = request.head.append_header(name, value);
+            let _ = request.head.append_header(name, unshared(value));
         }
         for name in &self.changes.remove {
             remove_header(request.head, name);
