@@ -165,11 +165,15 @@ impl Buffered {
 
     /// Returns whether the kernel has taken everything. An empty write buffer is not enough: TLS has a buffer of its own.
     pub(crate) fn is_flushed(&self) -> bool {
-        let is_tls_flushed = match &self.transport {
+        self.out.len() == 0 && self.is_tls_flushed()
+    }
+
+    /// Returns whether the buffer of TLS is empty, if there is one.
+    pub(super) fn is_tls_flushed(&self) -> bool {
+        match &self.transport {
             Transport::Tcp(_) => true,
             Transport::Tls(stream) => !stream.get_ref().1.wants_write(),
-        };
-        self.out.len() == 0 && is_tls_flushed
+        }
     }
 
     /// Writes without a copy to the write buffer.

@@ -187,7 +187,8 @@ impl Conn {
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         let mut io = self.io();
-        if io.out.is_full() {
+        // TLS has a buffer of its own, which a slow reader must not fill as well.
+        if io.out.is_full() || !io.is_tls_flushed() {
             ready!(io.poll_flush(cx))?;
         }
         Poll::Ready(Ok(io.out.gather(slices)))
@@ -263,7 +264,7 @@ impl Conn {
 
     /// Waits until the kernel has sent all that it has taken, or the connection is gone. Returns at once if the sending side is
     /// closed. Makes later writes slow.
-    pub(super) async fn transmitted(&self) {
+    pub(crate) async fn transmitted(&self) {
         let watched = self.io().socket().until_transmitted();
         // Without a file descriptor, there is no way to tell.
         if let Ok(watched) = watched {

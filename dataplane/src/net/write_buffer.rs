@@ -19,8 +19,8 @@ pub(crate) struct WriteBuffer {
 const MIN_SHARED: usize = 16 * 1024;
 /// The largest text for which an idle connection keeps room.
 const MAX_IDLE_TEXT: usize = 4096;
-/// The most bytes that are gathered for one write: four TLS records.
-const MAX_GATHERED: usize = 64 * 1024;
+/// The most bytes that are gathered for one write: two TLS records. A client that does not read keeps as many in memory.
+const MAX_GATHERED: usize = 32 * 1024;
 
 impl WriteBuffer {
     /// Returns the text behind everything else, to be appended to.
@@ -43,7 +43,7 @@ impl WriteBuffer {
             (before + slices.iter().map(|slice| slice.len()).sum::<usize>()).min(MAX_GATHERED).max(before);
         if end > self.text.capacity() {
             // Few steps, since each one copies the text.
-            let steps = [MAX_IDLE_TEXT / 8, MAX_GATHERED / 4];
+            let steps = [MAX_IDLE_TEXT / 8, MAX_GATHERED / 2];
             self.text
                 .reserve_exact(steps.into_iter().find(|step| end <= *step).unwrap_or(MAX_GATHERED) - before);
         }

@@ -293,7 +293,10 @@ impl AsyncWrite for Http2Conn {
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.get_mut().conn).poll_shutdown(cx)
+        match self.limit.is_endpoint() {
+            true => Pin::new(&mut self.get_mut().conn).poll_shutdown(cx),
+            false => Poll::Ready(Ok(())),
+        }
     }
 }
 

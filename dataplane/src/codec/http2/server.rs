@@ -36,20 +36,20 @@ pub(crate) fn max_resets(limits: &Limits) -> u32 {
     limits.streams.saturating_mul(5).max(500)
 }
 
-/// Runs a future that polls h2's connection on `conn`, and sends what h2 has written each time that it waits or ends. Ends early if
-/// sending fails.
+/// Runs a future that polls h2's connection on `conn`, and sends what h2 has written each time that it waits or ends. Returns `None`
+/// as soon as sending fails. The caller has to close `conn` afterwards.
 ///
 /// h2 writes and flushes each DATA frame of more than 256 bytes by itself. Gathered, the responses of all streams that were ready
 /// take one system call, and share TLS records.
-pub(crate) async fn sending(conn: &Conn, mut serving: Pin<&mut impl Future<Output = ()>>) {
+pub(crate) async fn sending<T>(conn: &Conn, mut serving: Pin<&mut impl Future<Output = T>>) -> Option<T> {
     poll_fn(|cx| {
         let served = serving.as_mut().poll(cx);
         match conn.poll_send(cx) {
-            Poll::Ready(Err(_)) => Poll::Ready(()),
-            Poll::Ready(Ok(())) | Poll::Pending => served,
+            Poll::Ready(Err(_)) => Poll::Ready(None),
+            Poll::Ready(Ok(())) | Poll::Pending => served.map(Some),
         }
     })
-    .await;
+    .await
 }
 
 /// Starts HTTP/2 on a new connection. Returns it with the count of its frames and with its bodies, or `None` if the handshake

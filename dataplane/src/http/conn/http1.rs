@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Buf as _, BytesMut};
-use tokio::time::{Instant, Sleep, sleep, timeout};
+use tokio::time::{Instant, Sleep, sleep};
 
+use super::close::{LINGER, close_idle, linger};
 use super::request_limit;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
@@ -22,10 +23,7 @@ use crate::net::Conn;
 /// How soon the next request of a busy client follows. Until then, its connection does not look for a drain, whose signal all
 /// connections share.
 const PAUSE: Duration = Duration::from_millis(200);
-/// How long to keep reading after a final response, in total and per pause. Closing a socket with unread data
-/// resets the connection, and the client could lose the response.
-const LINGER: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(1));
-/// The same after a body was refused for its size, as in nginx. Many clients read the response only when they have sent all of it.
+/// [`LINGER`] after a body was refused for its size, as in nginx. Many clients read the response only when they have sent all of it.
 const UPLOAD_LINGER: (Duration, Duration) = (Duration::from_secs(30), Duration::from_secs(5));
 /// The bytes that a new connection sends without waiting (RFC 6928). More may still be in the kernel, where a reset discards them.
 const FIRST_FLIGHT: u64 = 14_600;
@@ -192,24 +190,4 @@ async fn reject(conn: &Conn, fault: &Fault, context: &ConnectionContext) {
         out.extend_from_slice(&body);
     });
     linger(conn, LINGER).await;
-}
-
-/// Closes an idle connection.
-async fn close_idle(conn: &Conn) {
-    // Best effort: the connection ends either way.
-    let _ = timeout(LINGER.1, conn.close()).await;
-}
-
-/// Closes after a response so that the client receives all of it.
-async fn linger(conn: &Conn, (whole, pause): (Duration, Duration)) {
-    let lingering = async {
-        let mut rest = BytesMut::new();
-        let mut more = conn.close().await.is_ok();
-        while more {
-            rest.clear();
-            more = matches!(timeout(pause, conn.read(&mut rest)).await, Ok(Ok(true)));
-        }
-    };
-    // After the total time the connection is dropped as it is.
-    let _ = timeout(whole, lingering).await;
 }

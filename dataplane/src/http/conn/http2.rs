@@ -8,6 +8,7 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, Sleep, sleep, timeout};
 
+use super::close::{close_idle, close_when_sent};
 use super::request_limit;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
@@ -31,20 +32,34 @@ const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
 /// drops what it has not sent yet.
 const LINGER: Duration = Duration::from_millis(500);
 
+/// How a connection ends.
+enum End {
+    /// After GOAWAY, or because the client has closed it. The client may still be reading responses.
+    Orderly,
+    /// After an error, or because the client exceeds a limit.
+    Abrupt,
+}
+
 /// Serves HTTP/2 until the connection ends, which also ends its streams.
 pub(crate) async fn serve_http2(conn: Conn, context: Arc<ConnectionContext>) {
+    let limits = context.limits();
     // Each returns whether the client has reset it.
     let mut streams = JoinSet::new();
-    {
+    let end = {
         let serving = pin!(async {
-            let shaken = timeout(context.limits().head_time, handshake(conn.clone(), context.limits())).await;
-            let Ok(Some((mut connection, frames, bodies))) = shaken else { return };
-            accept_streams(&conn, &mut connection, &mut streams, &frames, &bodies, &context).await;
+            let shaken = timeout(limits.head_time, handshake(conn.clone(), limits)).await;
+            let Ok(Some((mut connection, frames, bodies))) = shaken else { return End::Abrupt };
+            accept_streams(&conn, &mut connection, &mut streams, &frames, &bodies, &context).await
         });
-        sending(&conn, serving).await;
+        sending(&conn, serving).await
+    };
+    match end {
+        Some(End::Orderly) => close_when_sent(&conn, limits.client_idle).await,
+        Some(End::Abrupt) => close_idle(&conn).await,
+        None => {}
     }
-    // The remaining streams notice that the client is gone. Each still writes its access log line.
     drop(conn);
+    // The remaining streams have noticed that the client is gone. Each still writes its access log line.
     while streams.join_next().await.is_some() {}
 }
 
@@ -59,7 +74,7 @@ async fn accept_streams(
     frames: &ClientFrames,
     bodies: &Arc<OpenBodies>,
     context: &Arc<ConnectionContext>,
-) {
+) -> End {
     let limits = context.limits();
     let (mut malformed, mut remaining) = (0, request_limit(context));
     let mut resets = AbuseLimit::new(max_resets(limits), RESETS_PER_SECOND);
@@ -78,13 +93,13 @@ async fn accept_streams(
             () = poll_fn(|cx| {
                 bodies.compact_if_due(cx);
                 frames.poll_used_up()
-            }) => return calm(connection, context, "frames").await,
+            }) => return calm(conn, connection, context, "frames").await,
             Some(ended) = streams.join_next(), if !streams.is_empty() => {
                 // All that have ended, since each turn of the loop polls the whole connection.
                 let mut next = Some(ended);
                 while let Some(ended) = next {
                     match ended {
-                        Ok(true) if resets.spend(1) => return calm(connection, context, "resets").await,
+                        Ok(true) if resets.spend(1) => return calm(conn, connection, context, "resets").await,
                         Ok(true) => {}
                         _ => resets.earn(1),
                     }
@@ -98,12 +113,12 @@ async fn accept_streams(
                 continue;
             }
             () = &mut timer, if streams.is_empty() => {
-                // The client may still be reading the end of a response, which is buffered.
-                let is_reading = (connection.has_streams() || !conn.is_flushed()) && idle_since.elapsed() < limits.client_idle;
+                // The client may still be reading the end of a response, which h2 has buffered.
+                let is_reading = connection.has_streams() && idle_since.elapsed() < limits.client_idle;
                 match goaway_sent {
                     None => goaway_sent = Some(go_away(connection, timer.as_mut())),
                     Some(_) if is_reading => timer.as_mut().reset(Instant::now() + GOAWAY_TIMEOUT),
-                    Some(_) => return,
+                    Some(_) => return End::Orderly,
                 }
                 continue;
             }
@@ -111,28 +126,30 @@ async fn accept_streams(
         let (mut request, response) = match accepted {
             Some(Ok(stream)) => stream,
             Some(Err(error)) if is_rapid_reset(&error) => {
-                return context.refused("resets");
+                context.refused("resets");
+                return End::Abrupt;
             }
-            Some(Err(_)) | None => return,
+            Some(Err(_)) => return End::Abrupt,
+            None => return End::Orderly,
         };
         frames.paths.restore(&mut request);
         let Some(mut stream) = Http2Downstream::accept(request, response, bodies) else {
             malformed += 1;
             if malformed == MAX_MALFORMED {
-                return calm(connection, context, "malformed").await;
+                return calm(conn, connection, context, "malformed").await;
             }
             continue;
         };
         if frames.has_resets() && stream.is_reset() {
             // No backend has to hear of it.
             if resets.spend(1) {
-                return calm(connection, context, "resets").await;
+                return calm(conn, connection, context, "resets").await;
             }
             continue;
         }
         if goaway_sent.is_some_and(|at| at.elapsed() > GOAWAY_TIMEOUT) {
             if streams.is_empty() {
-                return;
+                return End::Orderly;
             }
             stream.reset(h2::Reason::REFUSED_STREAM);
             continue;
@@ -149,12 +166,22 @@ async fn accept_streams(
 }
 
 /// Closes the connection of a client that is a burden to others. The reason is for metrics.
-async fn calm(connection: &mut Connection, context: &ConnectionContext, reason: &'static str) {
+async fn calm(
+    conn: &Conn,
+    connection: &mut Connection,
+    context: &ConnectionContext,
+    reason: &'static str,
+) -> End {
     context.refused(reason);
     connection.abrupt_shutdown(h2::Reason::ENHANCE_YOUR_CALM);
     // The client may have left no room for it.
-    let _ = timeout(GOAWAY_TIMEOUT, poll_fn(|cx| connection.poll_closed(cx))).await;
+    let closing = async {
+        let _ = poll_fn(|cx| connection.poll_closed(cx)).await;
+        conn.close().await
+    };
+    let _ = timeout(GOAWAY_TIMEOUT, closing).await;
     sleep(LINGER).await;
+    End::Abrupt
 }
 
 /// Returns whether h2 has closed a connection because its client resets streams before they are accepted. Its other limits, which

@@ -1,5 +1,6 @@
 //! The loops of client connections: they read request heads, pass them to the proxy, and decide when a connection closes.
 
+mod close;
 mod http1;
 mod http2;
 

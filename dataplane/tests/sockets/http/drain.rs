@@ -1,9 +1,13 @@
 //! Draining: how connections end when the gateway shuts down.
 
+use std::io::{Read, Write};
+use std::net::TcpStream;
 use std::thread::sleep;
 use std::time::Duration;
 
 use postern_dataplane_support::blocking::{Backend, Gateway, Peer, gateway_with, h2c, rule};
+use postern_dataplane_support::frames::{self, frame};
+use socket2::{Domain, Socket, Type};
 
 fn slow(mut peer: Peer) {
     while peer.request().is_some() {
@@ -62,4 +66,45 @@ fn http2_drain_finishes_streams_after_goaway() {
     }
     let refused = gateway.runtime().block_on(h2c::ask(&sender, h2c::get("a", "/late")));
     assert!(refused.is_err(), "{refused:?}");
+}
+
+#[test]
+fn http2_drain_delivers_the_end_of_a_response_to_a_slow_client_that_sends_frames() {
+    const SIZE: usize = 400_000;
+    const PING: u8 = 6;
+    const ACK: u8 = 1;
+    let (mut gateway, backend) = gateway_with(|mut peer| {
+        peer.request();
+        peer.send(format!("HTTP/1.1 200 OK\r\nContent-Length: {SIZE}\r\n\r\n{}", "x".repeat(SIZE)));
+    });
+    let socket = Socket::new(Domain::IPV4, Type::STREAM, None).expect("a socket");
+    socket.set_recv_buffer_size(16 * 1024).expect("a socket");
+    socket.set_read_timeout(Some(Duration::from_secs(10))).expect("a socket");
+    socket.connect(&gateway.address(80).into()).expect("an open port");
+    let mut client = TcpStream::from(socket);
+    let (window, initial_window) = (1_000_000_u32.to_be_bytes(), [0, 4]);
+    let head = [&[frames::GET, frames::HTTP, frames::ROOT][..], &frames::literal(Ok(1), b"a")].concat();
+    let request = [
+        frames::PREFACE.to_vec(),
+        frame(frames::SETTINGS, 0, 0, &[&initial_window[..], &window].concat()),
+        frame(frames::WINDOW_UPDATE, 0, 0, &window),
+        frame(frames::HEADERS, frames::END_STREAM_AND_HEADERS, 1, &head),
+    ];
+    client.write_all(&request.concat()).expect("an open connection");
+    backend.await_received(1);
+    gateway.drain(Duration::from_secs(20));
+    let mut received = 0;
+    while received < SIZE {
+        let mut head = [0; 9];
+        client.read_exact(&mut head).unwrap_or_else(|error| panic!("after {received} bytes: {error}"));
+        let mut payload = vec![0; usize::from(u16::from_be_bytes([head[1], head[2]]))];
+        client.read_exact(&mut payload).unwrap_or_else(|error| panic!("after {received} bytes: {error}"));
+        let answer = match head[3] {
+            PING => frame(PING, ACK, 0, &payload),
+            _ => frame(frames::WINDOW_UPDATE, 0, 0, &1_u32.to_be_bytes()),
+        };
+        received += if head[3] == frames::DATA { payload.len() } else { 0 };
+        client.write_all(&answer).unwrap_or_else(|error| panic!("after {received} bytes: {error}"));
+        sleep(Duration::from_millis(20));
+    }
 }
