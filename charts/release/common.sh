@@ -42,7 +42,9 @@ c_compiler() {
 
 # symbols_depend_on RUSTC: prints a digest of what the names of compiled functions depend on. A profile finds functions by those names.
 symbols_depend_on() {
-  { "$1" -vV | grep '^commit-hash: ' && cat "$root"/Cargo.{toml,lock}; } | sha256sum | cut -d' ' -f1
+  local manifests
+  mapfile -t manifests < <(find "$root"/{dataplane,operator} -name Cargo.toml | LC_ALL=C sort)
+  { "$1" -vV | grep -E '^(commit-hash|host): ' && cat "$root"/Cargo.{toml,lock} "${manifests[@]}"; } | sha256sum | cut -d' ' -f1
 }
 
 # is_current PROFILE RUSTC: succeeds if charts/release/train has made the profile with this compiler and these versions of crates.
