@@ -45,8 +45,7 @@ def free_ports() -> tuple[int, int]:
 
 def translated(serve: list[str]) -> dict[str, Any]:
     """The configuration of the one Gateway that this command of `postern serve` serves. Its secrets are redacted."""
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
+    port, _ = free_ports()
     with subprocess.Popen([*serve, f"--admin=127.0.0.1:{port}"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
         try:
             deadline = time.monotonic() + PATIENCE
