@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use postern_config::routing::{Candidate, Layer4Candidate, Layer4Table, ListenerTable, RouteTable};
-use postern_config::{Port, RouteMatch};
+use postern_config::routing::{Candidate, Layer4Candidate, Layer4Table, ListenerTable};
+use postern_config::{Config, ObjectKey, Port, RouteMatch, RouteName};
 use postern_translate::api::{AccessPolicySpec, Kind, RateLimitPolicySpec};
 use serde::Serialize;
 
@@ -11,6 +11,7 @@ use crate::describe::access::Protection;
 use crate::describe::policy::access::Access;
 use crate::describe::policy::{Policies, Setting};
 use crate::describe::{self, Answer, Share};
+use crate::input::Input;
 use crate::input::examined::Needs;
 use crate::input::name::GatewayName;
 use crate::input::origin::Origin;
@@ -43,12 +44,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let input = args.origin.load()?;
     let gateway = args.gateway.as_ref().map(|name| name.find(&input, args.origin.namespace())).transpose()?;
     let plans = input.plans(gateway.as_ref())?;
-    let tables: Vec<_> = plans
-        .iter()
-        .flat_map(|(gateway, config)| {
-            tables(&Policies::new(&input.snapshot.objects, gateway, config), &input.unknown_endpoints)
-        })
-        .collect();
+    let tables: Vec<_> = plans.iter().flat_map(|(gateway, config)| tables(&input, gateway, config)).collect();
     output::print(args.output, || &tables, || text(&tables))?;
     match input.unexamined_files(Needs::Gateways, args.origin.namespace()) {
         Some(unexamined) => unexamined.outcome(&input),
@@ -59,69 +55,75 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 /// The routing table of one listener.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Table {
-    gateway: String,
-    listener: String,
-    port: Port,
-    protocol: &'static str,
+pub struct Table {
+    pub gateway: String,
+    pub listener: String,
+    pub port: Port,
+    pub protocol: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
-    client_certificate: Option<&'static str>,
+    pub client_certificate: Option<&'static str>,
     /// What its `tls.options` set.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    tls_options: Vec<String>,
-    hostname: String,
+    pub tls_options: Vec<String>,
+    pub hostname: String,
     /// What requests pass before one of the entries is selected.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    filters: Vec<String>,
-    entries: Vec<Entry>,
+    pub filters: Vec<String>,
+    pub entries: Vec<Entry>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    connections: Vec<ConnectionEntry>,
+    pub connections: Vec<ConnectionEntry>,
 }
 
 /// A match of a rule, for one hostname.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Entry {
-    hostname: String,
-    matches: RouteMatch,
-    route: String,
-    rule: usize,
-    r#match: usize,
+pub struct Entry {
+    pub hostname: String,
+    pub matches: RouteMatch,
+    pub route: RouteName,
+    pub rule: usize,
+    pub r#match: usize,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    filters: Vec<String>,
+    pub filters: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    backends: Vec<Share>,
+    pub backends: Vec<Share>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    timeouts: Vec<String>,
+    pub timeouts: Vec<String>,
     /// The policies that protect the rule, or decide a setting of it or of its backends, as `KIND/NAMESPACE/NAME`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    policies: BTreeSet<String>,
+    pub policies: BTreeSet<String>,
     /// The protection of what is not exempt; absent if no AccessPolicy covers it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    protection: Option<Protection>,
+    pub protection: Option<Protection>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    answer: Option<Answer>,
+    pub answer: Option<Answer>,
+    /// The rule for people.
     #[serde(skip)]
-    label: String,
+    pub label: String,
+    /// The name that explanations have for it.
+    #[serde(skip)]
+    pub candidate: String,
 }
 
 /// A route that forwards connections, for one hostname.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct ConnectionEntry {
-    hostname: String,
-    route: String,
-    backends: Vec<Share>,
+pub struct ConnectionEntry {
+    pub hostname: String,
+    pub route: RouteName,
+    pub backends: Vec<Share>,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    policies: BTreeSet<String>,
+    pub policies: BTreeSet<String>,
     /// The protection of what is not exempt; absent if no AccessPolicy covers it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    protection: Option<Protection>,
+    pub protection: Option<Protection>,
 }
 
-fn tables(policies: &Policies<'_>, unknown: &BTreeSet<ServiceKey>) -> Vec<Table> {
-    let config = policies.config;
-    let routes = RouteTable::build(config, |_, _, _| ());
+/// Returns the tables of a Gateway's listeners.
+pub fn tables(input: &Input, gateway: &ObjectKey, config: &Config) -> Vec<Table> {
+    let (policies, unknown) =
+        (&Policies::new(&input.snapshot.objects, gateway, config), &input.unknown_endpoints);
+    let routes = input.tables.of(gateway, config);
     let layer4 = Layer4Table::build(config, |_, _| ());
     let listeners =
         routes.ports().flat_map(|(port, table)| table.listeners().map(move |listener| (port, listener)));
@@ -173,7 +175,7 @@ fn connection_entry(
     let access = policies.layer4_access(listener, &candidate.name);
     Some(ConnectionEntry {
         hostname: describe::hostname(candidate.hostname()),
-        route: candidate.name.to_string(),
+        route: RouteName::clone(&candidate.name),
         backends: describe::layer4_shares(policies.config, route, unknown),
         policies: deciders(settings.iter(), &access),
         protection: (!access.is_empty()).then_some(access.protection),
@@ -198,7 +200,7 @@ fn entry(
     Entry {
         hostname: describe::hostname(candidate.hostname()),
         matches: candidate.matches().clone(),
-        route: candidate.route().to_string(),
+        route: candidate.route().clone(),
         rule: rule.index,
         r#match: candidate.match_index(),
         filters: describe::filters(rule).iter().map(ToString::to_string).collect(),
@@ -208,6 +210,7 @@ fn entry(
         protection: (!applied.access.is_empty()).then_some(applied.access.protection),
         answer: describe::answer(rule),
         label: describe::rule(candidate.route(), rule.index),
+        candidate: describe::candidate(candidate),
     }
 }
 
@@ -233,7 +236,7 @@ fn table_text(table: &Table) -> String {
             columns.row([
                 &number,
                 &entry.hostname,
-                &entry.route,
+                &entry.route.to_string(),
                 &(shares(&entry.backends) + &marks(entry.protection, &entry.policies)),
             ]);
         }

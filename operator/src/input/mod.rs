@@ -14,6 +14,7 @@ pub mod repository;
 mod revision;
 pub mod slices;
 pub mod source;
+pub mod tables;
 pub mod test_files;
 mod text;
 
@@ -22,7 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_config::{Config, ObjectKey};
 use postern_translate::manifest::{self, Loaded, ManifestError, Origin, Placed, Skip, Source};
 use postern_translate::snapshot::{Claim, Observed, Settings, Snapshot};
-use postern_translate::{Translation, workload};
+use postern_translate::{Translation, Translator, workload};
 
 pub use self::messages::{load_messages, note_messages};
 use self::options::Options;
@@ -30,6 +31,7 @@ use self::repository::assumed::{self, Assumed};
 use self::repository::clusters::Clusters;
 use self::repository::{Reading, Texts};
 use self::source::{Files, InputFile};
+use self::tables::Tables;
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, progress};
 use crate::status::conditions::{self, Finding};
@@ -60,6 +62,8 @@ pub struct Input {
     pub assumed: Assumed,
     /// The clusters whose files are mixed in the input.
     pub clusters: Clusters,
+    /// The routing tables of the Gateways.
+    pub tables: Tables,
 }
 
 impl Input {
@@ -192,26 +196,37 @@ pub fn load_versions<const N: usize>(versions: [&Files; N]) -> Result<[Input; N]
 }
 
 /// Translates the objects of files for analysis, and reports the notes on standard error.
-pub fn translate(mut loaded: Loaded, options: &Options) -> Input {
+pub fn translate(loaded: Loaded, options: &Options) -> Input {
+    let (input, lines) = translate_with(&mut Translator::default(), loaded, options);
+    lines.iter().for_each(|line| output::stderr(line));
+    input
+}
+
+/// Does the same with a translator that may know an earlier version, and returns the lines for standard error.
+pub fn translate_with(
+    translator: &mut Translator,
+    mut loaded: Loaded,
+    options: &Options,
+) -> (Input, Vec<String>) {
+    let mut lines = Vec::new();
     let (errors, origins) = (std::mem::take(&mut loaded.errors), std::mem::take(&mut loaded.origins));
     let clusters = Clusters::new(&loaded.duplicates);
     if options.assume_gateways {
         let warnings = repository::gateways::assume(&mut loaded.objects, &mut loaded.generated);
-        warnings.iter().for_each(|it| output::stderr(&output::as_warning(it)));
+        lines.extend(warnings.iter().map(output::as_warning));
     }
     let assumed = assumed::add(&mut loaded.objects, &loaded.generated);
-    let warnings = assumed::warnings(&assumed, options.show_ignored);
-    warnings.iter().for_each(|it| output::stderr(&output::as_warning(it)));
+    lines.extend(assumed::warnings(&assumed, options.show_ignored).iter().map(output::as_warning));
     let is_unrendered = |reason| [Skip::Values, Skip::Template, Skip::Patch].contains(&reason);
     let is_partial = loaded.skipped.iter().any(|it| it.has_routing && is_unrendered(it.reason));
     let foreign = std::mem::take(&mut loaded.foreign);
     let mut snapshot = snapshot(loaded, Observed::Assumed);
     options.ingresses.apply(&mut snapshot.settings, &mut snapshot.objects);
     let step = format!("translating {} objects", origins.len());
-    let translation = progress::during(&step, || ingresses::translate(&mut snapshot));
-    note_messages(&translation.notes).for_each(|line| output::stderr(&line));
+    let translation = progress::during(&step, || ingresses::translate_with(translator, &mut snapshot));
+    lines.extend(note_messages(&translation.notes));
     let unknown_endpoints = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
-    Input {
+    let input = Input {
         snapshot,
         origins,
         translation,
@@ -224,7 +239,9 @@ pub fn translate(mut loaded: Loaded, options: &Options) -> Input {
         errors,
         assumed,
         clusters,
-    }
+        tables: Tables::default(),
+    };
+    (input, lines)
 }
 
 /// Makes a snapshot in which a Gateway is ours unless its class names another controller: files can leave classes out.

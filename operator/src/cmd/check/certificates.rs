@@ -11,11 +11,11 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-use super::installation::unread;
 use super::report::{Check, Problem, count};
 use crate::describe::certificate::covers;
 use crate::input::Input;
 use crate::input::live::access::Connection;
+use crate::input::live::unread;
 
 const NAME: &str = "certificates";
 /// Whoever renews certificates by itself has done so by then.
@@ -24,6 +24,7 @@ const RENEWED_BEFORE_END: SignedDuration = SignedDuration::from_hours(14 * 24);
 const MAX_CONCURRENT: usize = 16;
 
 /// The certificates of all listeners, or why one cannot be seen.
+#[derive(Default)]
 pub struct Certificates(BTreeMap<CertificateKey, Result<Leaf, String>>);
 
 /// A certificate, and until when it is valid.
@@ -43,7 +44,7 @@ impl Certificates {
     }
 
     /// Returns the certificates of files.
-    fn of(input: &Input) -> Self {
+    pub fn of(input: &Input) -> Self {
         let plans = input.translation.plans.values();
         let certificates = plans.flat_map(|plan| &plan.config.certificates);
         let read = |key: &CertificateKey, chain: &[u8]| match input.assumed.contains(&("Secret", key.clone()))

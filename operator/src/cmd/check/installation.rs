@@ -17,7 +17,7 @@ use postern_translate::workload::GATEWAY_LABEL;
 use super::report::{Check, Problem, count};
 use super::{rights, watches};
 use crate::input::Input;
-use crate::input::live::is_forbidden;
+use crate::input::live::unread;
 
 /// Makes the checks that need a cluster.
 pub async fn checks(client: &Client, input: &Input) -> Vec<Check> {
@@ -31,14 +31,6 @@ pub async fn checks(client: &Client, input: &Input) -> Vec<Check> {
     let rights = rights::check(client, &operators, input).await;
     let watches = watches::check(client, &operators).await;
     vec![api, operator(&operators), rights, watches, pods(&data_planes, &daemon_sets, &operators)]
-}
-
-/// Says why something could not be looked at.
-pub fn unread(what: &str, error: &kube::Error) -> String {
-    match is_forbidden(error) {
-        true => format!("you lack permission to {what}"),
-        false => format!("cannot {what}: {error}"),
-    }
 }
 
 /// Names the release of the Gateway API that is installed. All of its CRDs say so.

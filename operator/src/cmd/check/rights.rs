@@ -12,9 +12,9 @@ use postern_translate::ingress_of;
 use postern_translate::kinds::KindInfo;
 use postern_translate::snapshot::Scope;
 
-use super::installation::unread;
 use super::report::{Check, Problem};
 use crate::input::Input;
+use crate::input::live::unread;
 
 const NAME: &str = "operator's rights";
 /// Questions at a time.

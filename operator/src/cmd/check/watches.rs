@@ -1,25 +1,20 @@
 //! Checks that each replica of the operator still learns of changes, by the ages of its watches in its metrics.
 
-use std::time::Duration;
-
 use futures::future::join_all;
-use http::Request;
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, ListParams};
 use kube::{Client, ResourceExt};
 use postern_config::ObjectKey;
 use postern_translate::kinds::key;
-use tokio::time::timeout;
 
-use super::installation::unread;
 use super::report::{Check, Problem};
+use crate::input::live::pods::{is_running, metrics};
+use crate::input::live::unread;
 
 const NAME: &str = "watches";
 /// The age in seconds above which a watch is stale, as in the chart's alert. One that works is renewed every 30 seconds.
 const MAX_AGE: u64 = 120;
-/// Time limit for the metrics of a pod. A firewall or a NetworkPolicy may keep the API server from reaching it.
-const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Reads the metrics of all running replicas through the API server. Is skipped if no stale watch is found and some cannot be read.
 pub async fn check(client: &Client, operators: &[Deployment]) -> Check {
@@ -55,25 +50,8 @@ async fn running_pods(client: &Client, operator: &Deployment) -> kube::Result<Ve
     let selector = Vec::from_iter(labels.map(|(label, value)| format!("{label}={value}"))).join(",");
     let api = Api::<Pod>::namespaced(client.clone(), &operator.namespace().unwrap_or_default());
     let mut pods = api.list(&ListParams::default().labels(&selector)).await?.items;
-    pods.retain(|pod| {
-        let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
-        phase == Some("Running") && pod.metadata.deletion_timestamp.is_none()
-    });
+    pods.retain(is_running);
     Ok(pods)
-}
-
-/// Returns the metrics of a replica. Fails with the reason why they cannot be read.
-async fn metrics(client: &Client, pod: &Pod) -> Result<String, String> {
-    let key = key(&pod.metadata);
-    let containers = pod.spec.iter().flat_map(|spec| &spec.containers);
-    let mut ports = containers.flat_map(|container| container.ports.iter().flatten());
-    let port = ports.find(|port| port.name.as_deref() == Some("admin"));
-    let port = port.ok_or_else(|| format!("pod {key} has no port named `admin`"))?.container_port;
-    let path = format!("/api/v1/namespaces/{}/pods/{}:{port}/proxy/metrics", key.namespace, key.name);
-    let request = Request::get(path).body(Vec::new()).map_err(|error| error.to_string())?;
-    let response = timeout(TIMEOUT, client.request_text(request)).await;
-    let response = response.map_err(|_| format!("the API server cannot reach port {port} of pod {key}"))?;
-    response.map_err(|error| unread(&format!("get `pods/proxy` in namespace {}", key.namespace), &error))
 }
 
 /// Returns each kind with the age of its watch in seconds.

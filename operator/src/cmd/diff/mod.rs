@@ -80,18 +80,7 @@ pub struct Args {
 /// not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let [old, new] = versions(args)?;
-    let plans = [&old, &new].into_iter().flat_map(|input| input.translation.plans.keys());
-    let shows = |gateway: &&ObjectKey| args.namespace.as_ref().is_none_or(|only| gateway.namespace == *only);
-    let gateways: BTreeSet<&ObjectKey> = plans.filter(shows).collect();
-    let none = Config::default();
-    let compare = |gateway: &ObjectKey| {
-        gateway::compare(&[&old, &new].map(|input| {
-            let plan = input.translation.plans.get(gateway);
-            Policies::new(&input.snapshot.objects, gateway, plan.map_or(&none, |plan| &*plan.config))
-        }))
-    };
-    let views = gateways.into_iter().map(compare).filter(|view| !view.is_empty());
-    let views: Vec<GatewayView> = progress::during("comparing rules", || views.collect());
+    let views = compare([&old, &new], args.namespace.as_deref());
     let unexamined = [&old, &new].map(|input| input.unexamined(Needs::Gateways, args.namespace.as_deref()));
     if let ([Some(_), Some(unexamined)], []) = (unexamined, &views[..]) {
         output::print(args.output, || &views, String::new)?;
@@ -104,6 +93,22 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     )?;
     let has_findings = !views.is_empty() || old.has_errors || new.has_errors;
     Ok(if old.is_incomplete { old.verdict(true) } else { new.verdict(has_findings) })
+}
+
+/// Returns what changes from one version to another, at the Gateways of a namespace or at all of them.
+pub fn compare(versions: [&Input; 2], namespace: Option<&str>) -> Vec<GatewayView> {
+    let plans = versions.into_iter().flat_map(|input| input.translation.plans.keys());
+    let shows = |gateway: &&ObjectKey| namespace.is_none_or(|only| gateway.namespace == only);
+    let gateways: BTreeSet<&ObjectKey> = plans.filter(shows).collect();
+    let none = Config::default();
+    let compare = |gateway: &ObjectKey| {
+        gateway::compare(&versions.map(|input| {
+            let plan = input.translation.plans.get(gateway);
+            Policies::new(&input.snapshot.objects, gateway, plan.map_or(&none, |plan| &*plan.config))
+        }))
+    };
+    let views = gateways.into_iter().map(compare).filter(|view| !view.is_empty());
+    progress::during("comparing rules", || views.collect())
 }
 
 /// Loads the objects as they were and as they are now: two versions of manifests, or a cluster before and after it gets some.
@@ -123,7 +128,8 @@ fn versions(args: &Args) -> Result<[Input; 2], Failure> {
         let connection = args.access.connect_for(&args.options.ingresses)?;
         let namespace = args.namespace.as_ref().unwrap_or(&connection.namespace);
         let (manifests, is_incomplete) = input::read(&files(&paths), namespace)?;
-        let [old, mut new] = live::load_applied(&connection, namespace, &manifests.objects)?;
+        let ([old, mut new], lines) = live::load_applied(&connection, namespace, &manifests.objects)?;
+        lines.iter().for_each(|line| output::stderr(line));
         new.has_errors |= !manifests.errors.is_empty();
         new.is_incomplete |= is_incomplete;
         return Ok([old, new]);

@@ -18,6 +18,8 @@ mod ties;
 mod tokens;
 mod unverified_tls;
 
+use std::sync::Arc;
+
 use postern_config::routing::RouteTable;
 use postern_config::routing::compare::{Audit, Undecided, audit};
 use postern_config::{Config, ObjectKey, RouteName};
@@ -79,8 +81,8 @@ impl Output {
 }
 
 /// What the checks look at.
-struct Linted {
-    input: Input,
+pub struct Linted {
+    input: Arc<Input>,
     certificates: Certificates,
     foreign: Vec<foreign::Finding>,
 }
@@ -94,7 +96,7 @@ struct Audited<'a> {
 
 /// Something to look at in an object.
 #[derive(Debug, Serialize)]
-struct Finding {
+pub struct Finding {
     /// The namespace of the object.
     #[serde(skip)]
     namespace: String,
@@ -111,6 +113,16 @@ struct Finding {
     hint: String,
 }
 
+/// The results of all checks.
+#[derive(Serialize)]
+pub struct Examined {
+    findings: Vec<Finding>,
+    /// What can be intended, and so does not change the exit code.
+    warnings: Vec<Finding>,
+    /// One sentence for each host whose matches could not all be compared.
+    unchecked: Vec<String>,
+}
+
 /// Prints the findings. The verdict is `Findings` if there are any, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if args.open {
@@ -123,41 +135,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         return args.finish(&input, &openings, || open::text(&openings), false);
     }
     let linted = Linted::load(&args.origin)?;
-    let configs = linted.input.translation.plans.values().map(|plan| &plan.config);
-    let tables: Vec<_> = configs.map(|it| (it, RouteTable::build(it, |_, _, _| ()))).collect();
-    let audited = tables.iter().map(|(config, table)| Audited { config, table, audit: audit(table) });
-    let audited: Vec<_> = progress::during("comparing rules", || audited.collect());
-    for Undecided { port, hostname, obstacle } in audited.iter().flat_map(|it| &it.audit.undecided) {
-        let message =
-            format!("port {port}, host {hostname}: some matches were not checked, because {obstacle}");
-        output::stderr(&output::as_warning(message));
-    }
-    let mut findings = matches::check(&linted, &audited);
-    findings.extend(ties::check(&linted, &audited));
-    findings.extend(tokens::check(&linted, &audited));
-    let others: [fn(&Linted) -> Vec<Finding>; 9] = [
-        access::check,
-        limits::check,
-        policies::check,
-        expressions::check,
-        hostnames::check,
-        certificates::check,
-        grants::check,
-        external_auth::check,
-        sessions::check,
-    ];
-    findings.extend(others.iter().flat_map(|check| check(&linted)));
-    findings.extend(unverified_tls::check(&linted));
-    // The user cannot edit the objects that Ingresses are converted into.
-    findings.retain(|finding| !finding.object.split_once(' ').is_some_and(|(_, key)| is_converted(key)));
-    findings.extend(ingresses::check(&linted));
-    findings.retain(|finding| args.origin.shows(&finding.namespace));
-    findings.extend(
-        linted.foreign.iter().filter(|it| it.is_in(|name| args.origin.shows(name))).map(Finding::from),
-    );
-    // A rule without a backend can be intended, so it leaves the exit code and the list of findings as they are.
-    let mut warnings = backendless::check(&linted);
-    warnings.retain(|warning| args.origin.shows(&warning.namespace));
+    let Examined { findings, warnings, unchecked } = linted.examine(|namespace| args.origin.shows(namespace));
+    unchecked.iter().for_each(|message| output::stderr(&output::as_warning(message)));
     for warning in &warnings {
         output::stderr(&output::as_warning(format!("{}: {}", warning.place(), warning.fact)));
     }
@@ -233,9 +212,52 @@ impl Linted {
             let message = format!("{why}, so some certificates are not checked");
             output::stderr(&output::as_warning(message));
         }
-        let mut foreign = foreign::load(connection.as_ref(), &input, origin.namespace()).warn();
+        let foreign = foreign::load(connection.as_ref(), &input, origin.namespace()).warn();
+        Ok(Self::new(Arc::new(input), certificates, foreign))
+    }
+
+    /// Collects what the checks look at. `foreign` are the findings of [`foreign::load`].
+    pub fn new(input: Arc<Input>, certificates: Certificates, mut foreign: Vec<foreign::Finding>) -> Self {
         foreign.extend(foreign::filters(&input));
-        Ok(Self { input, certificates, foreign })
+        Self { input, certificates, foreign }
+    }
+
+    /// Runs all checks. `shows` selects the results by their namespace.
+    pub fn examine(&self, shows: impl Fn(&str) -> bool) -> Examined {
+        let plans = self.input.translation.plans.iter();
+        let tables =
+            Vec::from_iter(plans.map(|(key, it)| (&it.config, self.input.tables.of(key, &it.config))));
+        let audited = tables.iter().map(|(config, table)| Audited { config, table, audit: audit(table) });
+        let audited: Vec<_> = progress::during("comparing rules", || audited.collect());
+        let unchecked = |Undecided { port, hostname, obstacle }: &Undecided| {
+            format!("port {port}, host {hostname}: some matches were not checked, because {obstacle}")
+        };
+        let unchecked = audited.iter().flat_map(|it| &it.audit.undecided).map(unchecked).collect();
+        let mut findings = matches::check(self, &audited);
+        findings.extend(ties::check(self, &audited));
+        findings.extend(tokens::check(self, &audited));
+        let others: [fn(&Linted) -> Vec<Finding>; 9] = [
+            access::check,
+            limits::check,
+            policies::check,
+            expressions::check,
+            hostnames::check,
+            certificates::check,
+            grants::check,
+            external_auth::check,
+            sessions::check,
+        ];
+        findings.extend(others.iter().flat_map(|check| check(self)));
+        findings.extend(unverified_tls::check(self));
+        // The user cannot edit the objects that Ingresses are converted into.
+        findings.retain(|finding| !finding.object.split_once(' ').is_some_and(|(_, key)| is_converted(key)));
+        findings.extend(ingresses::check(self));
+        findings.retain(|finding| shows(&finding.namespace));
+        findings.extend(self.foreign.iter().filter(|it| it.is_in(&shows)).map(Finding::from));
+        // A rule without a backend can be intended, so it leaves the exit code and the list of findings as they are.
+        let mut warnings = backendless::check(self);
+        warnings.retain(|warning| shows(&warning.namespace));
+        Examined { findings, warnings, unchecked }
     }
 
     /// Returns whether two routes are of different clusters of a repository.

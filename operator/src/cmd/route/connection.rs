@@ -1,10 +1,9 @@
 //! Explains a connection or datagram that is forwarded as it is: the listener it reaches, the route that takes it, and its
 //! backends.
 
-use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use postern_config::routing::{self, Layer4Table, RouteTable, Verdict};
+use postern_config::routing::{self, Layer4Table, Verdict};
 use postern_config::{Config, ObjectKey, Port};
 
 use super::explain::connection_refused;
@@ -12,7 +11,7 @@ use super::guards::Judged;
 use super::view::{Asked, CandidateView, ConnectionView, Explained, ListenerView, Winner};
 use crate::describe::access::Place;
 use crate::describe::{self, Answer};
-use crate::input::slices::ServiceKey;
+use crate::input::Input;
 
 /// A connection as a client would open it, or a datagram.
 pub struct ExplainConnection {
@@ -42,11 +41,11 @@ impl ExplainConnection {
     }
 
     /// Explains what happens to the connection at one Gateway.
-    pub fn explain(&self, gateway: &ObjectKey, config: &Config, unknown: &BTreeSet<ServiceKey>) -> Explained {
+    pub fn explain(&self, input: &Input, gateway: &ObjectKey, config: &Config) -> Explained {
         let Self { port, server_name, client } = self;
         let mut explained = Explained::new(self.asked());
         explained.gateway = Some(gateway.to_string());
-        let table = RouteTable::build(config, |_, _, _| ());
+        let table = input.tables.of(gateway, config);
         let Some(listeners) = table.port(*port) else {
             return explained.refuse(connection_refused(&[(gateway, config)], *port));
         };
@@ -86,8 +85,8 @@ impl ExplainConnection {
         {
             return explained.answer(answer);
         }
-        explained.backends =
-            route.map_or_else(Vec::new, |route| describe::layer4_shares(config, route, unknown));
+        explained.backends = route
+            .map_or_else(Vec::new, |route| describe::layer4_shares(config, route, &input.unknown_endpoints));
         let mut shares = explained.backends.iter().filter(|share| share.weight > 0);
         if shares.all(|share| share.answer.is_some()) {
             let because = "no backend with a weight can be reached";

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use postern_config::routing::{
-    Candidate, ExplainedCandidate, Explanation, ListenerTable, PortTable, RouteTable,
-};
+use postern_config::routing::{Candidate, ExplainedCandidate, Explanation, ListenerTable, PortTable};
 use postern_config::{Config, ObjectKey, Port, RuleAction, Scheme};
 use postern_dataplane::{Preview, PreviewResponse};
 
@@ -15,19 +13,14 @@ use super::request::ExplainRequest;
 use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
 use crate::describe::access::Place;
 use crate::describe::{self, Answer, FILTER_RESPONDS, Forwarded, Share};
-use crate::input::slices::ServiceKey;
+use crate::input::Input;
 use crate::standalone::addresses::OFFSET;
 
 /// Explains what happens to the request at one Gateway.
-pub fn explain(
-    gateway: &ObjectKey,
-    config: &Config,
-    unknown: &BTreeSet<ServiceKey>,
-    request: &ExplainRequest,
-) -> Explained {
+pub fn explain(input: &Input, gateway: &ObjectKey, config: &Config, request: &ExplainRequest) -> Explained {
     let mut explained = Explained::new(Asked::request(request));
     explained.gateway = Some(gateway.to_string());
-    let table = RouteTable::build(config, |_, _, _| ());
+    let table = input.tables.of(gateway, config);
     let Some(port) = table.port(request.port) else {
         return explained.refuse(connection_refused(&[(gateway, config)], request.port.into()));
     };
@@ -93,7 +86,7 @@ pub fn explain(
         return explained.answer(answer);
     }
     explained.filters = describe::filters(rule).iter().map(ToString::to_string).collect();
-    explained.backends = describe::shares(config, rule, unknown);
+    explained.backends = describe::shares(config, rule, &input.unknown_endpoints);
     let Preview { response, host, path_and_query, .. } = filtered.preview(describe::filters(rule), winner);
     explained.forwarded = Forwarded::new(host, path_and_query);
     let answer = match response {

@@ -1,19 +1,18 @@
 //! `postern route`: explains how a request, a connection or a datagram is routed.
 
-mod connection;
+pub mod connection;
 mod explain;
 pub mod guards;
 mod limits;
 mod listener_filters;
 pub mod request;
 mod settings;
-mod tokens;
+pub mod tokens;
 pub mod view;
 
 use std::net::IpAddr;
 
 use http::Method;
-use postern_config::routing::RouteTable;
 use postern_config::{Config, ObjectKey, Port};
 
 use self::connection::ExplainConnection;
@@ -104,15 +103,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         Some(request) => ask(&input, named.as_ref(), request)?,
         None => {
             let connection = ExplainConnection::new(args.tcp, args.udp, args.sni.as_deref(), args.client);
-            match select_gateway(&input, named.as_ref(), connection.port, &connection.server_name)? {
-                Choice::Gateway(gateway, config) => {
-                    let mut explained = connection.explain(gateway, config, &input.unknown_endpoints);
-                    let policies = Policies::new(&input.snapshot.objects, gateway, config);
-                    settings::add_to_backends(&mut explained, &policies);
-                    explained
-                }
-                Choice::None(because) => Explained::new(connection.asked()).refuse(because),
-            }
+            ask_connection(&input, named.as_ref(), &connection)?
         }
     };
     output::print(args.output, || &explained, || explained.text())?;
@@ -164,7 +155,7 @@ pub fn ask(
 ) -> Result<Explained, Failure> {
     Ok(match select_gateway(input, gateway, request.port.into(), &request.host)? {
         Choice::Gateway(gateway, config) => {
-            let mut explained = explain(gateway, config, &input.unknown_endpoints, request);
+            let mut explained = explain(input, gateway, config, request);
             settings::apply(
                 &mut explained,
                 &Policies::new(&input.snapshot.objects, gateway, config),
@@ -173,6 +164,23 @@ pub fn ask(
             explained
         }
         Choice::None(because) => Explained::new(Asked::request(request)).refuse(because),
+    })
+}
+
+/// Explains a connection or a datagram. Fails as [`ask`] does.
+pub fn ask_connection(
+    input: &Input,
+    gateway: Option<&ObjectKey>,
+    connection: &ExplainConnection,
+) -> Result<Explained, Failure> {
+    Ok(match select_gateway(input, gateway, connection.port, &connection.server_name)? {
+        Choice::Gateway(gateway, config) => {
+            let mut explained = connection.explain(input, gateway, config);
+            let policies = Policies::new(&input.snapshot.objects, gateway, config);
+            settings::add_to_backends(&mut explained, &policies);
+            explained
+        }
+        Choice::None(because) => Explained::new(connection.asked()).refuse(because),
     })
 }
 
@@ -192,8 +200,11 @@ fn select_gateway<'a>(
     let plans = input.plans(named)?;
     let has_port = |config: &Config| config.listeners.values().any(|listener| listener.port == port);
     let with_port = Vec::from_iter(plans.iter().copied().filter(|(_, config)| has_port(config)));
-    let with_host =
-        Vec::from_iter(with_port.iter().copied().filter(|(_, config)| has_listener(config, port, host)));
+    let has_listener = |(gateway, config): &(&ObjectKey, &Config)| {
+        let table = input.tables.of(gateway, config);
+        table.port(port).is_some_and(|port| port.listener(host).is_some())
+    };
+    let with_host = Vec::from_iter(with_port.iter().copied().filter(has_listener));
     match (with_host.as_slice(), with_port.as_slice()) {
         (&[(gateway, config)], _) | (&[], &[(gateway, config)]) => Ok(Choice::Gateway(gateway, config)),
         (&[], &[]) => Ok(Choice::None(connection_refused(&plans, port))),
@@ -203,9 +214,4 @@ fn select_gateway<'a>(
             Err(Failure::Usage(Message::new(fact).hint(format!("select one with {}", names.join(" or ")))))
         }
     }
-}
-
-fn has_listener(config: &Config, port: Port, host: &str) -> bool {
-    let table = RouteTable::build(config, |_, _, _| ());
-    table.port(port).is_some_and(|port| port.listener(host).is_some())
 }

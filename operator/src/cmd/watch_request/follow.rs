@@ -7,16 +7,15 @@ use std::time::Duration;
 use futures::stream::FuturesUnordered;
 use futures::{AsyncBufReadExt, StreamExt};
 use k8s_openapi::api::core::v1::Pod;
-use kube::api::{Api, ListParams, LogParams};
+use kube::api::{Api, LogParams};
 use kube::{Client, ResourceExt};
 use postern_config::ObjectKey;
-use postern_translate::workload::GATEWAY_LABEL;
 use tokio::sync::mpsc::Sender;
 use tokio::time::sleep;
 
 use super::quota::{self, Quota};
 use crate::input::live::access::unanswered;
-use crate::input::live::is_forbidden;
+use crate::input::live::{is_forbidden, pods};
 use crate::output::failure::{Failure, Message};
 
 /// Lines that wait to be looked at.
@@ -50,9 +49,7 @@ impl<'a> Lines<'a> {
 
     /// Sends the lines of all data planes, also of those that start later. Returns why it cannot go on.
     pub async fn follow(&self) -> Failure {
-        let component = "app.kubernetes.io/component=data-plane";
-        let params =
-            ListParams::default().labels(&format!("{component},{GATEWAY_LABEL}={}", self.gateway.name));
+        let params = pods::of_gateway(self.gateway);
         let (mut names, mut logs) = (BTreeSet::new(), FuturesUnordered::new());
         loop {
             let pods = match self.pods.list(&params).await {

@@ -4,9 +4,9 @@
 //! not have. No query and no cookie is among it, and only those headers that the owner of the Gateway has named.
 
 mod decision;
-mod follow;
+pub mod follow;
 mod quota;
-mod record;
+pub mod record;
 mod throttle;
 
 use std::cell::RefCell;

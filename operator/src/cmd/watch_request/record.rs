@@ -26,19 +26,19 @@ pub struct Record {
     pub path: String,
     /// 0 if the client disconnected before there was one.
     #[serde(rename = "http.response.status_code")]
-    status: u16,
-    reason: Option<String>,
+    pub status: u16,
+    pub reason: Option<String>,
     #[serde(rename = "client.address")]
-    client: String,
+    pub client: String,
     pub listener: Option<String>,
     pub route: Option<RouteName>,
     pub rule: Option<usize>,
-    backend: Option<String>,
-    endpoint: Option<String>,
+    pub backend: Option<String>,
+    pub endpoint: Option<String>,
     #[serde(default)]
     tries: u32,
     /// This and the other times are in seconds.
-    duration: f64,
+    pub duration: f64,
     #[serde(rename = "duration.connect")]
     connect: Option<f64>,
     #[serde(rename = "duration.first_byte")]

@@ -58,7 +58,11 @@ impl IngressOptions {
 
 /// Translates a snapshot, and adds the objects that its Ingresses are converted into, so that their settings can be explained.
 pub fn translate(snapshot: &mut Snapshot) -> Translation {
-    let mut translator = Translator::default();
+    translate_with(&mut Translator::default(), snapshot)
+}
+
+/// Does the same with a translator that may know an earlier snapshot.
+pub fn translate_with(translator: &mut Translator, snapshot: &mut Snapshot) -> Translation {
     let translation = translator.translate(snapshot);
     translator.add_converted(snapshot);
     translation

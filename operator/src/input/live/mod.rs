@@ -10,6 +10,7 @@ mod kubeconfig;
 mod list;
 pub mod manifests;
 mod operators;
+pub mod pods;
 mod proxy;
 pub(super) mod references;
 pub(super) mod stand_ins;
@@ -81,19 +82,23 @@ struct Reading {
 /// Fails if the API server does not answer.
 pub fn load(connection: &Connection, namespace: Option<&str>) -> Result<Input, Failure> {
     let namespace = namespace.unwrap_or(&connection.namespace);
-    let reading = connection.runtime.block_on(read(connection, namespace))?;
-    reading.messages().iter().for_each(|line| output::stderr(line));
-    let input = reading.translate();
-    note_messages(&input.translation.notes).for_each(|line| output::stderr(&line));
+    let (input, lines) = load_silently(connection, namespace)?;
+    lines.iter().for_each(|line| output::stderr(line));
     Ok(input)
 }
 
-/// Does the same with the objects as they are, and as they are after `kubectl apply` of some manifests.
+/// Does the same, and returns the lines for standard error.
+pub fn load_silently(connection: &Connection, namespace: &str) -> Result<(Input, Vec<String>), Failure> {
+    Ok(connection.runtime.block_on(read(connection, namespace))?.translate_with_messages())
+}
+
+/// Does the same with the objects as they are, and as they are after `kubectl apply` of some manifests. The lines are about the
+/// latter.
 pub fn load_applied(
     connection @ Connection { runtime, client, .. }: &Connection,
     namespace: &str,
     manifests: &ObjectSet,
-) -> Result<[Input; 2], Failure> {
+) -> Result<([Input; 2], Vec<String>), Failure> {
     let [before, after] = runtime.block_on(async {
         let mut before = list_all(connection, namespace).await?;
         let mut after = before.clone();
@@ -102,10 +107,8 @@ pub fn load_applied(
         after.follow_references(client).await?;
         Ok::<_, Failure>([before, after])
     })?;
-    after.messages().iter().for_each(|line| output::stderr(line));
-    let inputs = [before, after].map(Reading::translate);
-    note_messages(&inputs[1].translation.notes).for_each(|line| output::stderr(&line));
-    Ok(inputs)
+    let (after, lines) = after.translate_with_messages();
+    Ok(([before.translate(), after], lines))
 }
 
 /// Reads and translates the objects for somebody who has been told already what may not be read.
@@ -164,6 +167,14 @@ async fn list_all(
 /// Returns whether the API server understands the request, and does not permit it.
 pub fn is_forbidden(error: &kube::Error) -> bool {
     matches!(error, kube::Error::Api(status) if status.code == 403)
+}
+
+/// Says why something could not be done, given what was tried: `list pods`.
+pub fn unread(what: &str, error: &kube::Error) -> String {
+    match is_forbidden(error) {
+        true => format!("you lack permission to {what}"),
+        false => format!("cannot {what}: {error}"),
+    }
 }
 
 impl Reading {
@@ -308,6 +319,13 @@ impl Reading {
         lines
     }
 
+    fn translate_with_messages(self) -> (Input, Vec<String>) {
+        let mut lines = self.messages();
+        let input = self.translate();
+        lines.extend(note_messages(&input.translation.notes));
+        (input, lines)
+    }
+
     /// Translates as the operator does, and compares the outcome with what the cluster says.
     fn translate(mut self) -> Input {
         let credentials = credentials::Needed::find(&self.objects);
@@ -352,6 +370,7 @@ impl Reading {
             errors: Vec::new(),
             assumed: BTreeSet::new(),
             clusters: Default::default(),
+            tables: Default::default(),
         }
     }
 

@@ -10,7 +10,8 @@ use kube::core::GroupVersionKind;
 use kube::core::discovery::ApiResource;
 use kube::{Client, ResourceExt};
 
-use crate::cmd::check::installation::{deployments, unread};
+use crate::cmd::check::installation::deployments;
+use crate::input::live::unread;
 
 /// The most Nodes that are read. A few are enough to recognize a platform.
 const MAX_NODES: u32 = 50;
