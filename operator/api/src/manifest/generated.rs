@@ -48,6 +48,13 @@ impl Generated {
         self.named.insert((kind, key));
     }
 
+    /// Records all that another text announces.
+    pub(super) fn merge(&mut self, Self { named, charts, operated }: &Self) {
+        self.named.extend(named.iter().cloned());
+        self.charts.extend(charts.iter().cloned());
+        self.operated.extend(operated.iter().cloned());
+    }
+
     /// Records a chart that is installed into a namespace, which may be unknown or a template.
     pub(super) fn add_chart(&mut self, namespace: Option<&str>) {
         self.charts.insert(namespace.filter(|it| !it.contains('{')).unwrap_or(ANY).into());

@@ -4,6 +4,7 @@
 //! invalid object is reported and left out; all others are loaded.
 
 mod base64;
+mod cache;
 mod content;
 mod defaults;
 mod foreign;
@@ -22,6 +23,7 @@ mod yaml;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use cache::Cache;
 pub use foreign::{ENVOY_GATEWAY, Foreign, TARGET_FIELDS, read_kind};
 pub use generated::Generated;
 use object::Validated;
@@ -83,10 +85,19 @@ pub fn load(sources: &[impl Text]) -> Loaded {
 
 /// Does the same with objects that are of `namespace` where they name none, as `kubectl apply -n` puts them there.
 pub fn load_into(sources: &[impl Text], namespace: &str) -> Loaded {
+    load_with(sources, namespace, |loading, source, placement| loading.text(source, placement))
+}
+
+/// Loads each text with `add`, which fails if the objects so far exceed the limit.
+fn load_with(
+    sources: &[impl Text],
+    namespace: &str,
+    mut add: impl FnMut(&mut Loading<'_>, &Source, &Placement) -> Result<(), Box<ManifestError>>,
+) -> Loaded {
     let mut loading = Loading { namespace, ..Loading::default() };
     let fits = refuse_early(sources);
     if let Err(error) =
-        fits.and_then(|()| sources.iter().try_for_each(|it| loading.text(it.source(), it.placement())))
+        fits.and_then(|()| sources.iter().try_for_each(|it| add(&mut loading, it.source(), it.placement())))
     {
         return Loaded { errors: vec![*error], is_too_large: true, ..Loaded::default() };
     }
@@ -176,6 +187,8 @@ struct Loading<'a> {
     skipped: BTreeMap<(Skip, String), Skipped>,
     /// The values of the objects so far, and the equivalent of the errors.
     size: usize,
+    /// Takes the valid objects in place of `loaded`, if the text is loaded for a [`Cache`].
+    held: Option<Vec<cache::Found>>,
 }
 
 impl Loading<'_> {
@@ -350,7 +363,10 @@ impl Loading<'_> {
         }
     }
 
-    fn insert(&mut self, origin: Origin, info: &KindInfo, object: AnyObject) {
+    fn insert(&mut self, origin: Origin, info: &'static KindInfo, object: AnyObject) {
+        if let Some(held) = &mut self.held {
+            return held.push((origin, info, object));
+        }
         let key = object.key();
         self.loaded.objects.insert(object);
         if let Some(replaced) = self.loaded.origins.insert((info.kind, key.clone()), origin.clone()) {

@@ -9,11 +9,13 @@ pub mod gateways;
 mod layout;
 mod tree;
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::Arc;
 
-use postern_translate::manifest::{self, Loaded, Placed, Placement, Skip, Source, Treatment};
+use postern_translate::manifest::{self, Cache, Loaded, Placed, Placement, Skip, Source, Treatment};
 
 pub use self::classes::ADOPTED_FROM;
 use self::tree::{Tree, location};
@@ -37,6 +39,8 @@ pub struct Texts {
     texts: Vec<(Arc<Source>, Kind)>,
     /// The folders of the command line.
     folders: Vec<PathBuf>,
+    /// The objects of earlier versions of the texts.
+    cache: Option<Rc<RefCell<Cache>>>,
 }
 
 /// Texts and their objects.
@@ -60,7 +64,12 @@ impl Texts {
             (Arc::new(source), kind)
         };
         let folders = arguments.iter().filter(|it| it.kind == Kind::Folder).map(|it| location(&it.path));
-        Self { texts: sources.into_iter().map(with_kind).collect(), folders: folders.collect() }
+        Self { texts: sources.into_iter().map(with_kind).collect(), folders: folders.collect(), cache: None }
+    }
+
+    /// Lets the texts be loaded through a cache.
+    pub fn with_cache(self, cache: &Rc<RefCell<Cache>>) -> Self {
+        Self { cache: Some(Rc::clone(cache)), ..self }
     }
 
     fn as_written(&self, purpose: Purpose, options: &Options) -> Vec<Placed> {
@@ -107,10 +116,13 @@ impl Texts {
 }
 
 impl Reading {
-    fn new(mut placed: Vec<Placed>, options: &Options, namespace: &str) -> Self {
+    fn new(texts: &Texts, mut placed: Vec<Placed>, options: &Options, namespace: &str) -> Self {
         placed.iter_mut().for_each(|it| it.placement.reads_ingresses = options.ingresses.ingress);
         let size = placed.iter().map(|it| it.source.text.len()).sum::<usize>().div_ceil(1 << 20);
-        let load = || manifest::load_into(&placed, namespace);
+        let load = || match &texts.cache {
+            Some(cache) => cache.borrow_mut().load_into(&placed, namespace),
+            None => manifest::load_into(&placed, namespace),
+        };
         let mut loaded = progress::during(&format!("reading {size} MiB of manifests"), load);
         let warnings = classes::adopt(&mut loaded.objects, &options.adopt_class);
         Self { placed, loaded, warnings }
@@ -130,7 +142,7 @@ impl Reading {
 
 /// Loads texts for serving.
 pub fn serve(texts: &Texts, options: &Options) -> Reading {
-    Reading::new(texts.as_written(Purpose::Serving, options), options, manifest::DEFAULT_NAMESPACE)
+    Reading::new(texts, texts.as_written(Purpose::Serving, options), options, manifest::DEFAULT_NAMESPACE)
 }
 
 /// Loads one or several versions of manifests for analysis, all in the same way. Objects that get no other namespace are of
@@ -144,10 +156,11 @@ pub fn analyze(
     namespace: &str,
     problems: fn(&Loaded) -> usize,
 ) -> Result<Vec<Reading>, Failure> {
-    let read = |texts: &Texts| Ok(Reading::new(texts.as_deployed(options)?, options, namespace));
+    let read = |texts: &Texts| Ok(Reading::new(texts, texts.as_deployed(options)?, options, namespace));
     let as_written = || {
-        let read =
-            |texts: &Texts| Reading::new(texts.as_written(Purpose::Analysis, options), options, namespace);
+        let read = |texts: &Texts| {
+            Reading::new(texts, texts.as_written(Purpose::Analysis, options), options, namespace)
+        };
         Vec::from_iter(versions.iter().map(read))
     };
     let has_other_files = |it: &Reading| it.loaded.skipped.iter().any(|it| it.reason == Skip::NoManifest);

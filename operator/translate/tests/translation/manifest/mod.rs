@@ -1,5 +1,6 @@
 //! Manifests as users write them: what loads, what is refused, and where an error says it is.
 
+mod cache;
 mod fields;
 mod forms;
 mod own_kinds;
