@@ -1,9 +1,11 @@
-//! Follows the input files of `serve` and `status --watch`, and keeps the last good version of a broken file.
+//! Follows the input files of `serve`, `ui` and `status --watch`, and keeps the last good version of a broken file.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::thread;
 
-use postern_translate::manifest::{self, Loaded, ManifestError, Source};
+use postern_translate::manifest::{self, Cache, Loaded, ManifestError, Source};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
 use super::watch::FileWatcher;
@@ -27,38 +29,105 @@ pub struct LoadedFiles {
 /// This happens on a thread of its own, so that a stream or a slow file system cannot keep `serve` from stopping.
 pub fn follow(files: Files, purpose: Purpose) -> Receiver<Result<LoadedFiles, Failure>> {
     let (sender, receiver) = channel(1);
-    thread::spawn(move || run(&files, purpose, &sender));
+    thread::spawn(move || run(files, purpose, &sender));
     receiver
 }
 
-fn run(files: &Files, purpose: Purpose, sender: &Sender<Result<LoadedFiles, Failure>>) {
-    // Folders are watched before they are read, so that no change is missed.
-    let mut watcher = FileWatcher::start();
-    watcher.watch(&files.folders());
-    let mut sources = match files.read() {
-        Ok(arguments) => Sources { arguments, missing: Vec::new(), last_good: BTreeMap::new() },
+fn run(files: Files, purpose: Purpose, sender: &Sender<Result<LoadedFiles, Failure>>) {
+    let mut follower = match Follower::start(vec![files], purpose, manifest::DEFAULT_NAMESPACE) {
+        Ok(follower) => follower,
         Err(failure) => return drop(sender.blocking_send(Err(failure))),
     };
-    loop {
-        let loaded = sources.load(purpose, &files.options).map(|mut loaded| {
-            loaded.lines.extend(watcher.problem().map(output::as_warning));
-            loaded
-        });
-        if sender.blocking_send(loaded).is_err() {
-            return;
-        }
+    while sender.blocking_send(follower.load().map(|mut versions| versions.remove(0))).is_ok() {
+        follower.wait();
+    }
+}
+
+/// Follows one or several versions of manifests, which have the same options and are all read in the same way.
+pub struct Follower {
+    versions: Vec<Sources>,
+    options: Options,
+    purpose: Purpose,
+    /// The namespace of objects that get no other one.
+    namespace: String,
+    watcher: FileWatcher,
+    /// Only for analysis: `serve` keeps no objects between reloads, to save memory.
+    cache: Rc<RefCell<Cache>>,
+}
+
+impl Follower {
+    /// Reads the files. Fails if a path of the command line cannot be read.
+    pub fn start(versions: Vec<Files>, purpose: Purpose, namespace: &str) -> Result<Self, Failure> {
+        // Folders are watched before they are read, so that no change is missed.
+        let mut watcher = FileWatcher::start();
+        watcher.watch(&versions.iter().flat_map(Files::folders).collect());
+        let options = versions.first().map(|files| files.options.clone()).unwrap_or_default();
+        let read = |files: Files| {
+            Ok(Sources { arguments: files.read()?, files, missing: Vec::new(), last_good: BTreeMap::new() })
+        };
+        let versions = versions.into_iter().map(read).collect::<Result<_, Failure>>()?;
+        Ok(Self { versions, options, purpose, namespace: namespace.into(), watcher, cache: Rc::default() })
+    }
+
+    /// Blocks until a file has changed.
+    pub fn wait(&mut self) {
         loop {
-            watcher.wait();
-            watcher.watch(&files.folders());
-            if sources.reread(&files.options) {
-                break;
+            self.watcher.wait();
+            self.watcher.watch(&self.versions.iter().flat_map(|it| it.files.folders()).collect());
+            if self.reread() {
+                return;
+            }
+        }
+    }
+
+    /// Reads the files again, and returns whether anything changed.
+    pub fn reread(&mut self) -> bool {
+        let changed = self.versions.iter_mut().map(|version| version.reread(&self.options));
+        Vec::from_iter(changed).contains(&true)
+    }
+
+    /// Loads each version, falling back to the last good text of the files that cannot be read or parsed.
+    pub fn load(&mut self) -> Result<Vec<LoadedFiles>, Failure> {
+        self.cache.borrow_mut().sweep();
+        let (mut texts, mut warnings): (Vec<_>, Vec<_>) = self.versions.iter().map(Sources::texts).unzip();
+        let mut readings = self.interpret(&texts)?;
+        let mut syntax_errors = Vec::new();
+        for (index, Reading { loaded, .. }) in readings.iter().enumerate() {
+            let broken = self.versions[index].restore_broken(loaded, &mut texts[index]);
+            let message = |name| fallback_message(&format!("`{name}` is not valid YAML or JSON"), true);
+            warnings[index].extend(broken.iter().map(message));
+            let is_broken = |error: &&ManifestError| is_syntax(error) && broken.contains(&error.source);
+            syntax_errors.push(Vec::from_iter(loaded.errors.iter().filter(is_broken).cloned()));
+        }
+        if syntax_errors.iter().any(|errors| !errors.is_empty()) {
+            readings = self.interpret(&texts)?;
+        }
+        let finish = |((mut reading, warnings), errors): ((Reading, Vec<String>), Vec<ManifestError>)| {
+            reading.loaded.errors.splice(0..0, errors);
+            let mut lines = Vec::from_iter(warnings.iter().chain(&reading.warnings).map(output::as_warning));
+            lines.extend(input::load_messages(&reading.loaded, self.options.show_ignored));
+            lines.extend(self.watcher.problem().map(output::as_warning));
+            LoadedFiles { loaded: reading.loaded, lines }
+        };
+        Ok(readings.into_iter().zip(warnings).zip(syntax_errors).map(finish).collect())
+    }
+
+    fn interpret(&self, sources: &[Vec<Source>]) -> Result<Vec<Reading>, Failure> {
+        let versions = self.versions.iter().zip(sources);
+        let texts = versions.map(|(version, sources)| Texts::new(&version.arguments, sources.clone()));
+        match self.purpose {
+            Purpose::Serving => Ok(texts.map(|texts| repository::serve(&texts, &self.options)).collect()),
+            Purpose::Analysis => {
+                let texts = Vec::from_iter(texts.map(|texts| texts.with_cache(&self.cache)));
+                input::analyze(&texts, &self.options, &self.namespace)
             }
         }
     }
 }
 
-/// The input files as last read.
+/// The input files of one version as last read.
 struct Sources {
+    files: Files,
     arguments: Vec<Argument>,
     /// Messages about arguments that cannot be read now, and are as they were.
     missing: Vec<String>,
@@ -90,8 +159,8 @@ impl Sources {
         has_changed
     }
 
-    /// Loads all files, falling back to the last good version of those that cannot be read or parsed.
-    fn load(&mut self, purpose: Purpose, options: &Options) -> Result<LoadedFiles, Failure> {
+    /// Returns the texts, with the last good version of those that cannot be read, and warnings about these.
+    fn texts(&self) -> (Vec<Source>, Vec<String>) {
         let mut warnings = self.missing.clone();
         let mut sources = Vec::new();
         for InputFile { path, text } in self.arguments.iter().flat_map(|argument| &argument.files) {
@@ -104,34 +173,7 @@ impl Sources {
             let text = text.as_ref().ok().or(last_good);
             sources.extend(text.map(|text| Source { name, text: text.clone() }));
         }
-        let mut reading = self.interpret(sources.clone(), purpose, options)?;
-        let broken = self.restore_broken(&reading.loaded, &mut sources);
-        if !broken.is_empty() {
-            let message = |name| fallback_message(&format!("`{name}` is not valid YAML or JSON"), true);
-            warnings.extend(broken.iter().map(message));
-            let is_broken = |error: &ManifestError| is_syntax(error) && broken.contains(&error.source);
-            let errors = Vec::from_iter(reading.loaded.errors.into_iter().filter(is_broken));
-            reading = self.interpret(sources, purpose, options)?;
-            reading.loaded.errors.splice(0..0, errors);
-        }
-        let mut lines = Vec::from_iter(warnings.iter().chain(&reading.warnings).map(output::as_warning));
-        lines.extend(input::load_messages(&reading.loaded, options.show_ignored));
-        Ok(LoadedFiles { loaded: reading.loaded, lines })
-    }
-
-    fn interpret(
-        &self,
-        sources: Vec<Source>,
-        purpose: Purpose,
-        options: &Options,
-    ) -> Result<Reading, Failure> {
-        let texts = Texts::new(&self.arguments, sources);
-        match purpose {
-            Purpose::Serving => Ok(repository::serve(&texts, options)),
-            Purpose::Analysis => {
-                Ok(input::analyze(&[texts], options, manifest::DEFAULT_NAMESPACE)?.remove(0))
-            }
-        }
+        (sources, warnings)
     }
 
     /// Remembers well-formed texts, replaces broken ones with their last good version, and returns the names of the latter.
